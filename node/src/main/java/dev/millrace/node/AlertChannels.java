@@ -19,9 +19,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/// Builds the channels (webhook and email) through which a master sends alerts. The destinations
-/// come from the settings stored in the catalog, into which this node's own configuration is
-/// copied. Thread-safe.
+/// Builds the channels (webhook and email) through which a master node sends alerts. Thread-safe.
+///
+/// The destinations can be set in a node's configuration file, or by an administrator through the
+/// API. Each master copies the settings from its file into the catalog (the metadata database),
+/// where [StoredAlertSettings] decides which destinations apply.
 final class AlertChannels {
   private final StoredAlertSettings stored;
   private final NodeId node;
@@ -40,6 +42,8 @@ final class AlertChannels {
   }
 
   /// Adds the API operations that show and change the alert destinations.
+  ///
+  /// @param beforeEachOperation lets a standalone node first copy its settings into the catalog
   static void addTo(
       FrontendService service, StoredAlertSettings stored, Runnable beforeEachOperation) {
     service
@@ -76,6 +80,7 @@ final class AlertChannels {
     try {
       lastKnown = channels(stored.effective(configuredDestinations));
     } catch (MillraceException e) {
+      // Mark the calling background task's run as failed, but carry on.
       DutyRun.failed(e);
     }
     return lastKnown;
@@ -83,8 +88,8 @@ final class AlertChannels {
 
   /// Copies this node's alert settings into the catalog, unless this process has already done so.
   ///
-  /// @param isMaster tests whether a node ID belongs to a master. If this node's settings have
-  ///   changed, the settings that were copied from nodes that fail this test are dropped
+  /// @param isMaster tests whether a node ID belongs to a current master. If this node's settings
+  ///   have changed, the copies from former masters are dropped
   void copyConfiguredSettings(Predicate<String> isMaster, Clock clock, IdSource ids) {
     if (!settingsCopied) {
       try (Audit audit = Audit.shortLived(stored.records(), clock, ids)) {
@@ -99,7 +104,8 @@ final class AlertChannels {
   /// because the disk is full, doesn't stop the alerts.
   List<AlertChannel> currentOnStandaloneNode(Clock clock, IdSource ids) {
     try {
-      copyConfiguredSettings(_ -> false, clock, ids);
+      // A standalone node has no other masters whose copies need to be kept.
+      copyConfiguredSettings(/* isMaster= */ _ -> false, clock, ids);
     } catch (MillraceException e) {
       DutyRun.failed(e);
     }
@@ -132,6 +138,7 @@ final class AlertChannels {
           "alert email: it must be a single address: use a value such as admin@example.org");
     }
     List<AlertChannel> channels = new ArrayList<>();
+    // The webhook gets the environment variables, because they may configure an HTTP proxy.
     destinations
         .webhook()
         .ifPresent(url ->

@@ -78,9 +78,11 @@ final class ApiListener implements AutoCloseable, NetworkSwitch.Servers {
       SiteConfig web,
       Optional<Supplier<ServerKey>> member) {
 
-    /// Tells the console where clients reach the S3 endpoint. Unless S3 has its own URL or bind
-    /// address, it is on the console's host. An S3 URL is assumed to lead to a reverse proxy if any
-    /// proxies are configured.
+    /// Tells the console where clients reach the S3 endpoint:
+    ///
+    /// - `SAME_HOST` as the console, if S3 has neither its own URL nor its own bind address.
+    /// - `PROXIED`, if S3 has its own URL and any reverse proxies are configured.
+    /// - At its `CONFIGURED` address otherwise.
     GatewayEndpoints.S3Address s3Address() {
       if (web.s3().url().isEmpty()) {
         return s3Bind().equals(bind)
@@ -99,6 +101,7 @@ final class ApiListener implements AutoCloseable, NetworkSwitch.Servers {
 
   /// Starts the API and the S3 endpoint, and publishes their addresses in the home.
   ///
+  /// @param volunteers the route to which volunteers (PCs that lend spare CPU time) connect
   /// @param notReadyReason supplies the reason why the node currently can't serve requests, or
   ///   empty if it can
   ApiListener(
@@ -138,8 +141,8 @@ final class ApiListener implements AutoCloseable, NetworkSwitch.Servers {
                 ? Console.routes(frontendService, sandbox, endpoints, Clock.system())
                 : List.of());
     additionalRoutes.add(volunteers.route());
-    // The API server also records the S3 responses, but it starts after the S3 endpoint. This
-    // future holds back any earlier responses until then.
+    // The API server also records the status of each S3 response, but it starts after the S3
+    // endpoint. Through this future, any earlier responses are recorded once it has started.
     var api = new CompletableFuture<ApiServer>();
     this.s3 =
         new S3Listener(
@@ -168,11 +171,15 @@ final class ApiListener implements AutoCloseable, NetworkSwitch.Servers {
       s3.close();
       throw e;
     }
+    // Store this node's sign-in settings, and start the periodic check for users who have left.
     this.signInRegistration =
         frontendService.keepSignIn(home.node().toString(), binding.web().signIn());
     LOG.info("event=up address={} home={}", address, home.folder());
   }
 
+  /// Sets up the HTTPS certificates. Browsers get the configured certificate, or else a self-signed
+  /// one. The command line can ask for the node's cluster certificate (`member`) instead, and gets
+  /// the self-signed one on a standalone node.
   private ServerCertificates newCertificates(List<String> hosts) {
     var ownCertificate =
         new SelfSignedCertificateStore(
@@ -224,7 +231,7 @@ final class ApiListener implements AutoCloseable, NetworkSwitch.Servers {
   }
 
   /// Returns a reminder to back up the master key, or empty once an administrator has confirmed
-  /// having a copy.
+  /// having a copy. It asks as `Caller.HOME`, the built-in administrator of the node's home.
   Optional<String> keyReminder() {
     try {
       var state = frontendService.as(Caller.HOME).call(FirstDayOperations.STATE, Operation.NONE);

@@ -41,9 +41,9 @@ import org.slf4j.LoggerFactory;
 final class BalancerRole implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(BalancerRole.class);
 
-  /// How long to wait for the response to a lease request. The wait is generous, even though a late
-  /// response doesn't renew the lease. A timeout would drop the connection, and on a busy machine
-  /// reconnecting takes longer than the lease lasts.
+  /// How long to wait for the response to a lease request. A response that takes this long is too
+  /// late to renew the lease, but waiting is still better than a timeout. A timeout drops the
+  /// connection, and on a busy machine reconnecting takes longer than the lease lasts.
   private static final Duration LEASE_REQUEST_TIMEOUT = Duration.ofSeconds(3);
 
   /// The pause before jobs that could not continue are tried again.
@@ -113,6 +113,8 @@ final class BalancerRole implements AutoCloseable {
           JobKeys keys = new LeaderJobKeys(view, peers, epoch, clock);
           var transport = new TaskTransport(view, peers, view::messenger, view::keepConnected);
           Workers workers = closer.add(new RemoteWorkers(view, transport, keys, epoch, clock));
+          // The balancer doesn't hold the master keys, so it gets its keys from the leader.
+          // `RemoteLeases` provides volumes to write to, and is unrelated to the balancer's lease.
           JobContent content =
               JobContent.withoutKeys(
                   keys::newSessionKey, new RemoteLeases(view, peers, Clock.system()));
@@ -134,7 +136,8 @@ final class BalancerRole implements AutoCloseable {
   }
 
   /// Keeps requesting or renewing the lease until the role is closed. Each request also tells the
-  /// leader about the state of the running balancer, if there is one.
+  /// leader about the running balancer, if there is one: whether it has no jobs, how many reports
+  /// from workers it has rejected, and any problems with workers.
   private void requestLease(LeaseClient leaseClient) {
     try (leaseClient) {
       while (true) {
@@ -156,6 +159,7 @@ final class BalancerRole implements AutoCloseable {
   private void runWhileLeaseHeld(HeldLease lease) {
     try (Closer closer = new Closer()) {
       Balancer balancer = factory.start(lease, closer);
+      // `awaitEnd` waits for up to the given pause, and returns true if the lease has ended.
       while (!resume(balancer)) {
         if (lease.awaitEnd(RETRY_PAUSE)) {
           return;
@@ -175,8 +179,8 @@ final class BalancerRole implements AutoCloseable {
     }
   }
 
-  /// Resumes all jobs, and returns whether that succeeded. No job is refused on suspicion of having
-  /// crashed the previous balancer, because a balancer never runs a job's code.
+  /// Resumes all jobs, and returns whether that succeeded. This is safe even if the previous
+  /// balancer crashed: a balancer never runs a job's code, so no job can have caused the crash.
   private static boolean resume(Balancer balancer) {
     try {
       LOG.info("event=jobs-taken-over jobs={}", balancer.resumeAll());
@@ -187,6 +191,7 @@ final class BalancerRole implements AutoCloseable {
     }
   }
 
+  /// Starts serving the balancer's API and the requests for job results, until `closer` is closed.
   private void serve(Balancer balancer, HeldLease lease, Closer closer) {
     api.startBalancerRoutes(balancer, lease::valid);
     closer.add(api::stopBalancerRoutes);

@@ -27,9 +27,12 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/// The `NodeAccess` of the portable client, a distribution of the command line that can connect to
-/// a server but can't run a node. This class must not refer to any class that only a node needs,
-/// because the client's ZIP doesn't contain those classes.
+/// Implements `NodeAccess`, the command line's interface to a store, for the *portable client*.
+/// That is a distribution of the command line that can connect to a server but can't run a node.
+/// Its *home* (data directory) holds a saved login, and operations that need a local node fail.
+///
+/// This class must not refer to any class that only a node needs, because the client's ZIP doesn't
+/// contain those classes.
 final class ClientAccess implements NodeAccess {
   private final Clock clock;
 
@@ -52,6 +55,8 @@ final class ClientAccess implements NodeAccess {
         .connect(home);
   }
 
+  /// Creates the home before a login is saved in it. Refuses if the folder holds a node's data,
+  /// because later commands would then go to the server instead of to that data.
   @Override
   public void prepareLogin(Path home, LockTimeout lockTimeout) {
     if (!Files.exists(home.resolve(Login.FILE)) && DataFolders.at(home).isPresent()) {
@@ -63,6 +68,7 @@ final class ClientAccess implements NodeAccess {
     HomeFiles.makePrivateFolder(home);
   }
 
+  /// Returns empty, which means that no cluster node runs in this home.
   @Override
   public <T> Optional<T> callAtLocalMember(Path home, Function<Admin, T> call) {
     return Optional.empty();
@@ -88,6 +94,9 @@ final class ClientAccess implements NodeAccess {
     return Files.exists(home.resolve(Login.FILE));
   }
 
+  /// Runs this PC as a volunteer, which lends its CPU time to a cluster, until it is interrupted.
+  ///
+  /// @param owner receives status messages for the PC's owner
   @Override
   public void volunteer(VolunteerRequest request, Consumer<String> owner, Terminal terminal) {
     var settings =

@@ -55,6 +55,7 @@ final class ClusterBootstrap {
     NodeConfig config =
         ConfigReader.read(home.folder().resolve("millrace.toml"), request.settings());
     SecureRandom random = new SecureRandom();
+    // The node works out its own address from a master's host. The first node has no such host.
     Optional<String> master =
         Enrollment.masterHost(home.cluster(), home.node(), options.token(), clock);
     HomeFiles.makePrivateFolder(home.cluster());
@@ -69,11 +70,14 @@ final class ClusterBootstrap {
             home, config, listeners, new IdSource(clock, random), random, clock, new Duties(clock));
   }
 
+  /// Checks the options for a home that isn't a member yet. `options.found()` is the request to
+  /// found a cluster (`--cluster`), and `options.token()` is the token for joining one (`--join`).
   private void validateOptions() {
     if (!options.found() && options.token().isEmpty()) {
       throw refusal(
           "--listen, --roles and --label only apply to cluster nodes: add --cluster or --join");
     }
+    // An empty set of roles is fine, because the first node then gets all roles.
     if (options.found()
         && !options.roles().isEmpty()
         && !options.roles().containsAll(FIRST_NODE_ROLES)) {
@@ -118,15 +122,17 @@ final class ClusterBootstrap {
     } else if (!home.inCluster()) {
       createCluster(printMessage);
     }
+    // The last step of founding. It is separate so that it also runs after an interrupted attempt.
     if (Files.exists(foundingMarker())) {
       CatalogFolder.bootstrapCluster(context.catalog());
       HomeFiles.remove(foundingMarker());
     }
   }
 
-  /// A marker file that exists until the first node's catalog has been converted to a master's
-  /// catalog. The conversion happens after the home is marked as a cluster member, so that the home
-  /// still works standalone until then.
+  /// A marker file that means that the first node's standalone catalog still has to be converted to
+  /// a cluster master's catalog. Founding writes the marker, marks the home as a member, and only
+  /// then converts the catalog. After a crash before the second step, the home therefore still
+  /// works standalone.
   private Path foundingMarker() {
     return home.cluster().resolve("founding");
   }
@@ -145,6 +151,7 @@ final class ClusterBootstrap {
     adoptStore(printMessage);
     Set<Role> roles = options.roles().isEmpty() ? Set.of(Role.values()) : options.roles();
     ClusterId cluster = CatalogFolder.cluster(home.catalog());
+    // `life()` is the generation number of the catalog's history, which a restore increases.
     Enrollment.createCluster(
         settings(),
         cluster,
@@ -162,7 +169,8 @@ final class ClusterBootstrap {
   }
 
   /// Opens the standalone store one last time to prepare it for the cluster, or creates an empty
-  /// store.
+  /// store. Buckets that keep a single copy switch to the `auto` policy, which adds copies as
+  /// machines join.
   private void adoptStore(Consumer<String> printMessage) {
     try (Disks disks =
         new DiskSet(home, context.config(), context.ids(), context.clock()).openForNewCluster()) {

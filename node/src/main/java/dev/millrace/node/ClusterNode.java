@@ -57,9 +57,15 @@ import org.jspecify.annotations.Nullable;
 /// A cluster node, which starts and stops its roles (such as master, gateway and worker) according
 /// to the cluster map, the leader's list of members and their roles. A single thread opens the
 /// node, calls [#step] whenever the map changes, and closes the node.
+///
+/// Masters replicate the catalog, and one of them is the leader. Gateways serve the API, and
+/// workers run the tasks of jobs. A *duty* is a recurring background task.
 final class ClusterNode implements AutoCloseable {
   private final NodeContext context;
+
+  /// Closes the components that are added to it, in reverse order. `add` returns its argument.
   private final Closer closer;
+
   private final NodeNetwork network;
   private final StorageRole storage;
   private final JobRuntime runtime;
@@ -67,7 +73,10 @@ final class ClusterNode implements AutoCloseable {
   private final NodeAdmin admin;
   private final PeerApi peerApi;
   private final NodeProbes probes;
+
+  /// Closes the components of the gateway role, which must stop before all others.
   private final Closer gateway = new Closer();
+
   private volatile Supplier<ClientUsage> clientUsage = () -> ClientUsage.NONE;
   private volatile @Nullable KeyHolder keyHolder;
   private @Nullable BalancerRole balancer;
@@ -95,6 +104,8 @@ final class ClusterNode implements AutoCloseable {
     runtime.startRemovingUnusedCopies(context.duties());
     runtime.enablePrestartedEngines();
     this.workers = closer.add(new WorkerRole(context, network, runtime, storage.taskData()));
+    // The maintenance tasks that an administrator can start. The last one reports under-replicated
+    // and lost files, and `current` says whether it waits for a fresh count.
     var tasks =
         new NodeAdmin.Tasks(
             storage.scrubber(),
@@ -108,6 +119,8 @@ final class ClusterNode implements AutoCloseable {
             context.home().node(), storage.diskSet(), storage.disks(), tasks, runtime.slots());
     this.peerApi = new PeerApi(admin);
     network.port().serveApi(peerApi);
+    // Respond to other nodes' queries: about the chunks being read here, this node's duties, the
+    // bandwidth, and its resource usage.
     closer.add(
         network
             .procedures()
@@ -118,6 +131,7 @@ final class ClusterNode implements AutoCloseable {
     closer.add(sampler.start(context.duties()));
     closer.add(ClusterResources.serve(network.procedures(), sampler));
     this.probes = NodeProbes.start(context, network, storage, closer);
+    // Start looking for the masters, and reporting this node's status to the leader.
     network
         .membership()
         .start(
@@ -198,6 +212,10 @@ final class ClusterNode implements AutoCloseable {
   /// Starts the gateway role. It builds the service layer, adds the handlers that need the cluster,
   /// and then starts the HTTP API, the S3 endpoint, the ZeroMQ endpoint for client programs, and
   /// the automation rules.
+  ///
+  /// The final `true` passed to `newService` means "in a cluster". The one passed to
+  /// `DutyListing.of` means that a node is running. `PopularReads` serves share link downloads, and
+  /// `volunteers` is the endpoint for volunteers' PCs that run tasks.
   private ApiListener openGateway(KeyHolder keys) {
     var store =
         new ServiceAssembly.Store(keys.catalog(), keys.content(), keys.leases(), keys.masterKeys());
@@ -319,6 +337,8 @@ final class ClusterNode implements AutoCloseable {
     return read;
   }
 
+  /// Returns the API's readiness check. It yields empty if this node has a session with the leader
+  /// and the catalog responds, and otherwise the reason why the node isn't ready.
   private Supplier<Optional<String>> notReadyReason(AvailabilityCheck check) {
     return () ->
         membership().awaitOpen(Duration.ZERO) && check.current().atLeast(Availability.CATALOG)
@@ -326,6 +346,8 @@ final class ClusterNode implements AutoCloseable {
             : Optional.of("it can't reach the leader");
   }
 
+  /// Runs an action that only the leader can perform. Fails with NOT_LEADER if this node isn't a
+  /// master, or if `action` returns empty because this master isn't the leader.
   private <T> T atLeader(Function<MasterRole, Optional<T>> action) {
     return Optional.ofNullable(master)
         .flatMap(action)
@@ -336,7 +358,8 @@ final class ClusterNode implements AutoCloseable {
   }
 
   /// Stops the gateway first, then the balancer and the master, while the components that they use
-  /// are still running.
+  /// are still running. They are added to `closer` in the opposite order, because it closes the
+  /// last addition first.
   @Override
   public void close() {
     Optional.ofNullable(master).ifPresent(closer::add);

@@ -19,6 +19,10 @@ import org.slf4j.LoggerFactory;
 
 /// Runs `millrace up` for a cluster node, until the node is asked to stop or the cluster rejects
 /// it.
+///
+/// The *cluster map* lists the cluster's nodes and assigns each its *roles*, such as master or
+/// gateway. `ClusterNode.step` starts the roles that the map assigns to this node. This class calls
+/// it at startup, whenever the map changes, and again after a failure.
 final class ClusterService {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterService.class);
 
@@ -34,7 +38,11 @@ final class ClusterService {
   private final Clock clock;
   private final Semaphore wakeUpSignal = new Semaphore(0);
   private volatile boolean stopping;
+
+  /// Why the cluster has permanently rejected this node, or null if it hasn't.
   private volatile @Nullable MillraceException refusal;
+
+  /// The message of the failure that was logged last, so that a repeated failure is logged once.
   private String lastFailure = "";
 
   ClusterService(Home home, Terminal terminal, Clock clock) {
@@ -58,7 +66,7 @@ final class ClusterService {
       start(node, provisioning);
       while (!stopping) {
         // After a successful step, wait for the next change. After a failure, retry soon.
-        awaitChange(tryStep(node::step, false));
+        awaitChange(/* waitIndefinitely= */ tryStep(node::step, /* starting= */ false));
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -75,13 +83,14 @@ final class ClusterService {
     long startNanos = clock.nanoTime();
     boolean waitingMessageShown = false;
     while (!stopping) {
-      // `node.step` starts the roles that the cluster map assigns to this node, and `awaitOpen`
-      // checks for a session with the leader. `provisioning` creates the root key, buckets and
-      // event targets that environment variables request.
-      if (tryStep(node::step, true)
+      // `awaitOpen` checks, without waiting, for a session with the leader. `provisioning` creates
+      // the root key, buckets and event targets that environment variables request. It needs
+      // `node.api()`, which only a gateway has.
+      if (tryStep(node::step, /* starting= */ true)
           && node.membership().awaitOpen(Duration.ZERO)
           && tryStep(
-              () -> node.api().map(ApiListener::service).ifPresent(provisioning::apply), true)) {
+              () -> node.api().map(ApiListener::service).ifPresent(provisioning::apply),
+              /* starting= */ true)) {
         UpService.announce(terminal, home, node.api());
         return;
       }
@@ -95,13 +104,14 @@ final class ClusterService {
                     .collect(Collectors.joining(", "))
                 + ". If they have moved, start this node with --join and a new token");
       }
-      awaitChange(false);
+      awaitChange(/* waitIndefinitely= */ false);
     }
   }
 
-  /// Runs a step, and returns whether it succeeded. While the node is `starting`, a failure that
-  /// needs the operator's attention is thrown, which stops the node. Any other failure is only
-  /// logged, and the node continues with its current roles.
+  /// Runs a step, and returns whether it succeeded. A failure is normally only logged, and the node
+  /// continues with its current roles. While the node is `starting`, that applies only to failures
+  /// that may pass by themselves (`RETRYABLE` and `EXHAUSTED`). Any other failure needs the
+  /// operator's attention, so it is thrown, which stops the node.
   private boolean tryStep(Runnable step, boolean starting) {
     try {
       step.run();

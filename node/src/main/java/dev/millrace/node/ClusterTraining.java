@@ -25,12 +25,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/// Trains the JVM's startup cache for cluster nodes and their clients, as part of building the
-/// launcher. It runs a cluster of three masters, typical commands and S3 requests in one process.
-/// See decision 42.
+/// A build step that makes cluster nodes and their clients start faster. While this program runs,
+/// the JVM records the classes and profiles that it uses in a startup cache. It therefore exercises
+/// typical work in one process: a cluster of three *masters* (the nodes that replicate the
+/// metadata), common commands, and S3 requests. See decision 42.
 ///
-/// Usage: `ClusterTraining SAMPLE`. The first node uses `MILLRACE_HOME`, and all nodes listen on
-/// free loopback ports.
+/// Usage: `ClusterTraining SAMPLE`, where `SAMPLE` is a file to use as input. The first node's data
+/// directory (*home*) is `MILLRACE_HOME`, and all nodes listen on free loopback ports.
 public final class ClusterTraining {
   private static final Duration PAUSE = Duration.ofMillis(100);
   private static final int MAX_PAUSES = 600;
@@ -67,8 +68,9 @@ public final class ClusterTraining {
     }
   }
 
-  /// Runs the kinds of job that [Training] leaves out to keep the other caches small. Failures are
-  /// ignored: a machine may lack a sandbox, and the cache is still useful without these jobs.
+  /// Runs more kinds of job. [Training] leaves them out, because it also trains other startup
+  /// caches, which should stay small. Failures are ignored: a machine may lack a sandbox, and the
+  /// cache is still useful without these jobs.
   private static void runJobs(Path sample) {
     Source vitals = Samples.vitalSigns();
     Path recording = sample.resolveSibling(vitals.name());
@@ -96,12 +98,14 @@ public final class ClusterTraining {
         recording.toString());
   }
 
-  /// Starts another master and waits until it is a voter. Until then its Raft port is unbound, and
-  /// the next node could take it.
+  /// Starts master number `number`, and waits until it has joined the Raft group. It picks a free
+  /// Raft port at startup but binds it only then, so the next node could otherwise pick it too.
+  ///
+  /// @param first the first node's home, next to which the new home is created
   private static RunningNode addMaster(ClusterAdmin cluster, Path first, int number) {
     String token =
         cluster.createToken(
-            Set.of(Role.MASTER, Role.STORAGE, Role.GATEWAY), 1, Duration.ofMinutes(1));
+            Set.of(Role.MASTER, Role.STORAGE, Role.GATEWAY), /* uses= */ 1, Duration.ofMinutes(1));
     RunningNode node = start(first.resolveSibling("master-" + number), "--join=" + token);
     var _ = await(() -> cluster.status().filter(status -> status.masters().size() == number));
     return node;
@@ -113,10 +117,10 @@ public final class ClusterTraining {
         new LinkOperations.CreateLink(
             new BucketName("training"),
             "sample",
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty());
+            /* version= */ Optional.empty(),
+            /* lifeMillis= */ Optional.empty(),
+            /* limit= */ Optional.empty(),
+            /* password= */ Optional.empty());
     String url = client.call(LinkOperations.CREATE_LINK, request).url().orElseThrow();
     return Main.run(new String[] {"get", url, "-o", target.toString()});
   }
@@ -139,6 +143,7 @@ public final class ClusterTraining {
     return await(() -> RunningNode.find(home));
   }
 
+  /// Polls until `response` has a value, and fails after about a minute.
   static <T> T await(Supplier<Optional<T>> response) {
     Optional<T> found = response.get();
     for (int pauses = 0; found.isEmpty() && pauses < MAX_PAUSES; pauses++) {

@@ -30,6 +30,8 @@ import org.slf4j.LoggerFactory;
 /// because it isn't mounted. See `docs/design/membership-and-repair.md`.
 final class DiskSet {
   private static final Logger LOG = LoggerFactory.getLogger(DiskSet.class);
+
+  /// The maximum size of a segment, which is one of the files that a volume is stored in.
   private static final long SEGMENT_BYTES = 256 * ByteUnits.MIB;
 
   private final Home home;
@@ -44,9 +46,10 @@ final class DiskSet {
     this.clock = clock;
   }
 
-  /// Opens the available disks and lists the others as absent. The home's own disk is created at
-  /// the first start, and a configured disk the first time it is opened. No other folder is
-  /// initialized here, so that an unmounted disk is not mistaken for an empty one.
+  /// Opens the available disks and lists the others as absent. A folder is initialized as a new
+  /// disk in only two cases: it is the home's own disk and this is the node's first start, or it is
+  /// a configured disk that has never been opened. Otherwise, the empty mount point of an unmounted
+  /// disk could be mistaken for a new disk.
   ///
   /// @param firstStart whether the home's own disk may be created
   Disks open(boolean firstStart) {
@@ -106,9 +109,9 @@ final class DiskSet {
     }
   }
 
-  /// Opens all disks of a machine whose catalog is about to be created. All must be present: the
-  /// new catalog wouldn't know the chunks on an absent disk, so they would be deleted when the disk
-  /// returned.
+  /// Opens all disks of a machine whose catalog (metadata store) is about to be created. All must
+  /// be present: the new catalog wouldn't know the chunks on an absent disk, so they would be
+  /// deleted when the disk returned.
   ///
   /// @throws MillraceException NO_SUCH_FILE if a disk is absent
   Disks openAll(boolean firstStart) {
@@ -117,6 +120,9 @@ final class DiskSet {
         "remove it from " + home.folder().resolve("disks") + " and from storage.disks");
   }
 
+  /// Returns `disks` if none is absent. Otherwise closes them and throws.
+  ///
+  /// @param removalAdvice tells the user what to do if the absent disk is permanently lost
   private static Disks requireAll(Disks disks, String removalAdvice) {
     Optional<DiskInfo> absent = disks.usage().disks().stream().filter(DiskInfo::absent).findFirst();
     if (absent.isPresent()) {
@@ -132,9 +138,10 @@ final class DiskSet {
   /// Opens the disks of a standalone node. If the catalog is missing, all disks must be present.
   Disks openStandalone() {
     home.refuseUnfinishedRestore();
+    // It counts as the first start only if the catalog's folder doesn't exist at all.
     return CatalogFolder.isMissingOrEmpty(home.catalog())
-        ? openAll(!Files.exists(home.catalog()))
-        : open(false);
+        ? openAll(/* firstStart= */ !Files.exists(home.catalog()))
+        : open(/* firstStart= */ false);
   }
 
   /// Opens the disks of a machine that is creating a new cluster. All must be present. Otherwise,
@@ -149,11 +156,12 @@ final class DiskSet {
   Disks openToRestore() {
     return requireAll(
         open(
-            true,
+            /* firstStart= */ true,
             new StoreOptions(Long.MAX_VALUE, options().segmentBytes(), options().headRoomBytes())),
         "restore into another home");
   }
 
+  /// Opens an existing disk, or returns empty if it isn't there. Never creates one.
   private Optional<DiskStore> reopen(Path folder, StoreOptions options) {
     return Failures.emptyOn(
         ErrorCode.NO_SUCH_FILE, () -> DiskStore.open(folder, home.node(), options, ids, clock));
@@ -216,8 +224,8 @@ final class DiskSet {
     }
   }
 
-  /// Permanently removes an absent disk. A home must always have its own disk, so that disk is
-  /// recreated instead.
+  /// Permanently removes an absent disk. If it is the home's own disk, which every home must have,
+  /// a new empty disk is created in its place.
   synchronized void remove(Disks disks, String path) {
     Path folder = HomeDisks.parsePath(path);
     if (!isAbsent(disks, folder)) {
@@ -243,6 +251,7 @@ final class DiskSet {
   }
 
   private static boolean isAbsent(Disks disks, Path folder) {
+    // First let each open disk notice whether its folder has vanished or been replaced.
     disks.disks().forEach(DiskStore::checkPresence);
     return disks.usage().disks().stream()
         .anyMatch(disk -> disk.absent() && Path.of(disk.path()).equals(folder));
@@ -257,6 +266,8 @@ final class DiskSet {
     return options(config);
   }
 
+  /// Returns the size limits for the node's disks. The headroom is space that ordinary writes must
+  /// leave free, and has a default if the configuration doesn't set a positive value.
   static StoreOptions options(NodeConfig config) {
     long headRoomBytes =
         config.headRoomBytes() > 0 ? config.headRoomBytes() : StoreOptions.DEFAULT_HEAD_ROOM;

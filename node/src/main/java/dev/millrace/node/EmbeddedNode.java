@@ -77,7 +77,10 @@ public final class EmbeddedNode implements Millrace {
   private static final StoragePolicy SYSTEM_POLICY = new StoragePolicy.Replicated(1);
 
   private final Home home;
+
+  /// The administrator token, which is stored in the home.
   private final HomeToken token;
+
   private final NodeConfig config;
   private final Closer closer;
   private final Duties duties;
@@ -88,14 +91,17 @@ public final class EmbeddedNode implements Millrace {
   private final NodeAdmin admin;
   private final MachineHealth health;
 
-  /// The catalog.
+  /// The catalog, which is the node's metadata database.
   private final Catalog records;
 
   private final MasterKeys keys;
   private final IdSource ids;
   private @Nullable AlertChannels alerts;
   private final MachineBackups backups;
+
+  /// Creates the endpoint for *volunteers*, which are PCs that lend CPU time to this node's jobs.
   private final Supplier<VolunteerEndpoint> newEndpoint;
+
   private final Supplier<Millrace> forCommand;
   private final NetworkSwitch network;
   private volatile Optional<ApiListener> api = Optional.empty();
@@ -121,7 +127,11 @@ public final class EmbeddedNode implements Millrace {
   /// `raft` is the catalog itself. `catalog` wraps it and counts its changes, so that the `copier`
   /// knows when to save a new copy of the catalog in the store.
   ///
+  /// At shutdown, a last round of maintenance frees garbage without the usual grace period. The
+  /// `SoleWriter` token asserts that this is safe, because no other process writes to the store.
+  ///
   /// @param settings settings that override those in `millrace.toml`
+  /// @param userNotices receives progress messages if the catalog is slow to open
   private EmbeddedNode(
       Home home,
       Map<String, String> settings,
@@ -185,7 +195,7 @@ public final class EmbeddedNode implements Millrace {
     closer.add(maintenance.start());
     this.jobs = balancer;
     this.records = catalog;
-    // Audit log entries bypass the change counter, or every read would trigger a catalog copy.
+    // Audit entries go to `raft`, uncounted. Otherwise every read would trigger a catalog copy.
     this.forCommand = () -> new LocalCommandAccess(this, raft, ids, clock);
     this.backups = closer.add(new MachineBackups(home, raft, store, content, config, ids, duties));
     this.admin =
@@ -299,7 +309,11 @@ public final class EmbeddedNode implements Millrace {
       service =
           closer.add(
               assembly.newService(
-                  this, this::publicUrl, files()::openChosen, backups.master(), false));
+                  this,
+                  this::publicUrl,
+                  /* shareLinkReads= */ files()::openChosen,
+                  backups.master(),
+                  /* inCluster= */ false));
       service.setS3Endpoint(config.s3Url());
       service
           .handlers()
@@ -326,6 +340,7 @@ public final class EmbeddedNode implements Millrace {
 
   @Override
   public <Q extends Record, A extends Record> A call(Operation<Q, A> operation, Q request) {
+    // `Caller.HOME` is the administrator who has direct access to the data directory.
     return service().as(Caller.HOME).call(operation, request);
   }
 
@@ -373,7 +388,7 @@ public final class EmbeddedNode implements Millrace {
     return admin;
   }
 
-  /// Returns the sandbox, guarded against a downgrade of its isolation level.
+  /// Returns the sandbox for users' programs, guarded against a downgrade of its isolation level.
   public Sandbox sandbox() {
     return runtime.guardedSandbox();
   }
@@ -387,6 +402,8 @@ public final class EmbeddedNode implements Millrace {
     return records;
   }
 
+  /// Returns a function that computes the active alerts from the previously active ones. Each map
+  /// goes from an alert's key to its message.
   UnaryOperator<Map<String, String>> alertRules() {
     return health.alerts(admin::nodes);
   }
@@ -416,6 +433,7 @@ public final class EmbeddedNode implements Millrace {
   /// registration is closed.
   Registration startDuties() {
     dutiesStarted = true;
+    // A node that keeps running has an SQL engine started and ready for the next query.
     runtime.enablePrestartedEngines();
     return Registration.of(
         health.start(),

@@ -30,10 +30,12 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/// Finds a cluster's gateways for a command, starting from the command's home (Millrace's data
-/// directory). The node that runs on the home comes first, followed by the addresses in the home's
-/// `gateways` file. If that file doesn't exist, the nodes that `millrace local` started in
-/// `local/1…N` are used.
+/// Finds the gateways (nodes that serve the API) through which a command can reach its cluster. The
+/// search starts from the command's *home*, which is Millrace's data directory:
+///
+/// - If the home has a `gateways` file, the node that runs on the home comes first, followed by the
+///   addresses in that file.
+/// - Otherwise, the gateways are the nodes that `millrace local` started in `local/1…N`.
 final class GatewayDiscovery {
   /// The folder that contains the homes created by `millrace local`.
   static final String LOCAL = "local";
@@ -44,6 +46,7 @@ final class GatewayDiscovery {
   private final Path folder;
   private final Consumer<String> warnings;
 
+  /// @param folder the command's home
   /// @param warnings receives warnings for the user
   GatewayDiscovery(Path folder, Consumer<String> warnings) {
     this.warnings = warnings;
@@ -61,15 +64,16 @@ final class GatewayDiscovery {
       return Optional.empty();
     }
     RemoteMillrace cluster = RemoteMillrace.ofCluster(this::gateways);
+    // Transfers of at least this size bypass the gateway, so `Long.MAX_VALUE` means that none do.
     long leastDirectBytes = shouldBypassGateway() ? DirectFiles.WORTHWHILE_BYTES : Long.MAX_VALUE;
     return Optional.of(
         cluster.with(new DirectFiles(cluster.files(), cluster.plans(), leastDirectBytes)));
   }
 
   /// Returns whether large files should bypass the gateway and be transferred directly to and from
-  /// storage nodes. The variable `MILLRACE_DIRECT` decides if it is set. Otherwise, the gateway is
-  /// bypassed unless it is on this machine, which is the case if it has a local socket. Through a
-  /// local gateway, the data crosses the network only once anyway.
+  /// storage nodes. If the variable `MILLRACE_DIRECT` is set, it decides. Otherwise, only a remote
+  /// gateway (one without a local socket) is bypassed. Through a gateway on this machine, the data
+  /// crosses the network only once anyway.
   private boolean shouldBypassGateway() {
     return switch (System.getenv(DIRECT)) {
       case null -> gateways().getFirst().socket().isEmpty();
@@ -95,6 +99,8 @@ final class GatewayDiscovery {
     return Files.exists(folder.resolve(GatewayList.NAME));
   }
 
+  /// Waits while the cluster is starting, up to the limit that `--wait` sets. The user is told
+  /// about the wait once.
   private void awaitStart(LockTimeout lockTimeout) {
     Clock clock = Clock.system();
     long startNanos = clock.nanoTime();
@@ -111,16 +117,17 @@ final class GatewayDiscovery {
     }
   }
 
-  /// Returns whether the command should wait for a cluster that is starting on this machine. In a
-  /// home with a list of gateways, that is so if a process has the home open, but no gateway is up
-  /// yet. With `millrace local`, it is so while the process in the file `local/starting` is alive.
+  /// Returns whether the command should wait for a cluster that is starting on this machine.
   private boolean isClusterStarting() {
     if (hasGatewayList()) {
+      // Wait if a process has the home open, but no gateway is up yet. Without an API token,
+      // waiting is pointless, because the command will fail anyway.
       return Files.exists(RunningNode.tokenFile(folder))
           && runningGateway(folder).isEmpty()
           && Home.holder(folder).isPresent()
           && !anyListens();
     }
+    // While `millrace local` starts its nodes, it keeps its process id in `local/starting`.
     try {
       long pid =
           Long.parseLong(Files.readString(folder.resolve(LOCAL).resolve("starting")).strip());
@@ -168,11 +175,15 @@ final class GatewayDiscovery {
     runningGateway(folder)
         .ifPresent(localGateway -> found.put(localGateway.address(), localGateway));
     for (URI address : GatewayList.read(folder)) {
+      // The `authority` file holds the cluster's CA certificate, and is saved on the first contact
+      // over HTTPS. Until then, a gateway on this machine is called without TLS.
       TlsChoice tls =
           Hosts.isLoopback(Endpoint.of(address).host()) && !Files.exists(authority)
               ? TlsChoice.PLAIN
               : AuthorityTrust.keptIn(authority, token, warnings);
-      found.putIfAbsent(address, new Gateway(address, Optional.empty(), token, false, tls));
+      found.putIfAbsent(
+          address,
+          new Gateway(address, /* socket= */ Optional.empty(), token, /* own= */ false, tls));
     }
     return List.copyOf(found.values());
   }
@@ -192,6 +203,6 @@ final class GatewayDiscovery {
   private Optional<Gateway> runningGateway(Path home) {
     return RunningNode.find(home)
         .filter(RunningNode::alive)
-        .map(node -> node.gateway(home, home.equals(folder)));
+        .map(node -> node.gateway(home, /* own= */ home.equals(folder)));
   }
 }

@@ -47,6 +47,9 @@ import java.util.function.Function;
 /// If it holds a login or belongs to a cluster, the command connects to that server or cluster.
 /// Otherwise the command uses the node that is running on the home, or starts one in this process
 /// if the home isn't in use.
+///
+/// This class also runs the commands that need the home to themselves, such as `millrace up` and
+/// the recovery of the catalog (the metadata database). [NodeAccess] documents each method.
 public final class HomeAccess implements NodeAccess {
   private final Clock clock;
 
@@ -63,19 +66,21 @@ public final class HomeAccess implements NodeAccess {
       }
     }
     if (leadsToCluster(home)) {
+      // `lockTimeout.told()` is the callback that shows messages while the command waits.
       Optional<Millrace> cluster = new GatewayDiscovery(home, lockTimeout.told()).open(lockTimeout);
       if (cluster.isPresent()) {
         return cluster.get();
       }
     }
-    // `Own` means that this process has opened the home itself. `lockTimeout.told()` is the
-    // callback that shows messages to the user while the command waits.
+    // `Own` means that the home was free, and this process has opened it. With `WHEN_ASKED`, its
+    // node resumes unfinished jobs only if the command submits a job or waits for one.
     return switch (HomeOpener.openOrFindNode(home, lockTimeout)) {
       case Found.Own(Home openedHome) ->
           EmbeddedNode.startInHome(
                   openedHome, Map.of(), Resume.WHEN_ASKED, clock, lockTimeout.told())
               .forCommand();
-      case Found.Running(RunningNode running) -> RemoteMillrace.of(running.gateway(home, true));
+      case Found.Running(RunningNode running) ->
+          RemoteMillrace.of(running.gateway(home, /* own= */ true));
     };
   }
 
@@ -93,6 +98,8 @@ public final class HomeAccess implements NodeAccess {
     return leadsToCluster(home) || RunningNode.find(home).filter(RunningNode::alive).isPresent();
   }
 
+  /// Makes an admin call to the cluster node that runs in this home, even if that node doesn't
+  /// serve the API. Returns empty if the home doesn't belong to a cluster node.
   @Override
   public <T> Optional<T> callAtLocalMember(Path home, Function<Admin, T> call) {
     return Files.exists(home.resolve(GatewayList.NAME)) && Enrollment.isMember(Home.cluster(home))
@@ -100,7 +107,8 @@ public final class HomeAccess implements NodeAccess {
         : Optional.empty();
   }
 
-  /// Checks for the login file without loading any class, because every command calls this method.
+  /// Whether the home has a login file. Every command calls this, so to save startup time it avoids
+  /// `Login.find`, which would load more classes.
   private static boolean isLoggedIn(Path home) {
     return Files.exists(home.resolve(Login.FILE));
   }
@@ -110,8 +118,8 @@ public final class HomeAccess implements NodeAccess {
     LoginHome.prepare(home, lockTimeout, clock);
   }
 
-  /// Updates the list of gateways in a home that is only a client of a cluster. A node's own home,
-  /// which has the file `home`, and a home with a login are left alone.
+  /// Updates the list of gateways in a home that is only a client of a cluster. It does nothing if
+  /// the home has a login, or belongs to a node, which is shown by a file named `home`.
   @Override
   public void refresh(Path home, Millrace open) {
     if (Files.exists(home.resolve(GatewayList.NAME))
@@ -145,6 +153,7 @@ public final class HomeAccess implements NodeAccess {
 
   @Override
   public int up(UpRequest requested, LockTimeout lockTimeout, Terminal terminal) {
+    // Start with the settings from environment variables, and let the request override them.
     Map<String, String> settings =
         new HashMap<>(Provisioning.read(terminal).requested().settings());
     settings.putAll(requested.settings());
@@ -208,7 +217,9 @@ public final class HomeAccess implements NodeAccess {
   @Override
   public BackupReader backup(String target, Map<String, String> variables, String recoveryKey) {
     return new HomeBackupReader(
-        new TargetSecrets(target, variables, BackupKey.parse(recoveryKey), List.of()), clock);
+        new TargetSecrets(
+            target, variables, BackupKey.parse(recoveryKey), /* earlierKeys= */ List.of()),
+        clock);
   }
 
   @Override
@@ -216,6 +227,10 @@ public final class HomeAccess implements NodeAccess {
     return HomeBackupReader.withKeysOf(home, target, clock);
   }
 
+  /// Recovers a cluster that has lost its quorum of masters (the nodes that replicate the catalog),
+  /// by making this home's node the only voting master.
+  ///
+  /// @return the cluster's new lineage, a number that increases with each recovery of its catalog
   @Override
   public long recoverMasters(Path folder, LockTimeout lockTimeout) {
     try (Home home = HomeOpener.openExclusively(folder, lockTimeout)) {

@@ -53,10 +53,12 @@ final class HomeBackupReader implements BackupReader {
   private final TargetSecrets source;
   private final Clock clock;
 
-  /// If `files` finds new damage, the command asks the store to verify the backup, so that the
-  /// store learns of the damage too. This is the percentage of the data that the store must read.
-  /// It is 0 if a note in the backup already lists all the damage, and otherwise 100. It is empty
-  /// if no new damage was found.
+  /// If [#files] finds new damage in the backup, the command asks the store to verify the backup,
+  /// so that the store learns of the damage too. This is the percentage of the data to verify:
+  ///
+  /// - empty if no new damage was found;
+  /// - 0 if the backup's damage note lists all the damage, so that the store will find it there;
+  /// - 100 otherwise, for example if this process may not update the note.
   private Optional<Integer> percentToVerify = Optional.empty();
 
   /// Forwards progress to a listener. Steps that report no byte counts repeat the latest counts.
@@ -82,12 +84,15 @@ final class HomeBackupReader implements BackupReader {
     }
   }
 
+  /// @param source the address and decrypted secrets of the backup target (a folder or bucket)
   HomeBackupReader(TargetSecrets source, Clock clock) {
     this.source = source;
     this.clock = clock;
   }
 
-  /// Opens a target with the master keys of a home, or of the first node of `millrace local`.
+  /// Opens a target whose secrets are encrypted with the store's master keys. The keys are looked
+  /// for in `local/1`, the first node of a cluster started with `millrace local`, and then in the
+  /// home itself.
   static HomeBackupReader withKeysOf(Path home, SealedTarget encryptedTarget, Clock clock) {
     MasterKeys keys =
         Stream.of(home.resolve(GatewayDiscovery.LOCAL).resolve("1"), home)
@@ -163,6 +168,7 @@ final class HomeBackupReader implements BackupReader {
       var ids = new IdSource(clock, new SecureRandom());
       var diskSet =
           new DiskSet(home, ConfigReader.read(folder.resolve("millrace.toml")), ids, clock);
+      // Build the catalog in a staging folder, discarding whatever an interrupted restore left.
       Path catalog = Home.restoring(folder).resolve("catalog");
       FolderTree.remove(catalog);
       HomeFiles.makePrivateFolder(catalog);
@@ -173,7 +179,10 @@ final class HomeBackupReader implements BackupReader {
         StorageNodes nodes = new LocalStorageNodes(new StorageNode(home.node(), disks));
         var local =
             new StoreRestore.LocalDisks(
-                new StorageVolumes(home.node(), disks, nodes, _ -> false), nodes);
+                new StorageVolumes(home.node(), disks, nodes, /* isScrubOverdue= */ _ -> false),
+                nodes);
+        // A standalone store gets its file data now. For a cluster, no disks are passed, because
+        // the data is copied later, after the cluster's machines have joined.
         report =
             restore.restoreInto(
                 new StoreRestore.Destination(
@@ -199,8 +208,9 @@ final class HomeBackupReader implements BackupReader {
     }
   }
 
-  /// Rejects a home that already contains a store. Keys or a disk count as a store even without a
-  /// catalog, unless an unfinished restore left them behind.
+  /// Rejects a home that already contains a store, or belongs to a cluster. Keys or a disk count as
+  /// a store even without a catalog, unless an unfinished restore left them behind. It also fails
+  /// if master keys are set in the environment.
   private static void requireEmpty(Path home) {
     Predicate<String> has = name -> Files.exists(home.resolve(name));
     if (Stream.of("catalog", "cluster", GatewayList.NAME, GatewayDiscovery.LOCAL).anyMatch(has)

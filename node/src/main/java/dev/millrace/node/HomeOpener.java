@@ -37,8 +37,13 @@ final class HomeOpener {
   private final LockTimeout lockTimeout;
   private final Clock clock = Clock.system();
   private final long begunNanos = clock.nanoTime();
+
+  /// A node whose address the last check found in the home, but whose process wasn't visible.
   private @Nullable RunningNode previouslySeenNode;
+
+  /// The node that `nodeRuns` has confirmed to be running on the home.
   private @Nullable RunningNode running;
+
   private boolean waitAnnounced;
 
   private HomeOpener(Path folder, LockTimeout lockTimeout) {
@@ -54,8 +59,8 @@ final class HomeOpener {
     return new HomeOpener(folder, lockTimeout).openOrFindNode();
   }
 
-  /// Opens the home for this process alone. Fails if a node is running on it or if it contains a
-  /// login.
+  /// Opens the home for this process alone. Fails if a node is running on it, or if the home is
+  /// logged in to a remote server (`millrace login`).
   ///
   /// @throws MillraceException as [#openOrFindNode], and HOME_IN_USE immediately if a node is
   ///   running
@@ -68,10 +73,13 @@ final class HomeOpener {
   }
 
   private Found openOrFindNode() {
+    // Every home contains a file named `home`. Without it, check that the folder can become one.
+    // `told()` is the callback that shows a message to the user.
     if (!Files.isRegularFile(folder.resolve("home"))) {
       HomeFolderCheck.prepare(folder, lockTimeout.told());
     }
     IdSource ids = new IdSource(clock, new SecureRandom());
+    // The result is empty if another process has the home open.
     Optional<Home> home = Home.open(folder, ids);
     BooleanSupplier keepWaiting = () -> !nodeRuns() && withinLimit();
     while (home.isEmpty() && keepWaiting.getAsBoolean()) {
@@ -88,10 +96,10 @@ final class HomeOpener {
 
   /// Returns whether the home contains the address of a running node.
   ///
-  /// The node's process may be invisible to this process, so a process that appears to be gone
-  /// proves nothing. However, any process that opens the home deletes the address that a killed
-  /// node left behind. If the same address is found in two successive checks, it therefore belongs
-  /// to a running node.
+  /// An address counts at once if the node's process is visibly alive. Otherwise the node was
+  /// either killed, or is running but invisible from here. A second check tells the two apart,
+  /// because whoever has the home open deletes the address that a killed node left behind. An
+  /// address that is still there at the next check therefore belongs to a running node.
   private boolean nodeRuns() {
     Optional<RunningNode> found = RunningNode.find(folder);
     if (found.isPresent() && (found.get().alive() || found.get().equals(previouslySeenNode))) {
@@ -121,6 +129,7 @@ final class HomeOpener {
     return true;
   }
 
+  /// Describes the process that has the home open, for messages.
   private String holder() {
     return Home.holder(folder).map(Object::toString).orElse("another command");
   }

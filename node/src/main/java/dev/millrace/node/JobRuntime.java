@@ -53,9 +53,15 @@ final class JobRuntime implements AutoCloseable {
   private final IdSource ids;
   private final Clock clock;
   private final int slots;
+
+  /// The memory and cores that jobs' commands may reserve on this node.
   private final Resources capacity;
+
   private final Plugins plugins;
+
+  /// Disk space for commands' temporary files.
   private final EncryptedScratch scratch;
+
   private final BubblewrapSandbox sandbox;
 
   /// Wraps `sandbox`, and refuses to run programs if its isolation level has dropped.
@@ -73,11 +79,14 @@ final class JobRuntime implements AutoCloseable {
   /// Unpacked conda environments, venvs and container images.
   private final Environments environments;
 
+  /// Stops the background tasks that this class has started.
   private final Closer maintenance = new Closer();
+
+  /// Lists the worker's current tasks. The list is empty until a worker has started.
   private volatile Supplier<List<TaskStatus>> tasks = List::of;
 
   /// Tests whether a file version is still in the store, so that local copies of deleted versions
-  /// can be removed. Until a worker has started, there are no cached copies to check.
+  /// can be removed. The initial value is a placeholder, which is replaced when a worker starts.
   private volatile Predicate<ObjectRef> isStored = _ -> false;
 
   /// Tests at shutdown whether a cached environment image is still in the store, in which case it
@@ -106,6 +115,8 @@ final class JobRuntime implements AutoCloseable {
     this.guardedSandbox = new DowngradeGuard(sandbox, home.folder().resolve("sandbox-level"));
     this.views = new Views(sandbox, new FuseMountFailure(home)::save);
     this.waitingProcesses = new WaitingProcesses(sandbox, views);
+    // Clean up after an earlier process that was killed. If it left sandbox files behind, it may
+    // also have left a mount.
     if (sandbox.removeLeftovers()) {
       views.removeLeftovers();
     }
@@ -171,6 +182,8 @@ final class JobRuntime implements AutoCloseable {
     // changes.
     worker.advertise(
         capabilities(), () -> Long.highestOneBit(home.folder().toFile().getUsableSpace()));
+    // The capabilities include the result of the sandbox's self-test. If the test hasn't run yet,
+    // `report()` runs it, here in the background.
     maintenance.add(
         duties.start(
             Duty.SANDBOX_TEST,
@@ -186,7 +199,8 @@ final class JobRuntime implements AutoCloseable {
     return programs(Instructions.load());
   }
 
-  /// Tests the sandbox again and returns the report that `doctor` shows.
+  /// Tests the sandbox again, as well as FUSE mounts, and returns the report that `millrace doctor`
+  /// shows.
   SandboxReport checkup() {
     SandboxReport report = guardedSandbox.flagDowngrade(sandbox.retest());
     return new SandboxReport(
@@ -200,7 +214,8 @@ final class JobRuntime implements AutoCloseable {
 
   /// The balancer of a standalone node.
   ///
-  /// @param host the workers that act for volunteers (PCs that contribute spare CPU time)
+  /// @param host hosts the proxy workers, which represent volunteers (PCs that contribute spare CPU
+  ///   time) to the balancer
   record Local(Balancer balancer, ProxyWorkers host) {}
 
   /// Starts a balancer together with a worker on this node. The balancer hasn't resumed any jobs
@@ -215,7 +230,9 @@ final class JobRuntime implements AutoCloseable {
     var workers = new LocalWorkers();
     var _ = workers.add(worker);
     Balancer balancer =
-        closer.add(new Balancer(catalog, JobContent.of(content), workers, programs, 0, ids, clock));
+        closer.add(
+            new Balancer(
+                catalog, JobContent.of(content), workers, programs, /* epoch= */ 0, ids, clock));
     balancer.admitVolunteers(new VolunteerRecords(catalog));
     balancer.followSandboxPolicy(new StoredSandboxPolicy(catalog));
     return new Local(balancer, new ProxyWorkers(programs, data, workers::add, clock));

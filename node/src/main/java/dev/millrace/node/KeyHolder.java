@@ -34,21 +34,31 @@ import java.nio.file.Path;
 import java.util.function.ObjLongConsumer;
 
 /// Holds a cluster node's master keys, which encrypt the key of each file, and the components that
-/// use them to read and write files. Only masters (the nodes that replicate the catalog) and
-/// gateways (the nodes that serve the API) have a key holder. Thread-safe.
+/// use them to read and write files. Thread-safe.
+///
+/// Only two kinds of node have a key holder: *masters*, which replicate the catalog (the metadata
+/// database) and elect a leader, and *gateways*, which serve the API. Storage nodes hold the files
+/// as encrypted *chunks*.
 final class KeyHolder {
   private final NodeContext context;
   private final NodeNetwork network;
   private final StorageRole storage;
   private final Path tokenFile;
   private final MasterKeys keys;
+
+  /// Keeps `keys` in sync with the leader's, and carries out key rotations.
   private final ClusterKeys keySync;
+
   private final RemoteCatalog catalog;
+
+  /// Asks the leader for volumes (groups of chunks on the same nodes) that can be written to.
   private final VolumeLeases leases;
+
   private final EncryptedContentStore content;
   private volatile BearerToken token;
 
-  /// Opens the master keys, fetching them from the leader if the home has none.
+  /// Opens the master keys. If they are neither in the node's data directory (its *home*) nor in
+  /// the environment variable `MILLRACE_MASTER_KEYS`, they are fetched from the leader.
   ///
   /// @throws dev.millrace.base.MillraceException UNAVAILABLE or TIMEOUT if the leader is needed but
   ///   can't be reached. In that case nothing has been started
@@ -92,6 +102,7 @@ final class KeyHolder {
   private synchronized void publishToken() {
     BearerToken current = BearerToken.of(keys.apiToken());
     token = current;
+    // `shownBy` tests whether an `Authorization` header contains the token that was read.
     if (!Files.exists(tokenFile) || !BearerToken.read(tokenFile).shownBy(current.authorization())) {
       current.write(tokenFile);
     }
@@ -117,6 +128,9 @@ final class KeyHolder {
     return new TokenSecret(mastersSecret, masterKey, keys.chunkTokenSalt(masterKey));
   }
 
+  /// Creates the task that rotates the master key while this node is the leader.
+  ///
+  /// @param register the catalog's record of which master key is in use
   KeyRotationTask rotation(LeadershipTerm term, KeyRegister register) {
     return new KeyRotationTask(term.catalog(), keys, () -> keySync.rotate(register));
   }
@@ -125,7 +139,7 @@ final class KeyHolder {
   /// node as leader.
   ///
   /// @param requirePrimaryBalancer throws unless the given node is the primary balancer (the active
-  ///   job scheduler) with the given epoch
+  ///   job scheduler) with the given epoch, a number that is higher for each new primary
   JobKeyServer jobKeyServer(LeadershipTerm term, ObjLongConsumer<NodeId> requirePrimaryBalancer) {
     var secrets =
         new JobKeyServer.Secrets(
@@ -140,14 +154,16 @@ final class KeyHolder {
         context.duties());
   }
 
-  /// Recovers a file version that exists only in an old catalog that has been replaced. Its chunks
-  /// are read from whichever nodes still have them, and stored as a new file in `bucket`.
+  /// Recovers a file version that was lost when the catalog was replaced, and that only the old
+  /// catalog knows. Its chunks are read from whichever nodes still have them, and stored as a new
+  /// file in `bucket`.
   void recoverVersion(StoredVersion version, BucketName bucket) {
     if (ErasedList.hasVersion(catalog, version.id())) {
       return; // The version was erased on purpose.
     }
-    // Read without the current catalog. A stand-in catalog reports every volume as being on one
-    // node, and that node's chunk service is replaced by one that asks all storage nodes.
+    // The current catalog may not know which nodes hold these chunks, so read without it. A
+    // stand-in catalog reports that they are all on one node. Requests for that node go to
+    // `chunks`, which asks all storage nodes.
     AnyNodeChunks chunks = new AnyNodeChunks(network.membership(), network.peers());
     Catalog standInCatalog = new DiskCatalog(chunks.node());
     var oldContent =
@@ -159,11 +175,15 @@ final class KeyHolder {
             context.ids(),
             context.clock(),
             storage.contentPool());
-    new LostFiles(oldContent, new LocalFiles(catalog, content, leases, context.ids(), _ -> {}))
+    new LostFiles(
+            oldContent,
+            new LocalFiles(catalog, content, leases, context.ids(), /* onFullDownload= */ _ -> {}))
         .store(version, bucket);
   }
 
-  /// Returns the components with which the leader erases files, using the catalog of its term.
+  /// Returns the components with which the leader erases (permanently removes) files.
+  ///
+  /// @param termCatalog the leader's access to the catalog during its current term
   EraseParts eraseParts(Catalog termCatalog) {
     return new EraseParts(termCatalog, content, keys, context.ids(), context.clock());
   }

@@ -59,14 +59,17 @@ import org.jspecify.annotations.Nullable;
 /// They are stopped when the leader's term ends.
 final class MasterRole implements AutoCloseable {
 
+  /// A permanent reminder in the cluster's status. It doesn't make the cluster unhealthy.
   private static final Problem KEEP_KEYS =
       new Problem(
           "the files can't be read without the master keys",
           "back up the 'keys' and 'cluster' folders from a master's home, and update that backup after 'millrace key rotate'",
-          true);
+          /* reminder= */ true);
 
   private final NodeContext context;
   private final NodeNetwork network;
+
+  /// Holds the master keys, and the components that use them to read and write files.
   private final KeyHolder keyHolder;
 
   private final PeerApi api;
@@ -200,7 +203,7 @@ final class MasterRole implements AutoCloseable {
   private void copyAlertSettings() {
     if (raft.storedFormat() >= FeatureFormat.RELEASE_07) {
       alerts.copyConfiguredSettings(
-          node ->
+          /* isMaster= */ node ->
               network.membership().map().with(Role.MASTER).stream()
                   .anyMatch(master -> master.id().toString().equals(node)),
           context.clock(),
@@ -208,7 +211,8 @@ final class MasterRole implements AutoCloseable {
     }
   }
 
-  /// Records the catalog's format version in the data directory, so that older releases reject it.
+  /// Records the catalog's format version in the data directory (the *home*), so that older
+  /// releases refuse to open that directory.
   private void raiseHomeFormat() {
     context.home().raiseFormat(raft.storedFormat());
   }
@@ -223,6 +227,7 @@ final class MasterRole implements AutoCloseable {
       Closer diskUsers = parts.add(new Closer());
       CountedTerm term = new CountedTerm(newTerm, new CountedCatalog(newTerm.catalog()));
       Duties duties = context.duties().withCatalog(term.catalog());
+      // New ids must sort after the existing ones, even if this node's clock is behind.
       context.ids().startAfter(raft.lastId());
       HomeTime time = context.clock().homeTime();
       CatalogCopier copier = copier(term, time);
@@ -333,8 +338,8 @@ final class MasterRole implements AutoCloseable {
     parts.add(keyHolder.jobKeyServer(term, balancers::requirePrimary));
     return new LeaderAdmin(
         term,
-        nodes,
-        nodes,
+        /* memberRegistry= */ nodes,
+        /* credentials= */ nodes,
         volumes,
         raft.voters(),
         new LeaderAdmin.Controllers(monitors, balancers),
@@ -363,6 +368,8 @@ final class MasterRole implements AutoCloseable {
               copier.expedite();
               replacementBarrier.awaitMasters(old);
             });
+    // `displacedPolicies` maps each volume to the policies that it can't meet. An empty map means
+    // that nothing is rewritten.
     return context
         .duties()
         .start(
@@ -376,7 +383,8 @@ final class MasterRole implements AutoCloseable {
 
   /// Creates the task that backs up the catalog into the volumes when the catalog has changed. The
   /// change count is the sum of the leader's own commands and the commands that it serves for other
-  /// nodes. The task itself uses the unwrapped term's catalog, whose commands aren't counted.
+  /// nodes. The task itself uses the unwrapped term's catalog, whose commands aren't counted, so
+  /// that storing one backup doesn't trigger the next.
   private CatalogCopier copier(CountedTerm term, HomeTime time) {
     return new CatalogCopier(
         new CatalogCopier.Places(raft, term.term().catalog(), keyHolder.content(), context.ids()),

@@ -26,20 +26,35 @@ import java.util.function.Supplier;
 /// Implements the administration API for a standalone node: its disks, integrity checks, key
 /// rotation and sandbox self-test.
 final class NodeAdmin implements Admin {
+  /// A standalone node plays every role that a cluster divides among its nodes.
   private static final List<String> ROLES =
       List.of("master", "storage", "worker", "balancer", "gateway");
 
   private final NodeId node;
+
+  /// Adds disks to `disks`, and removes them from it.
   private final DiskSet diskSet;
+
+  /// The node's open disks. Calls to them go through `DiskThreads`, which uses platform threads,
+  /// because a hung disk would block a virtual thread's carrier.
   private final Disks disks;
+
   private final Tasks tasks;
+
+  /// The number of job tasks that the node can run at once.
   private final int slots;
+
+  /// The address to report. It is `embedded` until [#setAddress] is called.
   private volatile String address = "embedded";
 
   /// The maintenance tasks that an administrator can start.
   ///
+  /// @param scrubber reads and verifies all stored chunks
   /// @param catalogCheck reads and verifies the catalog's tables; throws CORRUPT_CATALOG
+  /// @param rotation rotates the master key
   /// @param checkup runs the self-test of the sandbox in which users' commands run
+  /// @param sandbox reports the sandbox's isolation level. If that level has dropped, it refuses
+  ///   programs until an administrator accepts the lower level
   /// @param ledger implements [Admin#ledger], the report on under-replicated and lost files. Its
   ///   argument says whether to wait for a fresh count
   record Tasks(
@@ -116,6 +131,7 @@ final class NodeAdmin implements Admin {
     return tasks.scrubber().scrubAll();
   }
 
+  /// Runs the sandbox's self-test, and converts its report to the API's form.
   @Override
   public Checkup doctor() {
     SandboxReport report = tasks.checkup().get();
@@ -132,6 +148,7 @@ final class NodeAdmin implements Admin {
         report.level());
   }
 
+  /// Returns the sandbox's isolation level, or empty if its self-test didn't pass (`complete`).
   @Override
   public Optional<SandboxLevel> sandboxLevel() {
     return Optional.of(tasks.sandbox().report())

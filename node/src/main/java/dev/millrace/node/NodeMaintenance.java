@@ -47,20 +47,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Runs a standalone node's maintenance: collecting garbage, deleting orphaned chunks, scrubbing,
-/// copying the catalog and deleting old results. Each task is a `Duty`, and runs on a background
-/// thread while the node is up.
+/// copying the catalog and deleting old results. Each task has a `Duty` constant, under which its
+/// outcome is reported, and runs on a background thread while the node is up.
 ///
-/// A data directory (home) may only ever be opened for short commands, which leave the background
-/// tasks no time to run. A final round of maintenance therefore runs at shutdown, when nothing
-/// reads or writes any more.
+/// Some users never start a long-running node. Each of their commands opens the data directory
+/// (home) and soon closes it again, which leaves the background tasks no time to run. A final round
+/// of maintenance therefore runs at shutdown, when no client reads or writes any more.
 final class NodeMaintenance {
   private static final Logger LOG = LoggerFactory.getLogger(NodeMaintenance.class);
 
   /// The parts that need maintenance.
   ///
   /// @param catalog the catalog that all parts of the node share
-  /// @param own direct access to the same catalog, for the final round, after `catalog` has been
-  ///   closed to writers
+  /// @param own the underlying catalog that `catalog` wraps. The final round writes to it directly,
+  ///   after the wrapper has been closed to writers
   /// @param time decides when data expires
   record Parts(
       Home home,
@@ -124,6 +124,7 @@ final class NodeMaintenance {
     return threads;
   }
 
+  /// Creates the task that finishes permanent deletions (erasures) that were interrupted.
   private PendingErasures erasures() {
     return new PendingErasures(
         new EraseParts(parts.catalog(), parts.content(), parts.keys(), ids, clock));
@@ -164,7 +165,8 @@ final class NodeMaintenance {
             }));
   }
 
-  /// Deletes expired data.
+  /// Deletes expired file versions, including job results. It spares the inputs of unfinished jobs,
+  /// and the scripts and tools (*shipped files*) that automation rules need for their commands.
   ///
   /// @return false if the catalog doesn't support the expiry index yet
   private static boolean expire(Catalog catalog, HomeTime time, NodeConfig config, IdSource ids) {
@@ -208,9 +210,9 @@ final class NodeMaintenance {
     }
   }
 
-  /// Runs the last tasks that write to the catalog, and then closes it to writers. The first task
-  /// finishes pending erasures. The second runs once a day, and records the contents of folders
-  /// that were sent with `--ship`.
+  /// Runs the last two tasks that write through `parts.catalog()`, and then closes it to writers.
+  /// The first task finishes pending erasures. The second runs once a day, and records which files
+  /// are in the folders that jobs sent along with `--ship`, so that an erasure can find copies.
   ///
   /// Both tasks report their outcome as `Duty.ERASURES`. The second is therefore skipped if the
   /// first failed, because its success would hide that failure.
@@ -226,9 +228,9 @@ final class NodeMaintenance {
     }
   }
 
-  /// Runs the part of the final round that follows closing the catalog to writers. Job indexing,
-  /// retention and the sweep for orphaned chunks run once a day. Garbage collection and the catalog
-  /// copy also run whenever this process has changed the catalog.
+  /// Runs the rest of the final round, using `directCatalog` because the shared wrapper is closed
+  /// to writers by now. All of these tasks run once a day. Garbage collection and the catalog copy
+  /// also run whenever this process has changed the catalog.
   private void finishRound(SoleWriter soleWriter, Catalog directCatalog) {
     boolean daily = parts.time().isDailyCleanupDue();
     boolean changed = daily || parts.catalog().changeCount() > 0;

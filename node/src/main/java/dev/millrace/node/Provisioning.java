@@ -47,8 +47,9 @@ record Provisioning(StartVariables requested, Terminal terminal) {
     requested
         .buckets()
         .forEach(it -> attempt("MILLRACE_DEFAULT_BUCKETS", () -> buckets.createIfMissing(it)));
-    // If Millrace was started as `minio server FOLDER`, each subfolder becomes a bucket. The S3
-    // server repeats the check before it lists or removes buckets, or reports one as missing.
+    // Millrace can be started in place of MinIO, as `minio server FOLDER`. Each subfolder then
+    // becomes a bucket. The S3 server looks for new subfolders again before it lists or removes
+    // buckets, or reports one as missing.
     requested
         .inPlaceOfMinio()
         .ifPresent(folder -> {
@@ -73,7 +74,8 @@ record Provisioning(StartVariables requested, Terminal terminal) {
   ///
   /// - A key from `MINIO_ACCESS_KEY`, because applications also use that variable. This restriction
   ///   doesn't apply if Millrace was started in place of `minio server`.
-  /// - MinIO's default key. It is publicly known, so it also can't be used to sign in.
+  /// - MinIO's default key. It is publicly known, so its secret also doesn't become the
+  ///   administrator's password for the console.
   private void setRoot(FrontendService service, StartVariables.RootKey key) {
     if (key.origin() == Origin.ACCESS_KEY
         && requested.inPlaceOfMinio().isEmpty()
@@ -90,7 +92,8 @@ record Provisioning(StartVariables requested, Terminal terminal) {
       return;
     }
     List<AccessKey> before = keys(service);
-    User root = service.setRoot(key.accessKey(), key.secretKey(), !isMinioDefaultKey);
+    User root =
+        service.setRoot(key.accessKey(), key.secretKey(), /* signsIn= */ !isMinioDefaultKey);
     reportRevokedKeys(before, keys(service));
     print(
         "The administrator '%s' has the S3 key from %s%s"

@@ -42,6 +42,9 @@ import java.util.stream.Stream;
 /// - [#restore] loads one of the backup copies of the catalog that are stored in the volumes.
 /// - [#rebuild] is the last resort, and creates a catalog from the headers of the stored chunks.
 /// - [#undo] brings back a catalog that an earlier recovery replaced.
+///
+/// *Chunks* are the encrypted pieces of files, and *volumes* are the containers on the node's disks
+/// that hold them. Only a standalone node can be recovered with a session.
 final class RecoverySession implements AutoCloseable {
   private final Closer closer = new Closer();
   private final Home home;
@@ -68,7 +71,7 @@ final class RecoverySession implements AutoCloseable {
     Disks disks =
         closer.add(
             new DiskSet(home, ConfigReader.read(home.folder().resolve("millrace.toml")), ids, clock)
-                .openAll(false));
+                .openAll(/* firstStart= */ false));
     this.parts = parts(home, disks, keys, clock);
   }
 
@@ -77,7 +80,10 @@ final class RecoverySession implements AutoCloseable {
     SecureRandom random = new SecureRandom();
     IdSource ids = new IdSource(clock, random);
     StorageNodes nodes = new LocalStorageNodes(new StorageNode(home.node(), disks));
-    VolumeService volumes = new StorageVolumes(home.node(), disks, nodes, _ -> false);
+    VolumeService volumes =
+        new StorageVolumes(home.node(), disks, nodes, /* isScrubOverdue= */ _ -> false);
+    // The last two components keep a restore from undoing revocations and erasures (permanent
+    // removals of files) that happened after the restored state.
     return new RecoveryParts(
         disks,
         new RecoveryCodec(keys),
@@ -100,6 +106,8 @@ final class RecoverySession implements AutoCloseable {
   /// restored catalog. Otherwise, access is suspended in the restored catalog.
   ///
   /// @param next the restored catalog
+  /// @param newest the catalog that is being replaced, which has the latest revocations
+  /// @return a note for the user about what happened to accounts, credentials and links, if any
   private static Optional<String> keepRevocations(Catalog next, Optional<Catalog> newest) {
     var access = new RestoredAccess(next, StoredKinds.all());
     return newest.isPresent() ? access.copyAccessFrom(newest.get()) : access.suspend();
@@ -124,10 +132,13 @@ final class RecoverySession implements AutoCloseable {
   /// @param upTo the moment whose state to restore, or empty for the latest state
   CatalogReport restore(Optional<Instant> upTo) {
     // The last two constructor arguments only matter in a cluster.
-    CatalogRecovery.Restored restored = new CatalogRecovery(parts, 0, () -> {}).restore(upTo);
+    CatalogRecovery.Restored restored =
+        new CatalogRecovery(parts, /* clusterLineage= */ 0, /* fetchUntaggedCopies= */ () -> {})
+            .restore(upTo);
     List<String> notes = notes(restored);
     notes.add(keptStateNote);
     afterCatalogReplaced();
+    // Report a failure for each backup copy that was needed but couldn't be restored (`lacking`).
     return new CatalogReport(
         figures(restored),
         notes,
@@ -138,7 +149,8 @@ final class RecoverySession implements AutoCloseable {
             .toList());
   }
 
-  /// Returns the named numbers to show in the report of a restore.
+  /// Returns the named numbers to show in the report of a restore. A restore loads a *checkpoint*
+  /// (a full copy of the catalog), and then applies the log entries that follow it.
   static List<Figure> figures(CatalogRecovery.Restored restored) {
     return List.of(new Figure("changes after the checkpoint", restored.entries()));
   }
@@ -155,6 +167,7 @@ final class RecoverySession implements AutoCloseable {
               .formatted(restored.disagreeing()));
     }
     restored.access().ifPresent(notes::add);
+    // These are damaged backup copies that the restore could do without.
     restored.passedOver().forEach(why -> notes.add("not needed: " + why));
     return notes;
   }
@@ -165,6 +178,7 @@ final class RecoverySession implements AutoCloseable {
     List<String> notes = new ArrayList<>();
     notes.add(
         "these can't be recovered from the chunks: deletions, copies by reference, files of up to 4 KiB, users' metadata, jobs, empty buckets, accounts, links");
+    // `left` counts the items that only the replaced catalog had, if that catalog was readable.
     rebuilt
         .left()
         .ifPresent(left ->
@@ -180,7 +194,7 @@ final class RecoverySession implements AutoCloseable {
             new Figure("incomplete", rebuilt.incomplete()),
             new Figure("unreadable", rebuilt.unreadable())),
         notes,
-        List.of());
+        /* failures= */ List.of());
   }
 
   /// @param replaced the folder name of the catalog to bring back, or empty for the most recently
@@ -204,6 +218,7 @@ final class RecoverySession implements AutoCloseable {
   }
 
   private void afterCatalogReplaced() {
+    // Record the new catalog's data format, so that older releases refuse to open the home.
     home.raiseFormat(CatalogFolder.FORMAT);
     // The daily cleanup deletes the chunks that the catalog doesn't know. Marking it as done
     // postpones it by a day, during which the recovery can be undone.

@@ -31,8 +31,12 @@ final class S3Listener implements AutoCloseable {
   private final int defaultPort;
   private final boolean defaultPortTaken;
 
+  /// Starts the endpoint.
+  ///
+  /// @param binding the HTTP API's addresses and settings, which include those for S3
+  /// @param service executes the S3 requests
   /// @param defaultPort the port to try first if `s3.port` is not set
-  /// @param onResponse called for each response; see [S3Server.Monitoring]
+  /// @param onResponse receives the operation name and HTTP status of each response
   /// @throws MillraceException UNAVAILABLE if `s3.port` is set and can't be bound
   S3Listener(
       ApiListener.Binding binding,
@@ -40,6 +44,7 @@ final class S3Listener implements AutoCloseable {
       FrontendService service,
       int defaultPort,
       ObjIntConsumer<String> onResponse) {
+    // The health check runs as the node's built-in administrator, `Caller.HOME`.
     var check = new AvailabilityCheck(service.as(Caller.HOME), Clock.system());
     var monitoring = new S3Server.Monitoring(probe -> passesHealthProbe(probe, check), onResponse);
     this.binding = binding;
@@ -54,7 +59,7 @@ final class S3Listener implements AutoCloseable {
         throw new MillraceException(e.code(), "s3.port: " + e.getMessage(), e);
       }
       // The default port is taken, so let the operating system choose a free one.
-      started = start(binding, 0, certificates, service, monitoring);
+      started = start(binding, /* port= */ 0, certificates, service, monitoring);
     }
     this.server = started;
     this.defaultPortTaken = port.isEmpty() && server.port() != defaultPort;
@@ -100,6 +105,8 @@ final class S3Listener implements AutoCloseable {
         monitoring);
   }
 
+  /// Answers one of MinIO's health checks, which load balancers call. `MAINTENANCE` asks whether
+  /// the store would keep working without this node.
   private static boolean passesHealthProbe(HealthProbe probe, AvailabilityCheck check) {
     return switch (probe) {
       case LIVE -> true;
@@ -110,7 +117,8 @@ final class S3Listener implements AutoCloseable {
     };
   }
 
-  /// Enables or disables network access along with the API, unless `s3.host` is set.
+  /// Opens the endpoint to other computers, or closes it, when the user switches the node's network
+  /// access. Does nothing if the setting `s3.host` fixes the address.
   ///
   /// @param address the address to give to clients, or empty to listen only on loopback
   void listenOnNetwork(Optional<String> address) {

@@ -3,9 +3,10 @@ package dev.millrace.plugin;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/// The declaration of an option, for example `--level 3` or `-l`. A word before the inputs, for
-/// example the pattern of `grep`, is declared in the same way. Millrace checks the arguments
-/// against these declarations, and uses them for help, completion and error messages.
+/// Declares a command-line option of a plug-in's program, such as `--level 3` or `-l`. A positional
+/// argument before the inputs, such as the pattern of `grep`, is called a *word* and is declared in
+/// the same way. Millrace checks the arguments against these declarations, and uses them for help,
+/// completion and error messages.
 ///
 /// ```java
 /// Option.number("level", 1, 19, "How small the answer gets").usual("3")
@@ -17,7 +18,9 @@ import java.util.regex.Pattern;
 /// @param letter the short name, which people type after one hyphen; may be empty
 /// @param called the name of the value in help texts, for example `1..19` or `CHAR`; empty for a
 ///   flag
-/// @param usual the default, used when the option is not given; may be empty
+/// @param value the type of the value
+/// @param use whether the option is optional, required, repeatable or positional
+/// @param usual the default value, used when the option is not given; empty if there is none
 /// @param description what the option does; one line of up to 200 characters
 public record Option(
     String name,
@@ -50,7 +53,7 @@ public record Option(
     record Text() implements Value {}
   }
 
-  /// How often the option may be given.
+  /// Whether the option must be given, may be repeated, or is positional.
   public enum Use {
     /// The option may be omitted. If it is given several times, the last value is used.
     OPTIONAL,
@@ -88,27 +91,49 @@ public record Option(
 
   /// Declares an option without a value.
   public static Option flag(String name, String description) {
-    return new Option(name, "", "", new Value.Flag(), Use.OPTIONAL, "", description);
+    return new Option(
+        name,
+        /* letter= */ "",
+        /* called= */ "",
+        new Value.Flag(),
+        Use.OPTIONAL,
+        /* usual= */ "",
+        description);
   }
 
   /// Declares an option with a whole number from `least` to `most`.
   public static Option number(String name, int least, int most, String description) {
     String called = most == Integer.MAX_VALUE ? "N" : least + ".." + most;
     Value value = new Value.Range(least, most);
-    return new Option(name, "", called, value, Use.OPTIONAL, "", description);
+    return new Option(
+        name, /* letter= */ "", called, value, Use.OPTIONAL, /* usual= */ "", description);
   }
 
   /// Declares an option with one of `words` as its value.
   public static Option choice(String name, List<String> words, String description) {
     Value value = new Value.Choice(words);
-    return new Option(name, "", String.join("|", words), value, Use.OPTIONAL, "", description);
+    return new Option(
+        name,
+        /* letter= */ "",
+        /* called= */ String.join("|", words),
+        value,
+        Use.OPTIONAL,
+        /* usual= */ "",
+        description);
   }
 
   /// Declares an option with any text as its value.
   ///
   /// @param called the name of the value in help texts, in capitals: `CHAR`
   public static Option text(String name, String called, String description) {
-    return new Option(name, "", called, new Value.Text(), Use.OPTIONAL, "", description);
+    return new Option(
+        name,
+        /* letter= */ "",
+        called,
+        new Value.Text(),
+        Use.OPTIONAL,
+        /* usual= */ "",
+        description);
   }
 
   /// Returns a copy with this short name.

@@ -7,9 +7,10 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/// A test harness that runs a call on in-memory inputs, without a node. A node may cut the inputs
-/// at many different positions. With this class, your test chooses the positions, and checks that
-/// the result is always the same.
+/// A test harness that runs a plug-in's [Call] on in-memory inputs, without a node. A node cuts the
+/// inputs into *pieces*, runs the call on each, and combines the results. The cuts can fall at many
+/// different positions. With this class, your test chooses the positions, and checks that the
+/// result is always the same.
 ///
 /// ```java
 /// Rehearsal tally = Rehearsal.of(new TallyCall(1, ',')).with("a", "x,1\ny,2\nx,3\n");
@@ -81,6 +82,7 @@ public final class Rehearsal {
     List<byte[]> states = new ArrayList<>();
     List<Long> ends = new ArrayList<>(cuts);
     ends.add(totalBytes());
+    // `keep` holds the objects that the call reuses from one piece to the next.
     try (Keep keep = new Keep()) {
       long at = 0;
       for (int i = 0; i < ends.size(); i++) {
@@ -100,6 +102,8 @@ public final class Rehearsal {
     return answer.toByteArray();
   }
 
+  /// Runs the call on one piece. A filter appends its output to `answer`. A summary returns a
+  /// *state* instead, and the states of all pieces are combined at the end.
   private void run(Piece piece, ByteArrayOutputStream answer, List<byte[]> states)
       throws IOException {
     switch (call) {
@@ -130,11 +134,12 @@ public final class Rehearsal {
         : cut;
   }
 
-  /// The segments of the piece between two positions. An empty input belongs to the piece that
-  /// contains the byte after it, or to the last piece.
+  /// Returns the segments of the piece between two positions: one for each input that it overlaps.
+  /// An empty input belongs to the piece that contains the byte after it, or to the last piece.
   private List<Segment> segments(long from, long to) {
     boolean last = to == totalBytes();
-    // The first filter drops the inputs before the piece, and the second drops those after it.
+    // The first filter drops the inputs before the piece, and the second drops those after it. In
+    // each, the part after `||` keeps the empty inputs that lie on that boundary.
     return inputs.stream()
         .filter(input -> input.end() > from || input.start() >= from)
         .filter(input -> input.start() < to || (last && input.end() == input.start()))

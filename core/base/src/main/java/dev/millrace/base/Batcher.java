@@ -16,10 +16,14 @@ import org.jspecify.annotations.Nullable;
 /// Combines the items of many callers into batches, for example to send several calls to another
 /// node in one request. Thread-safe. See decision 128.
 ///
-/// Each batch has its own thread, which waits for the previous batch to the same destination to
-/// finish, may *linger* (wait briefly for more items, see [Linger]), and then sends the batch. The
-/// batch accepts items during both waits. If an item doesn't fit, the batch is sent at once, and
-/// the item starts a new batch.
+/// Each batch has its own thread, which does three things:
+///
+/// 1. It waits for the previous batch to the same destination to finish.
+/// 2. It may *linger*, which means to wait briefly for more items (see [Linger]).
+/// 3. It sends the batch.
+///
+/// The batch is *open*, and accepts items, during both waits. If an item doesn't fit, the batch is
+/// sent at once, and the item starts a new batch.
 ///
 /// @param <D> the type of a destination
 /// @param <T> the type of an item
@@ -40,6 +44,8 @@ public final class Batcher<D, T, R> {
   @GuardedBy("this")
   private final Map<D, Lane> lanes = new HashMap<>();
 
+  /// How long the next batch should linger, and for how many items. It is based on the last
+  /// finished batch.
   @GuardedBy("this")
   private Linger linger = Linger.NONE;
 
@@ -143,6 +149,8 @@ public final class Batcher<D, T, R> {
   }
 
   private synchronized void onBatchFinished(D destination, Lane lane, Batch batch, long sentNanos) {
+    // The items of this batch, plus those that arrived meanwhile, estimate the number of active
+    // callers. The next batch lingers until it has that many, but no longer than this send took.
     linger = Linger.after(lane.items, sentNanos, Clock.system().nanoTime());
     lane.items -= batch.items.size();
     if (lane.open != null) {

@@ -11,7 +11,10 @@ import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /// Random-access encryption for local files, using AES-256-GCM with a key that only this object
-/// has. Unwritten regions read as zeros, so the caller must track a file's size. Not thread-safe.
+/// has. Reads beyond the end of a file return zeros, so the caller must track its size. Not
+/// thread-safe.
+///
+/// The plaintext is divided into blocks, and each is stored as one *record*. Sizes are in bytes:
 ///
 /// ```
 /// record:  counter (8) | encrypted block (4096) | tag (16)
@@ -38,6 +41,7 @@ public final class EncryptedBlocks {
   /// The same batch in its encrypted form, as it is stored in the file.
   private final byte[] records;
 
+  /// The number of blocks encrypted so far, which gives each one a unique nonce.
   private long counter;
 
   /// Generates a new key.
@@ -64,7 +68,7 @@ public final class EncryptedBlocks {
     for (long at = offset; target.hasRemaining(); ) {
       int skip = (int) (at % BLOCK_BYTES);
       int length = Math.min(target.remaining(), blocks.length - skip);
-      load(file, at / BLOCK_BYTES, 0, Math.ceilDiv(skip + length, BLOCK_BYTES));
+      load(file, at / BLOCK_BYTES, /* from= */ 0, Math.ceilDiv(skip + length, BLOCK_BYTES));
       target.put(blocks, skip, length);
       at += length;
     }
@@ -78,11 +82,11 @@ public final class EncryptedBlocks {
       int length = Math.min(source.remaining(), blocks.length - skip);
       int count = Math.ceilDiv(skip + length, BLOCK_BYTES);
       // Blocks are encrypted whole, so a block that is only partly overwritten must be loaded
-      // first. That can be the first block, which keeps its first `skip` bytes, and the last one.
-      // A single block that is both isn't loaded twice.
+      // before it is changed. Load the first block if the write starts inside it.
       if (skip > 0) {
-        load(file, first, 0, 1);
+        load(file, first, /* from= */ 0, /* end= */ 1);
       }
+      // Load the last block if the write ends inside it, unless that block has just been loaded.
       if ((skip + length) % BLOCK_BYTES > 0 && (count > 1 || skip == 0)) {
         load(file, first, count - 1, count);
       }
@@ -100,6 +104,7 @@ public final class EncryptedBlocks {
   public void resize(RandomAccessFile file, long sizeBytes) throws IOException {
     file.setLength(Math.ceilDiv(sizeBytes, BLOCK_BYTES) * RECORD_BYTES);
     // Zero the rest of the last block, so that truncated bytes don't reappear if the file grows.
+    // `floorMod` gives the distance from `sizeBytes` to the next block boundary.
     write(file, ByteBuffer.allocate(Math.floorMod(-sizeBytes, BLOCK_BYTES)), sizeBytes);
   }
 

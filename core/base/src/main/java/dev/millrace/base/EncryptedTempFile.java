@@ -12,13 +12,15 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.Optional;
 
-/// An encrypted, random-access temporary file. It is unlinked and its key exists only in memory, so
-/// the blocks that it leaves on the disk are unreadable. Thread-safe; an interrupt doesn't close
-/// it.
+/// An encrypted, random-access temporary file. Its key exists only in memory, so any data that it
+/// leaves on the disk is unreadable. The file is unlinked as soon as it is open, except on Windows.
+/// Thread-safe. Unlike a `FileChannel`, it isn't closed when a thread that uses it is interrupted.
 ///
 /// Every access encrypts or decrypts whole 4 KiB blocks, so buffer small reads and writes.
 public final class EncryptedTempFile implements Closeable {
+  /// How many blocks one system call reads or writes.
   private static final int BATCH_BLOCKS = 8;
+
   private static final SecureRandom RANDOM = new SecureRandom();
 
   private final RandomAccessFile file;
@@ -72,11 +74,13 @@ public final class EncryptedTempFile implements Closeable {
   /// Writes all of `source`. A gap before `offset` reads as zeros. A write that fails leaves the
   /// size as it was.
   public synchronized void write(ByteBuffer source, long offset) throws IOException {
+    // An empty write doesn't extend the file, whatever its offset.
     long end = source.hasRemaining() ? offset + source.remaining() : 0;
     try {
       blocks.write(file, source, offset);
     } catch (IOException e) {
-      // A full disk can leave half a record at the end, which a later write would find damaged.
+      // A full disk can leave part of an encrypted block at the end of the file. Cut it off,
+      // because a later write to that block would fail to decrypt it.
       try {
         blocks.resize(file, sizeBytes);
       } catch (IOException again) {

@@ -25,8 +25,9 @@ import java.util.stream.StreamSupport;
 /// added. Not thread-safe.
 ///
 /// Up to 10,000 items stay in memory. Each full batch is sorted and written to an
-/// [EncryptedTempFile] as a run, and every 64 runs of the same size are merged into one. Errors in
-/// reading or writing these files are thrown as IO_ERROR.
+/// [EncryptedTempFile], which is called a *run*. Whenever there are 64 runs of the same size, they
+/// are merged into one larger run. [#sorted] merges the remaining runs with the items in memory.
+/// Errors in reading or writing these files are thrown as IO_ERROR.
 public final class ExternalSort<T> implements AutoCloseable {
   private static final int BATCH_ITEMS = 10_000;
   private static final int MERGED_RUNS = 64;
@@ -80,7 +81,7 @@ public final class ExternalSort<T> implements AutoCloseable {
       return;
     }
     batch.sort(order);
-    runs.add(write(batch.iterator(), 0));
+    runs.add(write(batch.iterator(), /* level= */ 0));
     batch.clear();
     // Merge the newest 64 runs while they all have the same level. Levels never rise from older
     // runs to newer ones, so it is enough to compare the first and last of the 64.
@@ -88,6 +89,7 @@ public final class ExternalSort<T> implements AutoCloseable {
         && runs.get(runs.size() - MERGED_RUNS).level() == runs.getLast().level()) {
       List<Run> small = runs.subList(runs.size() - MERGED_RUNS, runs.size());
       Run merged = write(merge(small, List.of()), runs.getLast().level() + 1);
+      // `small` is a view of `runs`, so this also removes the 64 runs from that list.
       close(small);
       runs.add(merged);
     }
@@ -103,7 +105,8 @@ public final class ExternalSort<T> implements AutoCloseable {
     return runs.isEmpty()
         ? batch.stream()
         : StreamSupport.stream(
-            Spliterators.spliteratorUnknownSize(merge(runs, batch), Spliterator.ORDERED), false);
+            Spliterators.spliteratorUnknownSize(merge(runs, batch), Spliterator.ORDERED),
+            /* parallel= */ false);
   }
 
   private Run write(Iterator<T> items, int level) {
@@ -181,6 +184,7 @@ public final class ExternalSort<T> implements AutoCloseable {
         cause);
   }
 
+  /// Frees the runs' files, and empties the list.
   private static void close(List<Run> closed) {
     closed.forEach(run -> run.file().close());
     closed.clear();

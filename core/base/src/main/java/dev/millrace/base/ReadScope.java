@@ -19,11 +19,12 @@ import org.jspecify.annotations.Nullable;
 /// A query must also see any newer write that its request has learned of. The barrier therefore
 /// expires:
 ///
-/// - when this thread may have learned of a write ([#expire]), because it has executed a catalog
-///   command, called another process, paused, or taken a value from a background task;
-/// - when another thread may have learned of a write and could tell this one ([#expireAll]),
-///   because it has executed a catalog command, cleared a cache, or got a response from a different
-///   replica;
+/// - for this thread ([#expire]), when it may have learned of a write. That is the case after it
+///   executes a catalog command, calls another process, pauses, or takes a value from a background
+///   task;
+/// - for all threads ([#expireAll]), when one thread may have learned of a write and could tell the
+///   others. That is the case after it executes a catalog command, clears a cache, or gets a
+///   response from a different replica;
 /// - after [#MAX_AGE].
 ///
 /// A scope belongs to one thread, and other threads don't inherit it. Outside a scope, every query
@@ -33,15 +34,21 @@ public final class ReadScope {
   private static final Duration MAX_AGE = Duration.ofSeconds(1);
 
   private static final ScopedValue<ReadScope> CURRENT = ScopedValue.newInstance();
+
+  /// The counter that was passed to [#counting], while that call is in progress.
   private static final ScopedValue<AtomicLong> BARRIER_COUNT = ScopedValue.newInstance();
+
+  /// Incremented by `expireAll`. A barrier that began in an earlier generation has expired.
   private static final AtomicLong GENERATION = new AtomicLong();
 
-  /// A barrier, with the time and the value of `GENERATION` from just before it began. `expireAll`
-  /// increments that counter, which invalidates the barrier.
+  /// A barrier, with the time and the value of `GENERATION` from just before it began.
   private record Shared(ReadBarrier barrier, long startNanos, long generation) {}
 
   private final Clock clock;
+
+  /// The barrier of this scope's last query. Null before the first query, and after [#expire].
   private @Nullable Shared shared;
+
   private boolean ended;
 
   private ReadScope(Clock clock) {
@@ -64,6 +71,7 @@ public final class ReadScope {
   /// Runs one catalog query. The query receives the scope's `ReadBarrier` if that is still valid.
   /// Otherwise it receives an empty one, in which it records the barrier that it waits for.
   public static <R> R query(Function<ReadBarrier, R> query) {
+    // Outside a scope, use a throwaway one, so that nothing is shared.
     ReadScope scope = current().orElseGet(() -> new ReadScope(Clock.system()));
     Shared used =
         scope
@@ -77,6 +85,8 @@ public final class ReadScope {
       // The query may have called a master, and any call to another process clears `shared` through
       // `expire`. The query's own call shouldn't expire the barrier, so set it afterwards.
       scope.shared = used;
+      // The point is the barrier's outcome: a replica and a position in its log. If the query left
+      // an existing point unchanged, it didn't have to wait.
       boolean reused = before.isPresent() && before.equals(used.barrier().point());
       if (!reused && BARRIER_COUNT.isBound()) {
         BARRIER_COUNT.get().incrementAndGet();
@@ -120,6 +130,7 @@ public final class ReadScope {
         : Optional.empty();
   }
 
+  /// Returns this scope's barrier, unless it has expired.
   private Optional<Shared> usable() {
     return Optional.ofNullable(shared)
         .filter(it -> it.generation() == GENERATION.get())

@@ -110,21 +110,28 @@ public enum SystemError {
           : error.english.keySet().stream().flatMap(number -> text(number).stream()).toList();
     }
 
-    /// The numbers in `winerror.h` for which the JDK has no exception class.
+    /// Returns the Windows error codes (see `winerror.h`) that correspond to `error`. Errors for
+    /// which the JDK has an exception class need none, because they are recognised by that class.
     private static Stream<Integer> windowsNumbers(SystemError error) {
       return switch (error) {
+        // ERROR_SHARING_VIOLATION, ERROR_LOCK_VIOLATION, ERROR_USER_MAPPED_FILE
         case IN_USE -> Stream.of(32, 33, 1224);
+        // ERROR_HANDLE_DISK_FULL, ERROR_DISK_FULL
         case NO_SPACE -> Stream.of(39, 112);
+        // ERROR_WRITE_PROTECT
         case READ_ONLY -> Stream.of(19);
+        // ERROR_BROKEN_PIPE, ERROR_NO_DATA, ERROR_PIPE_NOT_CONNECTED
         case BROKEN_PIPE -> Stream.of(109, 232, 233);
+        // ERROR_INVALID_NAME, ERROR_FILENAME_EXCED_RANGE
         case NAME_TOO_LONG -> Stream.of(123, 206);
+        // ERROR_FILE_TOO_LARGE
         case FILE_TOO_LARGE -> Stream.of(223);
         default -> Stream.empty();
       };
     }
 
-    /// Returns the C library's text for an error number, or nothing where the numbers are not those
-    /// of Linux, or native access is denied.
+    /// Returns the C library's text for a Linux error number, by calling `strerror`. Returns empty
+    /// on other systems, whose numbers differ, and if native access is denied.
     static Optional<String> text(int number) {
       if (!System.getProperty("os.name", "").equals("Linux")) {
         return Optional.empty();
@@ -137,6 +144,7 @@ public enum SystemError {
                 FunctionDescriptor.of(ValueLayout.ADDRESS, ValueLayout.JAVA_INT));
         MemorySegment text =
             ((MemorySegment) strerror.invokeExact(number)).reinterpret(MAX_TEXT_BYTES);
+        // Copy the C string up to its terminating NUL. `bytes.size()` serves as the index.
         var bytes = new ByteArrayOutputStream();
         while (text.get(ValueLayout.JAVA_BYTE, bytes.size()) != 0) {
           bytes.write(text.get(ValueLayout.JAVA_BYTE, bytes.size()));

@@ -35,16 +35,19 @@ final class UnixPlatform implements Platform {
   /// The shortest period over which the JVM is asked for the average CPU load.
   private static final long SAMPLE_NANOS = 1_000_000_000;
 
-  /// The size of macOS's `rusage_info_v0`, and the offset of `ri_resident_size` in it.
+  /// The size of `rusage_info_v0`, the C struct in which macOS reports a process's resource usage.
   private static final long RUSAGE_BYTES = 96;
 
+  /// The offset of the resident memory size (`ri_resident_size`) in that struct.
   private static final long RESIDENT_OFFSET = 64;
 
   private final Path proc;
 
+  /// The latest result of `sampledCpuUsage`.
   @GuardedBy("this")
-  private CpuUsage sample = new CpuUsage(0, 0);
+  private CpuUsage sample = new CpuUsage(/* processNanos= */ 0, /* machineNanos= */ 0);
 
+  /// When `sample` was taken. It starts one period in the past, so the first call takes a sample.
   @GuardedBy("this")
   private long sampledNanos = System.nanoTime() - SAMPLE_NANOS;
 
@@ -92,6 +95,7 @@ final class UnixPlatform implements Platform {
     long elapsed = System.nanoTime() - sampledNanos;
     if (elapsed >= SAMPLE_NANOS) {
       var system = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
+      // The average number of busy cores. The load is from 0 to 1, or negative if it is unknown.
       double cores = Math.max(0, system.getCpuLoad()) * system.getAvailableProcessors();
       sample =
           new CpuUsage(CpuUsage.ofProcess(), sample.machineNanos() + Math.round(cores * elapsed));
@@ -102,6 +106,7 @@ final class UnixPlatform implements Platform {
 
   @Override
   public long residentBytes() {
+    // The line looks like `VmRSS:  123456 kB`.
     return procLineFields("self/status", "VmRSS:")
         .map(words -> Long.parseLong(words[1]) * ByteUnits.KIB)
         .orElseGet(UnixPlatform::residentWithoutProc);
@@ -115,6 +120,7 @@ final class UnixPlatform implements Platform {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment usage = arena.allocate(RUSAGE_BYTES, Long.BYTES);
       int pid = (int) ProcessHandle.current().pid();
+      // The argument 0 selects `rusage_info_v0`. A result of 0 means success.
       if (system.find("proc_pid_rusage").isPresent()
           && NativeCall.callForInt(system, "proc_pid_rusage", pid, 0, usage) == 0) {
         return usage.get(JAVA_LONG, RESIDENT_OFFSET);
@@ -125,6 +131,8 @@ final class UnixPlatform implements Platform {
         + memory.getNonHeapMemoryUsage().getCommitted();
   }
 
+  /// Finds the first line of a file under `/proc` that starts with `beginning`, and splits it at
+  /// whitespace. Returns empty if the file can't be read or has no such line.
   private Optional<String[]> procLineFields(String file, String beginning) {
     try (Stream<String> lines = Files.lines(proc.resolve(file))) {
       return lines

@@ -32,6 +32,7 @@ import java.util.stream.IntStream;
 final class WindowsPlatform implements Platform {
   static final Platform INSTANCE = new WindowsPlatform();
 
+  /// The characters that Windows doesn't allow in a file name.
   private static final Pattern FORBIDDEN = Pattern.compile("[\\\\:*?\"<>|\\x00-\\x1f]");
 
   /// Reserved device names. They stay reserved with an extension, as in `nul.txt`.
@@ -39,11 +40,14 @@ final class WindowsPlatform implements Platform {
       Pattern.compile("(?is)(CON|PRN|AUX|NUL|CONIN\\$|CONOUT\\$|(COM|LPT)[1-9¹²³]) *(\\..*)?");
 
   private static final int UTF_8_CODE_PAGE = 65_001;
+
+  /// The unit of a `FILETIME`, in which Windows reports CPU time.
   private static final long FILETIME_NANOS = 100;
 
-  /// The size of `PROCESS_MEMORY_COUNTERS`, and the offset of `WorkingSetSize` in it.
+  /// The size of the Windows struct `PROCESS_MEMORY_COUNTERS`.
   private static final int COUNTERS_BYTES = 72;
 
+  /// The offset of `WorkingSetSize`, the process's resident memory, in that struct.
   private static final long WORKING_SET_OFFSET = 16;
 
   /// `FORMAT_MESSAGE_FROM_SYSTEM | FORMAT_MESSAGE_IGNORE_INSERTS`.
@@ -94,9 +98,9 @@ final class WindowsPlatform implements Platform {
         Files.createDirectories(folder), AclEntryFlag.FILE_INHERIT, AclEntryFlag.DIRECTORY_INHERIT);
   }
 
-  /// Gives only the file's creator access to it, by replacing the whole access control list. A list
-  /// that was passed when the file was created would be merged with the entries inherited from the
-  /// folder.
+  /// Makes a file or folder accessible only to its creator, by replacing its whole access control
+  /// list (ACL). Passing an ACL when the file is created wouldn't be enough, because Windows would
+  /// merge it with the entries inherited from the parent folder.
   private static void restrict(Path path, AclEntryFlag... flags) throws IOException {
     AclFileAttributeView view = Files.getFileAttributeView(path, AclFileAttributeView.class);
     view.setAcl(
@@ -116,6 +120,7 @@ final class WindowsPlatform implements Platform {
     if (!(owner instanceof GroupPrincipal)) {
       return owner;
     }
+    // The owner is a group, so look up the user who runs this process instead.
     try {
       return path.getFileSystem()
           .getUserPrincipalLookupService()
@@ -138,6 +143,7 @@ final class WindowsPlatform implements Platform {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment count = arena.allocate(JAVA_INT);
       MemorySegment line = NativeCall.callForPointer(Kernel32.LIBRARY, "GetCommandLineW");
+      // Split the command line into an array of string pointers. Its length is written to `count`.
       MemorySegment pointers =
           NativeCall.callForPointer(
               NativeCall.library("shell32"), "CommandLineToArgvW", line, count);
@@ -156,6 +162,7 @@ final class WindowsPlatform implements Platform {
   @Override
   public Runnable useUtf8Console() {
     int previous = Kernel32.call("GetConsoleOutputCP");
+    // 0 means that the call failed, as it does in a process without a console.
     if (previous == 0 || previous == UTF_8_CODE_PAGE) {
       return () -> {};
     }
@@ -179,6 +186,7 @@ final class WindowsPlatform implements Platform {
   public long residentBytes() {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment counters = arena.allocate(COUNTERS_BYTES, Long.BYTES);
+      // In Windows, the handle -1 always stands for the calling process.
       MemorySegment thisProcess = MemorySegment.ofAddress(-1);
       Kernel32.call("K32GetProcessMemoryInfo", thisProcess, counters, COUNTERS_BYTES);
       return counters.get(JAVA_LONG, WORKING_SET_OFFSET);
@@ -189,6 +197,8 @@ final class WindowsPlatform implements Platform {
   static Optional<String> errorText(int number) {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment text = arena.allocate(ValueLayout.JAVA_CHAR, MESSAGE_CHARS);
+      // The arguments are: flags, message source (none), error number, language (0 for the
+      // default), buffer, buffer size, and values to insert (none).
       Kernel32.call(
           "FormatMessageW",
           SYSTEM_MESSAGE,
@@ -198,6 +208,7 @@ final class WindowsPlatform implements Platform {
           text,
           MESSAGE_CHARS,
           MemorySegment.NULL);
+      // Strip the final period and line break. If the call failed, the buffer is still empty.
       return Optional.of(text.getString(0, UTF_16LE).replaceFirst("[.\\s]+$", ""))
           .filter(message -> !message.isEmpty());
     }

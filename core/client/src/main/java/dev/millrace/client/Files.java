@@ -32,12 +32,15 @@ import java.util.stream.Stream;
 /// Stores and reads files. As in S3, a file (or object) is identified by a bucket and a key, and
 /// can have several versions. Upload with [#put], download with [#get], and browse with [#list]. An
 /// [ObjectRef] refers either to one version or to whichever is current.
+///
+/// Deleting a file normally just adds a *delete marker*, a version without content that hides the
+/// earlier ones. *Destroying* a version removes it permanently. A *node* is a Millrace server.
 public interface Files {
   /// Creates a bucket. Fails with BUCKET_EXISTS, or with INVALID_BUCKET_NAME for the name of a
   /// system bucket.
   ///
-  /// @param policy how the files are replicated. If it is absent, that depends on the number of
-  ///   failure domains (machines, racks or zones that can fail independently)
+  /// @param policy how the files are replicated. The default is one copy per failure domain (a
+  ///   machine, rack or zone that can fail independently), up to three
   Bucket createBucket(BucketName name, Optional<StoragePolicy> policy);
 
   /// Deletes an empty bucket. Fails with NO_SUCH_BUCKET or BUCKET_NOT_EMPTY.
@@ -61,17 +64,19 @@ public interface Files {
 
   /// A request to store a file.
   ///
+  /// @param precondition a condition that the key's current version must meet, such as being absent
   /// @param expectedBytes the body's length, if known. A different length fails with
   ///   INCOMPLETE_BODY
   /// @param expectedMd5 the put fails with DIGEST_MISMATCH if the body has a different MD5
   /// @param progress receives the number of bytes stored so far, and may be called from any thread
-  /// @param file the file attributes, such as the modification time and mode. Whether a [FileBody]
-  ///   is a sparse file is detected while it is read
-  /// @param version the id for the new version, whose timestamp may be at most a day in the future.
-  ///   Repeating a put with the same id returns the original version, or fails with
-  ///   PRECONDITION_FAILED if the content differs
+  /// @param file the file attributes, such as the modification time and mode. For a [FileBody], the
+  ///   caller needn't say whether the file is sparse, because that is detected while it is read
+  /// @param version a preset id for the new version, which makes the put safe to retry. Repeating a
+  ///   put with the same id returns the original version, or fails with PRECONDITION_FAILED if the
+  ///   content differs. An id contains a timestamp, which may be at most a day in the future
   /// @param requireFull whether to fail with TOO_FEW_COPIES rather than store fewer copies than the
-  ///   policy requires
+  ///   bucket's storage policy requires
+  /// @param s3 the content headers (such as `Content-Type`) and tags that S3 clients will see
   record PutRequest(
       BucketName bucket,
       ObjectKey key,
@@ -130,8 +135,8 @@ public interface Files {
           expectedMd5,
           progress,
           FileAttributes.NONE,
-          Optional.empty(),
-          false);
+          /* version= */ Optional.empty(),
+          /* requireFull= */ false);
     }
 
     /// Returns a copy with these file attributes.
@@ -175,11 +180,11 @@ public interface Files {
       return new PutRequest(
           bucket,
           key,
-          Map.of(),
+          /* metadata= */ Map.of(),
           new Precondition.None(),
-          Optional.empty(),
-          Optional.empty(),
-          _ -> {});
+          /* expectedBytes= */ Optional.empty(),
+          /* expectedMd5= */ Optional.empty(),
+          /* progress= */ _ -> {});
     }
   }
 
@@ -222,7 +227,8 @@ public interface Files {
     return open(version, range);
   }
 
-  /// Like [#open], but makes [OpenObject#stats] available where possible.
+  /// Like [#open], but records which nodes supply the bytes, where possible. See
+  /// [OpenObject#stats].
   default OpenObject openWithStats(ObjectRef ref, ByteRange range) {
     return open(ref, range);
   }
@@ -264,9 +270,10 @@ public interface Files {
     return Page.<VersionInfo>stream(last -> {
       Page<VersionInfo> page =
           versions(bucket, key, last.map(VersionInfo::id), Limits.PAGE_ENTRIES);
-      // If `last`, the version returned most recently, has been destroyed, the listing restarts
-      // from the newest version. To avoid duplicates, keep only versions that were committed before
-      // `last`, and skip pages that have none. The first page needs no such filter.
+      // `last` is the final version of the previous page, and is empty for the first page. If that
+      // version has been destroyed, the listing restarts from the newest version. To avoid
+      // duplicates, keep only older versions (those with a lower `sequence`), and read on until a
+      // page has some or is the final page.
       while (last.isPresent()) {
         List<VersionInfo> older =
             page.entries().stream().filter(one -> one.sequence() < last.get().sequence()).toList();
@@ -307,8 +314,8 @@ public interface Files {
 
   /// Copies a file's current version and deletes the original key, so earlier versions stay under
   /// the old name. As with a put, the copy replaces any file at the destination. A node normally
-  /// does both atomically. It takes two steps in the default implementation, if the node must
-  /// rewrite the data, or if the cluster has not finished its upgrade.
+  /// does both atomically. They are separate steps in three cases: in the default implementation,
+  /// when the node must rewrite the data, and when the cluster has not finished an upgrade.
   ///
   /// @param current the file's exact version. The call fails with INPUT_CHANGED if it is not the
   ///   newest

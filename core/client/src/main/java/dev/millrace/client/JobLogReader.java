@@ -60,6 +60,8 @@ public final class JobLogReader {
 
   /// Identifies one attempt's log. Attempt ids start again when a standalone node restarts, so the
   /// id alone is not unique.
+  ///
+  /// @param name the job, the task, and the attempt's number within that task
   private record Source(LogName name, Optional<AttemptId> id) {}
 
   private final Jobs jobs;
@@ -74,6 +76,7 @@ public final class JobLogReader {
   /// For each running attempt, the log position from which the next poll requests output.
   private final Map<AttemptId, Long> offsets = new HashMap<>();
 
+  /// The earliest time at which a poll lists the stored logs again (see [#LISTING_SHARE]).
   private long nextListingNanos = Clock.system().nanoTime();
 
   /// @param only the task to read, or empty for all tasks
@@ -86,7 +89,7 @@ public final class JobLogReader {
 
   /// Delivers everything that was written so far. Fails with NO_SUCH_JOB.
   public void read(Consumer<LogLine> sink) {
-    poll(true, sink);
+    poll(/* isFinalRead= */ true, sink);
   }
 
   /// Delivers lines as they are written, until the job has ended and its commands have exited.
@@ -96,16 +99,19 @@ public final class JobLogReader {
   public void follow(Consumer<LogLine> sink, BooleanSupplier proceed) {
     JobProgress progress = jobs.progress(job);
     while (!progress.job().state().ended()) {
-      poll(false, sink);
+      poll(/* isFinalRead= */ false, sink);
       if (!proceed.getAsBoolean()) {
         return;
       }
-      progress = jobs.await(job, Long.MAX_VALUE, POLL);
+      // No progress update has a higher revision, so an ordinary update doesn't end this wait.
+      progress = jobs.await(job, /* revision= */ Long.MAX_VALUE, POLL);
     }
     // The commands of a cancelled job can still write while they exit. Keep polling until none is
     // running, or the polls are used up.
     for (int i = 0;
-        i < STOPPING_POLLS && progress.job().state() == JobState.CANCELLED && poll(false, sink);
+        i < STOPPING_POLLS
+            && progress.job().state() == JobState.CANCELLED
+            && poll(/* isFinalRead= */ false, sink);
         i++) {
       if (!proceed.getAsBoolean()) {
         return;
@@ -119,6 +125,8 @@ public final class JobLogReader {
   /// Delivers new output. It fetches the running tasks first and the stored logs second. That order
   /// misses no attempt, because a worker lists an attempt as running until its log is stored.
   ///
+  /// @param isFinalRead whether to deliver everything: the stored logs are listed even if that
+  ///   isn't due, and unfinished lines aren't held back
   /// @return whether any task is running
   private boolean poll(boolean isFinalRead, Consumer<LogLine> sink) {
     List<RunningTask> running = jobs.running(job, new LogRequest(TaskLog.MAX_BYTES, offsets));
@@ -169,7 +177,10 @@ public final class JobLogReader {
             () -> files.get(entry.in(BucketName.LOGS), ByteRange.whole(), content).metadata())
         .ifPresent(metadata ->
             cursor(LogName.parse(entry.key()), TaskLog.attempt(metadata))
-                .read(TaskLog.stored(content.toByteArray(), metadata), true, sink));
+                .read(
+                    TaskLog.stored(content.toByteArray(), metadata),
+                    /* isLastRange= */ true,
+                    sink));
     readLogs.add(entry.version());
   }
 

@@ -129,9 +129,11 @@ public interface Jobs {
     }
 
     /// Returns a copy with other sandbox settings, which consist of a level and a `trusted` flag.
-    /// Only a trusted job may run without a sandbox. The server ignores the requested level, and
-    /// treats a job as trusted only if an administrator submits it. A client can therefore use this
-    /// only to have its job run as untrusted.
+    /// Only a trusted job may run without a sandbox.
+    ///
+    /// A client can't gain trust this way: the server ignores the requested level, and treats a job
+    /// as trusted only if an administrator submits it. But an administrator can clear the flag to
+    /// have a job run as untrusted.
     public JobRequest withSandbox(Optional<JobSandbox> other) {
       return new JobRequest(
           program,
@@ -198,19 +200,20 @@ public interface Jobs {
     }
   }
 
-  /// How a job with one output per input file (`--each`) treats its owner's earlier outputs whose
-  /// inputs no longer exist. An input counts as missing if one of the request's prefixes or local
-  /// folders would select it, but it is not among the inputs. The notes that [#submit] returns list
-  /// these outputs.
+  /// How a job with one output per input file (`--each`) treats *orphans*, which are its owner's
+  /// earlier outputs whose inputs no longer exist. For example, a job processes `scans/a` and
+  /// `scans/b`, and `scans/b` is then deleted. When the job is run over `scans/` again, the earlier
+  /// output for `scans/b` is an orphan.
   ///
-  /// For example, a job processes `scans/a` and `scans/b`, and `scans/b` is then deleted. When the
-  /// job is run over `scans/` again, the earlier output for `scans/b` is an orphan.
+  /// An earlier input counts as gone if its name matches one of the request's prefixes or local
+  /// folders, but it is not among this job's inputs. The notes that [#submit] returns list the
+  /// orphans.
   ///
   /// @param prune whether to delete these outputs before the job starts
   /// @param localFolders the real paths of the local folders whose files are inputs, each with a
   ///   trailing `/`
   record Orphans(boolean prune, List<KeySelection> localFolders) {
-    public static final Orphans KEEP = new Orphans(false, List.of());
+    public static final Orphans KEEP = new Orphans(/* prune= */ false, List.of());
 
     public Orphans {
       localFolders = List.copyOf(localFolders);
@@ -242,7 +245,8 @@ public interface Jobs {
   JobProgress progress(JobId id);
 
   /// Waits until the job's progress has a revision number greater than `revision`, or until
-  /// `atMost` has passed, and returns the current progress.
+  /// `atMost` has passed, and returns the current progress. The number increases as the progress
+  /// changes, so pass the last one that you have seen.
   JobProgress await(JobId id, long revision, Duration atMost);
 
   /// Streams the job's result to `sink` in order, as its parts become available. Returns once the
@@ -251,7 +255,8 @@ public interface Jobs {
   /// says where they are stored.
   void output(JobId id, OutputStream sink);
 
-  /// Returns a page of a job's task attempts, even after the job has ended. Fails with NO_SUCH_JOB.
+  /// Returns a page of a job's task attempts, even after the job has ended. A task processes one
+  /// *piece* of the job's input, and an *attempt* is one run of a task. Fails with NO_SUCH_JOB.
   ///
   /// @param from 0, or [JobHistory#next] of the previous page
   JobHistory pieces(JobId id, int from);
@@ -260,7 +265,8 @@ public interface Jobs {
   /// line, use [JobLogReader]. If `logs` asks for any output, the tasks of a cancelled job are
   /// listed until they have stopped. Fails with NO_SUCH_JOB.
   ///
-  /// A server of release 0.5 or earlier reports only their nodes and times.
+  /// For a server of release 0.5 or earlier, the default implementation derives the list from
+  /// [#pieces], so it has the tasks' nodes and times but no inputs, resource use or logs.
   default List<RunningTask> running(JobId id, LogRequest logs) {
     Map<TaskId, Integer> tries = new HashMap<>();
     List<RunningTask> running = new ArrayList<>();
@@ -274,9 +280,9 @@ public interface Jobs {
                 one.task(),
                 attempt,
                 one.node(),
-                "",
+                /* input= */ "",
                 one.elapsedMillis(),
-                Optional.empty(),
+                /* load= */ Optional.empty(),
                 TaskLog.EMPTY));
       }
     }

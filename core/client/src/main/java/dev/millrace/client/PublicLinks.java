@@ -21,14 +21,18 @@ public interface PublicLinks {
 
   /// The person who uses a link.
   ///
+  /// @param address the visitor's IP address
   /// @param pass a token from an earlier [OpenLink#pass], which is accepted instead of the password
   record Visitor(String address, Optional<String> password, Optional<String> pass) {}
 
   /// Checks a link, its creator's current permissions, and its password.
   ///
-  /// @throws dev.millrace.base.MillraceException NO_SUCH_RECORD if the link is unknown, revoked or
-  ///   suspended; LINK_ENDED if it has expired, or has reached its download limit and this address
-  ///   has no download to resume; UNAUTHENTICATED without the right password; TOO_MANY_REQUESTS
+  /// It fails with a `MillraceException` that has one of these codes:
+  /// - NO_SUCH_RECORD if the link is unknown, revoked or suspended.
+  /// - LINK_ENDED if the link has expired, or has reached its download limit. A visitor whose
+  ///   address has a download to resume is exempt from that limit.
+  /// - UNAUTHENTICATED if the password is missing or wrong.
+  /// - TOO_MANY_REQUESTS if the visitor is being rate-limited.
   OpenLink open(String token, Visitor visitor);
 
   /// Opens a share that was addressed to the caller's account, rather than to anyone with the link.
@@ -58,7 +62,7 @@ public interface PublicLinks {
     void add(String name, long sizeBytes, InputStream body);
 
     /// Stores a new file, optionally in a subfolder. If the folder exists and this sender didn't
-    /// create it, a number is added to its name.
+    /// create it, a number is added to the folder's name.
     ///
     /// @param folder a folder path with a trailing `/`, or empty
     /// @param sender the name that the visitor entered, or empty
@@ -107,8 +111,9 @@ public interface PublicLinks {
       return Optional.empty();
     }
 
-    /// Opens a shared file so that a thumbnail can be made of it. This is audited as a view and
-    /// doesn't count as a download, so a link with a download limit fails with ACCESS_DENIED.
+    /// Opens a shared file so that a thumbnail can be made of it. This is audited as a view, and
+    /// doesn't count as a download. It would therefore bypass a download limit, so it fails with
+    /// ACCESS_DENIED for a link that has one.
     default PreviewSource preview(String path) {
       throw new MillraceException(
           ErrorCode.UNSUPPORTED, "preview: not supported here: download the file");
@@ -127,7 +132,7 @@ public interface PublicLinks {
     }
 
     /// Returns a token that every gateway accepts instead of the password for a few hours, or until
-    /// the password is changed.
+    /// the password is changed. It is an empty string if the link has no password.
     String pass();
 
     /// Fails with LINK_ENDED if the link's download limit allows no new download.
@@ -139,11 +144,16 @@ public interface PublicLinks {
 
     /// Opens a shared file, as [Files#openChosen] does. The download is counted when its bytes are
     /// written, which can fail with LINK_ENDED before the first byte.
+    ///
+    /// @param choice given the file's metadata, returns the range to read
     OpenObject open(String path, Function<ObjectInfo, ByteRange> choice);
 
     /// Returns a plan for reading a file's chunks directly from storage nodes, starting at the
-    /// offset `from`. This doesn't count as a download. The plan has no chunks if the link has a
-    /// download limit, which storage nodes can't enforce, or would expire before the plan does.
+    /// offset `from`. This doesn't count as a download.
+    ///
+    /// Storage nodes can't enforce a link's download limit or expiry. So if the link has such a
+    /// limit, or would expire before the plan does, the plan has no chunks, and the client must
+    /// download through the gateway.
     ///
     /// @param name the file name to report in the plan
     LinkPlan plan(String path, String name, long from);

@@ -18,9 +18,9 @@ import java.util.Optional;
 
 /// Detects and writes sparse files, whose holes are runs of zeros that take no disk space.
 ///
-/// Checking for holes calls the C library, and the first call takes tens of milliseconds. A file is
-/// therefore checked only after a block of zeros has been read from it, so ordinary files never pay
-/// that cost. When writing, holes are created by skipping blocks of zeros.
+/// [#hasHoles] calls the C library, and the first call takes tens of milliseconds. To spare
+/// ordinary files that cost, a caller can read the file through [ZeroWatch], and call `hasHoles`
+/// only if a block of zeros turned up. [Writer] creates holes by skipping blocks of zeros.
 public final class SparseFiles {
   /// The granularity of holes. A file system's block size is this size or a multiple of it.
   private static final int BLOCK_BYTES = 4096;
@@ -43,8 +43,9 @@ public final class SparseFiles {
       super(source);
     }
 
-    /// Whether a block of zeros has been read. Blocks are checked at the start of each read and
-    /// every 4 KiB after it, so long runs of zeros are always found.
+    /// Whether a block of zeros has been read. Each bulk read is checked in blocks of 4 KiB,
+    /// counted from the start of that read. A short run of zeros that straddles two blocks can
+    /// therefore be missed, but a long run is found.
     public boolean zerosSeen() {
       return zerosSeen;
     }
@@ -139,11 +140,19 @@ public final class SparseFiles {
       "restricted") // calling the C library is the purpose; the signature is from its manual page
   private static final class Statx {
     private static final Optional<Statx> LINUX = load();
+
+    /// Makes `statx` resolve a relative path against the working directory.
     private static final int AT_FDCWD = -100;
+
+    /// The mask of the fields to request: `STATX_SIZE | STATX_BLOCKS`.
     private static final int STATX_SIZE_AND_BLOCKS = 0x600;
+
+    // The size of `struct statx`, and the offsets of its fields `stx_size` and `stx_blocks`.
     private static final long RESULT_BYTES = 256;
     private static final long SIZE_AT = 40;
     private static final long BLOCKS_AT = 48;
+
+    /// The unit in which `stx_blocks` counts the allocated disk space.
     private static final int SECTOR_BYTES = 512;
 
     private final MethodHandle statx;
@@ -157,6 +166,7 @@ public final class SparseFiles {
         return Optional.empty();
       }
       try {
+        // int statx(int dirfd, const char *path, int flags, unsigned mask, struct statx *result)
         Linker linker = Linker.nativeLinker();
         return linker
             .defaultLookup()
@@ -185,7 +195,7 @@ public final class SparseFiles {
                 statx.invokeExact(
                     AT_FDCWD,
                     arena.allocateFrom(file.toString()),
-                    0,
+                    0, // no flags
                     STATX_SIZE_AND_BLOCKS,
                     result);
         return status == 0

@@ -35,9 +35,11 @@ import java.util.stream.Stream;
 /// var steps = new Steps(millrace.jobs(), millrace.files());
 /// Step step =
 ///     Step.of(List.of("samtools", "index", "/data/a.bam"))
-///         .withBinds(List.of(new Step.Bind("/data", new BucketName("lab"), "bam/", true)));
+///         .withBinds(
+///             List.of(
+///                 new Step.Bind("/data", new BucketName("lab"), "bam/", /* writable= */ true)));
 /// JobId id = steps.submit(step, image, Step.DEFAULT_LIMITS).job().id();
-/// JobInfo ended = steps.follow(id, System.out, System.err, false);
+/// JobInfo ended = steps.follow(id, System.out, System.err, /* liveOut= */ false);
 /// ```
 public final class Steps {
   private static final long MIN_POLL_MILLIS = 500;
@@ -65,16 +67,17 @@ public final class Steps {
   ///   can't find on the command line, such as the targets of symbolic links
   public JobProgress submit(
       Step step, ObjectRef image, TaskLimits limits, List<ObjectRef> likelyInputs) {
+    // `APART` means that the job neither reuses an earlier result nor offers its own for reuse.
     return jobs.submit(
         new Jobs.JobRequest(
             step.program(Optional.of(image)),
             likelyInputs,
-            List.of(),
-            Optional.empty(),
-            Optional.empty(),
-            new JobOptions(limits, false, Priority.NORMAL),
+            /* labels= */ List.of(),
+            /* outputBucket= */ Optional.empty(),
+            /* outputKey= */ Optional.empty(),
+            new JobOptions(limits, /* unsandboxed= */ false, Priority.NORMAL),
             Jobs.JobRequest.Reuse.APART,
-            List.of()));
+            /* prefixes= */ List.of()));
   }
 
   /// Waits until a step has ended. The step's changes to files are visible on return.
@@ -89,8 +92,8 @@ public final class Steps {
     return job;
   }
 
-  /// Waits until the job has ended or `millis` have passed. Asking for a progress revision above
-  /// `Long.MAX_VALUE` means that mere progress doesn't end the wait.
+  /// Waits until the job has ended or `millis` have passed. `Jobs.await` would also return when the
+  /// job's progress revision exceeds its second argument, which `Long.MAX_VALUE` prevents.
   private JobInfo await(JobId id, long millis) {
     return jobs.await(id, Long.MAX_VALUE, Duration.ofMillis(millis)).job();
   }
@@ -104,8 +107,8 @@ public final class Steps {
   /// @param liveOut whether standard output is also copied while the step runs. Otherwise it is
   ///   copied at the end, and contains only the output of the attempt that finished
   public JobInfo follow(JobId id, OutputStream out, OutputStream err, boolean liveOut) {
-    var stdout = new StreamCopy(id, true, out);
-    var stderr = new StreamCopy(id, false, err);
+    var stdout = new StreamCopy(id, /* stdout= */ true, out);
+    var stderr = new StreamCopy(id, /* stdout= */ false, err);
     long pollMillis = MIN_POLL_MILLIS;
     JobInfo job = await(id, pollMillis);
     while (!job.state().ended()) {
@@ -132,7 +135,11 @@ public final class Steps {
     private final JobId job;
     private final boolean stdout;
     private final OutputStream sink;
+
+    /// The attempt (one execution of the step) whose output is being copied.
     private Optional<AttemptId> attempt = Optional.empty();
+
+    /// How many bytes of that attempt's output have been copied.
     private long position;
 
     /// Whether the worker has already dropped the next bytes, so that only the file will have them.
@@ -157,6 +164,8 @@ public final class Steps {
       }
       RunningTask task = running.getLast();
       restartIfNewAttempt(task.id());
+      // `log` holds the output from `log.offset()` to `log.end()`. If it starts after `position`,
+      // the bytes in between are no longer available from the worker.
       TaskLog log = task.log();
       missedLiveOutput = log.offset() > position;
       if (missedLiveOutput || log.end() <= position) {

@@ -2,14 +2,18 @@ package dev.millrace.erasure;
 
 import dev.millrace.base.Check;
 
-/// A matrix over [GaloisField]. Immutable.
+/// A matrix for Reed-Solomon erasure coding. Its entries are elements of [GaloisField], in which
+/// addition and subtraction are both XOR. Immutable.
 ///
-/// The generator of a code with k data and m parity shards is the identity matrix stacked on a
-/// Cauchy matrix (Blömer et al., *An XOR-Based Erasure-Resilient Coding Scheme*, 1995). Each entry
-/// of a Cauchy matrix is the inverse of x + y for different x and y, so each of its square
-/// submatrices can be inverted. Therefore any k rows of the generator can be inverted, and any k
-/// shards are enough to restore the data. (A Vandermonde matrix does not have this property for
-/// every k and m.)
+/// Data is split into k *data shards*, and m *parity shards* are computed from them. The
+/// *generator* matrix has one row per shard, which gives that shard as a combination of the data
+/// shards. To restore the data from any k surviving shards, select their rows and invert them.
+///
+/// The generator is the identity matrix stacked on a Cauchy matrix (Blömer et al., *An XOR-Based
+/// Erasure-Resilient Coding Scheme*, 1995). A Cauchy matrix has the entries 1 / (x + y), with a
+/// distinct x for each row and a distinct y for each column. Every square submatrix of it is
+/// invertible, which makes any k rows of the generator invertible. (With a Vandermonde matrix in
+/// its place, that would not hold for every k and m.)
 final class CodingMatrix {
   private final int[][] rows;
 
@@ -17,7 +21,7 @@ final class CodingMatrix {
     this.rows = rows;
   }
 
-  /// Returns the generator matrix, whose row r gives shard r as a combination of the data shards.
+  /// Returns the generator matrix for `data` data shards and `parity` parity shards.
   static CodingMatrix generator(int data, int parity) {
     int[][] rows = new int[data + parity][data];
     for (int row = 0; row < data; row++) {
@@ -82,6 +86,8 @@ final class CodingMatrix {
       right[i][i] = 1;
     }
     for (int column = 0; column < size; column++) {
+      // Make this column's diagonal entry 1, and then make its other entries 0. Adding a multiple
+      // of the pivot row clears an entry, because adding is the same as subtracting.
       bringPivot(left, right, column);
       int scale = GaloisField.inverse(left[column][column]);
       multiply(left[column], scale);
@@ -97,6 +103,7 @@ final class CodingMatrix {
     return new CodingMatrix(right);
   }
 
+  /// Swaps rows in both matrices so that `left[column][column]`, the *pivot*, is not 0.
   private static void bringPivot(int[][] left, int[][] right, int column) {
     int pivot = column;
     while (pivot < left.length && left[pivot][column] == 0) {

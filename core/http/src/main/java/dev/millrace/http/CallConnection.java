@@ -17,20 +17,25 @@ import org.eclipse.jetty.util.BufferUtil;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The server side of a connection that has been upgraded to the [CallHandler] protocol. One
-/// virtual thread reads its calls and responds to them. Each call counts towards the server's
-/// request limit.
+/// The server side of a connection that has been upgraded from HTTP to a minimal RPC protocol (see
+/// [CallHandler]). One virtual thread reads the calls and responds to each in turn. Each call
+/// counts towards the server's limit on concurrent requests.
 ///
 /// A call is the line `NAME LENGTH`, followed by that many bytes. Its response is the line `STATUS
-/// LENGTH`, followed by that many bytes.
+/// LENGTH`, with an HTTP status code, followed by that many bytes.
 final class CallConnection extends AbstractConnection {
   private static final Logger LOG = LoggerFactory.getLogger(CallConnection.class);
   private static final int INPUT_BYTES = 4096;
+
+  /// The maximum length of the `NAME` and of the `LENGTH` in a call's first line.
   private static final int WORD_CHARS = 256;
 
   private final RequestRunner runner;
   private final HttpLimits limits;
+
+  /// The maximum length of a call's body.
   private final int limitBytes;
+
   private final CallHandler handler;
   private final ByteBuffer input = BufferUtil.allocate(INPUT_BYTES);
 
@@ -61,8 +66,9 @@ final class CallConnection extends AbstractConnection {
         String name = readUntil(' ');
         unreadBytes = Integer.parseInt(readUntil('\n'));
         InputStream body = new RequestBody(new RemainingCallInput(), limits);
-        // `false`: a call may not use the extra permits reserved for clients with few requests.
-        if (runner.tryBegin(false)) {
+        // The server keeps a reserve of request slots for clients that have few requests running.
+        // Calls may not use it.
+        if (runner.tryBegin(/* mayUseReserve= */ false)) {
           try {
             send(response(name, body), body);
           } finally {
@@ -71,6 +77,7 @@ final class CallConnection extends AbstractConnection {
         } else {
           send(runner.responseTo(RequestRunner.busy()), body);
         }
+        // Yield, so that a client that always has its next call ready can't starve the others.
         RequestRunner.letOthersRun();
       }
     } catch (IOException | NumberFormatException e) {
@@ -83,6 +90,7 @@ final class CallConnection extends AbstractConnection {
   private Response response(String name, InputStream body) throws IOException {
     try {
       runner.refuseWhileStopping();
+      // This throws if the call isn't allowed, before any memory is allocated for its body.
       handler.admit(name);
       if (unreadBytes < 0 || unreadBytes > limitBytes) {
         throw JettyExchange.tooLarge(limitBytes);

@@ -20,7 +20,8 @@ import org.eclipse.jetty.util.thread.Scheduler;
 /// Prevents one client from exhausting a port's connections. Thread-safe. See
 /// `docs/design/internals.md`.
 ///
-/// - A connection is closed if it doesn't send a complete request head in time.
+/// - A connection is closed if it doesn't send a complete request head (the request line and
+///   headers) in time.
 /// - When the port is nearly full, each new connection evicts one that has no request in progress.
 ///   The victim is the oldest such connection from the address with the most connections, and may
 ///   be the new connection itself.
@@ -71,6 +72,8 @@ final class ConnectionLimits implements HttpConfiguration.Customizer {
     if (addresses.size() <= limits.connections() - limits.connections() / 8) {
       return Optional.empty();
     }
+    // Count each address's connections, and keep only the addresses that exceed their fair share.
+    // A trusted proxy never counts as exceeding it.
     Map<InetAddress, Integer> counts = new HashMap<>();
     addresses.values().forEach(one -> counts.merge(one, 1, Integer::sum));
     counts
@@ -79,10 +82,9 @@ final class ConnectionLimits implements HttpConfiguration.Customizer {
             it.getValue() <= Math.max(1, limits.connections() / FAIR_SHARE_DIVISOR)
                 || proxies.contains(it.getKey()));
     EndPoint victim = null;
-    // `counts` now holds only the addresses that exceed their share, so every other address has a
-    // count of 0. A connection can be evicted only if its address's count is higher than
-    // `victimAddressCount`. The starting value is normally 0, which protects addresses within their
-    // share. It is -1, which protects none, if no address exceeds its share or the port is full.
+    // Find the waiting connection whose address has the highest count. An address within its share
+    // counts as 0, so starting the search at 0 protects its connections. Start at -1, which
+    // protects no address, if none exceeds its share or if the port is completely full.
     int victimAddressCount = counts.isEmpty() || addresses.size() >= limits.connections() ? -1 : 0;
     for (EndPoint waiting : deadlineNanos.keySet()) {
       int count = counts.getOrDefault(addresses.get(waiting), 0);
@@ -111,7 +113,9 @@ final class ConnectionLimits implements HttpConfiguration.Customizer {
     return request;
   }
 
-  /// Records the end of a request that didn't upgrade its connection to another protocol.
+  /// Records the end of a request that didn't upgrade its connection to another protocol, and sets
+  /// the deadline for the next one. Jetty itself closes a silent connection after `limits.idle()`,
+  /// so this later deadline only affects a client that sends its next request head very slowly.
   void requestFinished(Request request) {
     awaitRequest(socket(request), limits.idle().multipliedBy(2));
   }
@@ -126,6 +130,8 @@ final class ConnectionLimits implements HttpConfiguration.Customizer {
     }
   }
 
+  /// Schedules a *sweep*, which closes the overdue sockets, unless one is already scheduled or no
+  /// socket is waiting for a request.
   private synchronized void scheduleSweep() {
     if (!sweepScheduled && !deadlineNanos.isEmpty()) {
       sweepScheduled = true;
@@ -145,6 +151,7 @@ final class ConnectionLimits implements HttpConfiguration.Customizer {
         .toList();
   }
 
+  /// Returns the request's network socket, without any TLS wrapper. This is the key in both maps.
   private static EndPoint socket(Request request) {
     EndPoint end = request.getConnectionMetaData().getConnection().getEndPoint();
     return end instanceof SslConnection.SslEndPoint tls ? tls.unwrap() : end;

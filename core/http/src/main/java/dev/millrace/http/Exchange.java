@@ -12,7 +12,8 @@ import java.util.OptionalLong;
 public interface Exchange {
   String method();
 
-  /// Whether the request came over the local socket, which only the node's own user can open.
+  /// Whether the request came over the *local socket*, a Unix domain socket that only the operating
+  /// system user who runs this server can open.
   boolean local();
 
   /// The IP address of the client, or `local` on the local socket. For a request through a trusted
@@ -23,11 +24,13 @@ public interface Exchange {
   /// [TrustedProxies]).
   boolean secure();
 
-  /// Whether it is safe to accept passwords and cookies: the request is [#secure], or it came over
-  /// loopback or the local socket and not through a proxy.
+  /// Whether it is safe to accept passwords and cookies. This is true if the request is [#secure].
+  /// It is also true if the request came directly, without a proxy, over loopback or the local
+  /// socket.
   boolean confidential();
 
-  /// The value of a cookie that [#setCookie] has set. Always absent unless [#confidential].
+  /// The value of a request cookie that an earlier response set with [#setCookie]. Cookies are
+  /// returned only if the request is [#confidential].
   Optional<String> cookie(String name);
 
   /// Whether the request has any cookies, including those that [#cookie] doesn't return.
@@ -49,8 +52,8 @@ public interface Exchange {
   /// connections and for clients that presented none.
   ///
   /// The certificate was verified in the handshake, which may have happened long ago, or even on an
-  /// earlier connection. A handler that needs to know whether its owner is still authorized must
-  /// check on every request.
+  /// earlier connection. A handler that needs to know whether the certificate's owner is still
+  /// authorized must check on every request.
   Optional<X509Certificate> peerCertificate();
 
   /// The path in its original, percent-encoded form, without [HttpHandler#basePath].
@@ -61,10 +64,11 @@ public interface Exchange {
   /// Other URLs are returned unchanged.
   String external(String address);
 
+  /// The decoded parameters of the query string.
   Query query();
 
-  /// The query in its original, percent-encoded form, without the `?`. The result is empty when
-  /// there is none.
+  /// The query string in its original, percent-encoded form, without the `?`. It is `""` if the URL
+  /// has none.
   String rawQuery();
 
   /// The value of a header field that can occur only once.
@@ -73,22 +77,22 @@ public interface Exchange {
   Optional<String> header(String name);
 
   /// All header fields, by their names in lower case. The values of a repeated field are joined by
-  /// commas. Each character of a value is one byte as it was sent.
+  /// commas. Values aren't decoded as UTF-8: each byte that was sent becomes one character.
   Map<String, String> headers();
 
-  /// The header fields whose names begin with `prefix` (in lower case). The keys are the rest of
-  /// the names, in lower case.
+  /// The header fields whose names begin with `prefix`, which must be in lower case. The keys omit
+  /// the prefix: with `x-amz-meta-`, the field `X-Amz-Meta-Color` has the key `color`.
   Map<String, String> headersWithPrefix(String prefix);
 
   /// The declared length of the body, or empty if the body is chunked or absent.
   OptionalLong bodyBytes();
 
-  /// Whether the request has a body length or a transfer coding.
+  /// Whether the request has a `Content-Length` or `Transfer-Encoding` header.
   boolean announcesBody();
 
   /// Returns the request body. Reads throw an `IOException` if the sender stops early, stalls or is
-  /// too slow. The error response then gives that reason, whatever the handler does with the
-  /// exception.
+  /// too slow. If the request then fails, the error response gives that reason, even if the handler
+  /// has wrapped the exception or thrown another.
   InputStream body();
 
   /// The whole body.
@@ -96,8 +100,8 @@ public interface Exchange {
   /// @throws dev.millrace.base.MillraceException TOO_LARGE for more than `limitBytes`
   byte[] body(int limitBytes);
 
-  /// Sends an interim response (103, RFC 8297) with headers that the client needs in order to
-  /// complete its request.
+  /// Sends an interim response (103 Early Hints, RFC 8297), which gives the client these headers
+  /// while its request is still in progress. The final response must still be sent.
   void announce(Map<String, String> headers);
 
   /// Sends a complete response.
@@ -123,13 +127,13 @@ public interface Exchange {
   /// @param limitBytes the maximum size of a call
   void upgradeToCalls(int limitBytes, CallHandler handler);
 
-  /// Whether the response head has been sent, so that the response can no longer be replaced.
+  /// Whether the status and headers have been sent, so that the response can no longer be replaced.
   boolean committed();
 
   /// The response status, once the response is [#committed].
   int status();
 
-  /// Whether the server is shutting down and waiting for this request. An endless response should
-  /// then finish.
+  /// Whether the server is shutting down and waiting for this request. A handler that streams
+  /// indefinitely should then finish its response.
   boolean stopping();
 }

@@ -25,7 +25,9 @@ import org.eclipse.jetty.util.thread.VirtualThreadPool;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A running HTTP/1.1 server.
+/// A running HTTP/1.1 server, built on Jetty. It listens on one TCP port, which may accept TLS as
+/// well as plain HTTP, and optionally on a Unix-domain socket for local processes. Requests are
+/// handled by a [RequestRunner] on virtual threads.
 public final class HttpServer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(HttpServer.class);
 
@@ -39,6 +41,8 @@ public final class HttpServer implements AutoCloseable {
   private static final int POOL_STEP_BYTES = (int) (4 * ByteUnits.KIB);
   private static final long POOL_MEMORY_BYTES = 16 * ByteUnits.MIB;
   private static final int BUCKET_ENTRIES = 64;
+
+  /// The maximum number of connections that may be waiting to be accepted.
   private static final int BACKLOG = 4096;
 
   /// How long remote connections stay open after [#listenOnNetwork] has closed the port to them.
@@ -48,7 +52,10 @@ public final class HttpServer implements AutoCloseable {
   private final Server server;
   private final Listener connector;
   private final RequestRunner runner;
+
+  /// The configured address. [#listenOnNetwork] may make the server listen on a different one.
   private final String bind;
+
   private volatile int port;
 
   private HttpServer(Server server, Listener connector, RequestRunner runner, String bind) {
@@ -64,8 +71,10 @@ public final class HttpServer implements AutoCloseable {
   public static HttpServer start(
       HttpConfig config, HttpHandler handler, ErrorBody errors, RequestObserver observer) {
     HttpLimits limits = config.limits();
+    // 0 sets no limit on the number of threads.
     VirtualThreadPool threads = new VirtualThreadPool(0);
     threads.setName("http");
+    // The 0 is the smallest buffer size. The last two arguments limit heap and direct memory.
     ByteBufferPool buffers =
         new ArrayByteBufferPool(
             0,
@@ -81,9 +90,10 @@ public final class HttpServer implements AutoCloseable {
     http.setSendServerVersion(false);
     http.setRequestHeaderSize(limits.headerBytes());
     http.setInputBufferSize(INPUT_BUFFER_BYTES);
+    // `rawPaths` is set for S3, whose paths are object keys and may contain `//` or `..`.
     http.setUriCompliance(config.rawPaths() ? UriCompliance.UNSAFE : UriCompliance.DEFAULT);
-    // `rawPaths` is set for S3, whose requests are signed. Jetty's header cache would otherwise
-    // replace a header value with a cached one that differs in case, which breaks the signature.
+    // S3 requests are also signed. A case-insensitive header cache could replace a header value
+    // with a cached one that differs in case, which breaks the signature.
     http.setHeaderCacheCaseSensitive(config.rawPaths());
     if (config.rawPaths()) {
       // Disable the cache: every signed request has a different Authorization header, which would
@@ -130,7 +140,8 @@ public final class HttpServer implements AutoCloseable {
   }
 
   /// Returns the factory that recognises TLS from a connection's first bytes, so that one port can
-  /// serve both TLS and plain HTTP. The result is empty if the server has no TLS.
+  /// serve both TLS and plain HTTP. `config.https()` enables ordinary HTTPS, and `config.tls()`
+  /// enables mutual TLS, with client certificates. The result is empty if neither is set.
   private static Optional<ConnectionFactory> tlsDetector(
       HttpConfig config, HttpConnectionFactory inner) {
     return config
@@ -227,6 +238,7 @@ public final class HttpServer implements AutoCloseable {
   @Override
   public synchronized void close() {
     for (Connector listening : server.getConnectors()) {
+      // Stop accepting connections, without waiting for the open ones to close.
       listening.shutdown().cancel(false);
     }
     runner.drain();

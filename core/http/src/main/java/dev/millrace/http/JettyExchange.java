@@ -41,7 +41,11 @@ final class JettyExchange implements Exchange {
   private final HttpLimits limits;
   private final DirectBufferPool buffers;
   private final TrustedProxies proxies;
+
+  /// The path prefix under which a reverse proxy exposes this server, such as `/millrace`, or an
+  /// empty string. [#path] removes it from requests, and [#external] adds it to URLs.
   private final String basePath;
+
   private final RequestRunner runner;
   private final boolean handlerWantsDrain;
   private final Map<String, String> newCookies = new HashMap<>();
@@ -117,6 +121,7 @@ final class JettyExchange implements Exchange {
     return origin().confidential();
   }
 
+  /// Cookies are ignored unless the connection is *confidential*: HTTPS, or a direct local one.
   @Override
   public Optional<String> cookie(String name) {
     return confidential()
@@ -226,6 +231,7 @@ final class JettyExchange implements Exchange {
   /// be stored as the content. Also rejects a partial body (`Content-Range`), which would be stored
   /// as if it were complete.
   ///
+  /// @param takesContentEncoding whether the handler accepts any `Content-Encoding`
   /// @throws MillraceException INVALID_ARGUMENT
   void refuseUnknownCodings(boolean takesContentEncoding) {
     String transfer = joinedHeaderValues(HttpHeader.TRANSFER_ENCODING);
@@ -292,6 +298,7 @@ final class JettyExchange implements Exchange {
         "request body: more than the " + limitBytes + " bytes allowed here: send less");
   }
 
+  /// Sends headers ahead of the final response, as a 103 Early Hints response.
   @Override
   public void announce(Map<String, String> headers) {
     HttpFields.Mutable fields = HttpFields.build();
@@ -307,8 +314,9 @@ final class JettyExchange implements Exchange {
   @Override
   public void respond(Response reply) {
     begin(reply.status(), reply.headers());
-    // Discard as much of the request body as has arrived, and note whether more is to come. If the
-    // rest will be drained, it must stay readable, which Jetty's own method doesn't allow.
+    // Discard as much of the request body as has arrived. Both methods return true if that was all
+    // of it. Jetty's `consumeAvailable` makes the rest unreadable, so it can't be used if the rest
+    // will be drained.
     hasUnreadBody =
         announcesBody()
             && !(drainsRequestBody()
@@ -337,7 +345,9 @@ final class JettyExchange implements Exchange {
       int status, Map<String, String> headers, OptionalLong length, BodyWriter writer) {
     begin(status, headers);
     if (length.isEmpty()) {
-      ReadScope.end(); // Stop sharing a read barrier: a long stream must show current data.
+      // A request's metadata queries normally share one check that the data is up to date. A stream
+      // of unknown length may run for a long time, so make each further query check again.
+      ReadScope.end();
     }
     length.ifPresent(bytes -> response.getHeaders().put(HttpHeader.CONTENT_LENGTH, bytes));
     if (isHead()) {
@@ -370,6 +380,7 @@ final class JettyExchange implements Exchange {
     responded = true;
   }
 
+  /// Switches the connection from HTTP to Millrace's own RPC protocol.
   @Override
   public void upgradeToCalls(int limitBytes, CallHandler handler) {
     begin(

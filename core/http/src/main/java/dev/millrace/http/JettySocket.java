@@ -33,7 +33,10 @@ final class JettySocket implements FrameHandler, TextSocket {
 
   private final int limitBytes;
   private final TextSocket.Listener listener;
+
+  /// The frames received so far of the current message, which may be split into several.
   private ByteArrayOutputStream message = new ByteArrayOutputStream();
+
   private boolean isTextMessage;
   private volatile @Nullable CoreSession session;
 
@@ -43,17 +46,21 @@ final class JettySocket implements FrameHandler, TextSocket {
   }
 
   /// Responds to the WebSocket handshake. The socket opens once the request has ended.
+  ///
+  /// @param limitBytes the maximum size of an incoming message
   static void accept(
       Request request,
       org.eclipse.jetty.server.Response response,
       int limitBytes,
       TextSocket.Listener listener) {
     var shared = request.getComponents();
+    // Share the HTTP server's buffers and threads. Each null selects Jetty's default component.
     var components =
         new WebSocketComponents(
             null, null, shared.getByteBufferPool(), null, null, shared.getExecutor());
     WebSocketNegotiator negotiator =
         (_, reply, _) -> {
+          // Decline all extensions, including compression.
           reply.setExtensions(List.of());
           return new JettySocket(limitBytes, listener);
         };
@@ -66,6 +73,7 @@ final class JettySocket implements FrameHandler, TextSocket {
               sent,
               components,
               it -> it.setInputBufferSize(READ_BYTES))) {
+        // Jetty sent no response, so it won't complete the callback. Do that before it is closed.
         sent.succeeded();
         throw notAHandshake(null);
       }
@@ -99,7 +107,7 @@ final class JettySocket implements FrameHandler, TextSocket {
       // Read nothing more until the pong has been sent, so that pongs can't pile up.
       Frame pong = new Frame(OpCode.PONG).setPayload(BufferUtil.copy(frame.getPayload()));
       callback.succeeded();
-      session().sendFrame(pong, Callback.from(session()::demand, _ -> abort()), false);
+      session().sendFrame(pong, Callback.from(session()::demand, _ -> abort()), /* batch= */ false);
       return;
     }
     if (frame.isDataFrame()) {
@@ -117,6 +125,8 @@ final class JettySocket implements FrameHandler, TextSocket {
     }
   }
 
+  /// Adds a data frame to the current message. Only the first frame says whether the message is
+  /// text, and the last one has the FIN flag. A binary message is delivered as an empty string.
   private void collect(Frame frame) {
     if (frame.getOpCode() != OpCode.CONTINUATION) {
       isTextMessage = frame.getOpCode() == OpCode.TEXT;
@@ -145,7 +155,7 @@ final class JettySocket implements FrameHandler, TextSocket {
   @Override
   public CompletableFuture<?> send(String text) {
     var sent = new Callback.Completable();
-    session().sendFrame(new Frame(OpCode.TEXT, text), sent, false);
+    session().sendFrame(new Frame(OpCode.TEXT, text), sent, /* batch= */ false);
     return sent;
   }
 

@@ -19,9 +19,9 @@ import org.jspecify.annotations.Nullable;
 /// The Jetty connector for TCP. It can be rebound to another address, and leaves no connection open
 /// when it stops.
 ///
-/// The acceptor thread is never interrupted, because closing the listening socket is enough to wake
-/// it. If an interrupt arrives just after the kernel has returned a connection, the JDK leaks that
-/// connection and leaves it open.
+/// Unlike in Jetty's own connector, the acceptor thread is never interrupted. If an interrupt
+/// arrived just after the kernel had returned a connection, the JDK would leave that connection
+/// open forever. Closing the listening socket is enough to wake the thread.
 final class Listener extends ServerConnector {
   private final AcceptedChannels channels = new AcceptedChannels();
 
@@ -36,13 +36,15 @@ final class Listener extends ServerConnector {
   @GuardedBy("rebinding")
   private boolean unbound;
 
-  /// The listening socket after a [#rebind]. Jetty can't reopen its own while the connector runs.
+  /// The listening socket after a [#rebind], or null while Jetty's original socket is in use. Jetty
+  /// can't reopen its own while the connector runs.
   private volatile @Nullable ServerSocketChannel replacement;
 
   private final ConnectionLimits limits;
 
   /// @param protocols the supported protocols; a new connection starts with the first
   Listener(Server server, ConnectionLimits limits, ConnectionFactory... protocols) {
+    // Use one acceptor thread and one selector thread.
     super(server, 1, 1, protocols);
     this.limits = limits;
   }
@@ -132,6 +134,7 @@ final class Listener extends ServerConnector {
     super.onEndPointClosed(endPoint);
   }
 
+  /// Deliberately does nothing: see the class comment.
   @Override
   protected void interruptAcceptors() {}
 

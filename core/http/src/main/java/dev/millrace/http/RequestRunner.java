@@ -21,12 +21,14 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Runs each request on its own virtual thread, and limits their number. It also turns exceptions
-/// into error responses, and writes the access log.
+/// Passes each HTTP request from Jetty to the server's `HttpHandler`, on the request's own virtual
+/// thread, and limits how many run at once. It also turns exceptions into error responses, and
+/// writes the access log.
 ///
-/// A *read barrier* is a round trip to a quorum of masters, which ensures that a catalog query sees
-/// current data. A handler may let the queries of one GET or HEAD request share a barrier (see
-/// `ReadScope`). The access log shows how many barriers each request needed.
+/// A *read barrier* is a round trip to a quorum of the cluster's masters, which ensures that a
+/// query of the catalog (the metadata database) sees current data. A handler may let the queries of
+/// one GET or HEAD request share a barrier (see `ReadScope`). The access log shows how many
+/// barriers each request needed.
 final class RequestRunner extends Handler.Abstract {
   private static final Logger LOG = LoggerFactory.getLogger(RequestRunner.class);
   private static final Logger ACCESS = LoggerFactory.getLogger("millrace.access");
@@ -51,7 +53,9 @@ final class RequestRunner extends Handler.Abstract {
   /// requests can't lock out the others.
   private final int reserve;
 
+  /// The number of running requests from each client address.
   private final Map<String, Integer> countByClient = new ConcurrentHashMap<>();
+
   private final RunningRequests running = new RunningRequests();
   private volatile boolean stopping;
   private volatile boolean remoteNeedsHttps;
@@ -97,6 +101,7 @@ final class RequestRunner extends Handler.Abstract {
         abortCause == null ? "" : " aborted=true");
     observer.onResponse(exchange.method(), exchange.status(), exchange.sentBytes(), nanos);
     exchange.end();
+    // Start the timeout for the connection's next request, unless it has switched protocols.
     if (response.getStatus() != HttpStatus.SWITCHING_PROTOCOLS_101) {
       connections.requestFinished(request);
     }
@@ -114,7 +119,8 @@ final class RequestRunner extends Handler.Abstract {
   /// @return the reason why the connection must be aborted, or null if a response was sent
   private @Nullable Throwable runIfAllowed(JettyExchange exchange) {
     String client = exchange.clientAddress();
-    boolean allowed = tryBegin(countByClient.merge(client, 1, Integer::sum) <= FEW_REQUESTS);
+    boolean allowed =
+        tryBegin(/* mayUseReserve= */ countByClient.merge(client, 1, Integer::sum) <= FEW_REQUESTS);
     try {
       return allowed ? run(exchange) : sendError(exchange, busy());
     } finally {
@@ -180,6 +186,7 @@ final class RequestRunner extends Handler.Abstract {
               : callHandler(exchange);
       return responded ? null : sendError(exchange, noResponseError(exchange));
     } catch (MillraceException e) {
+      // If reading the request body failed, report that instead of the handler's exception.
       return sendError(exchange, exchange.bodyFailure().orElse(e));
     } catch (RuntimeException | Error e) {
       if (exchange.bodyFailure().isPresent()) {
@@ -238,6 +245,7 @@ final class RequestRunner extends Handler.Abstract {
       LOG.debug("event=answer-broken path={}", pathForLog(exchange), failure);
       return failure;
     }
+    // A timeout while reading the request body is the client's fault, so it gets the status 408.
     boolean slowBody =
         failure.code() == ErrorCode.TIMEOUT && exchange.bodyFailure().equals(Optional.of(failure));
     try {
@@ -286,11 +294,12 @@ final class RequestRunner extends Handler.Abstract {
             "request: " + Text.printable(reason) + ": send a valid HTTP/1.1 request");
     response.setStatus(errorStatus);
     reply.headers().forEach((name, value) -> response.getHeaders().put(name, value));
-    response.write(true, ByteBuffer.wrap(reply.body()), callback);
+    response.write(/* last= */ true, ByteBuffer.wrap(reply.body()), callback);
     return true;
   }
 
-  /// Refuses new requests, waits for running ones, and interrupts those that remain.
+  /// Refuses new requests, waits up to `limits.stop()` for running ones, and interrupts those that
+  /// remain.
   void drain() {
     stopping = true;
     long deadline = Clock.system().nanoTime() + limits.stop().toNanos();

@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /// Derives input labels and output names for a job that produces one output per input (`--each`).
-/// Pure.
+/// It does no I/O.
 ///
 /// Each input's label is a relative path, and its output is stored at that path under the job's
 /// output folder.
@@ -31,9 +31,11 @@ public final class EachNames {
   /// files.
   ///
   /// If the job has an output extension, that replaces the input's: `a.bam` can become `a.vcf`.
-  /// Otherwise, the output keeps the input's name, unless a built-in program changes the format, as
-  /// `compress` does for `a.bam.zst`. In a job that runs once per row of a parameter table
-  /// (`rows`), the label stands for a row, and [ParameterRows] derives the file name from it.
+  /// Otherwise, the output keeps the input's name, unless a built-in program (an *instruction*)
+  /// changes the format. For example, `compress` turns `a.bam` into `a.bam.zst`.
+  ///
+  /// In a job that runs once per row of a parameter table (`rows`), the label stands for a row, and
+  /// [ParameterRows] derives the file name from it.
   public static String output(Program program, String label) {
     String extension = program.settings().outputExtension();
     if (!extension.isEmpty()) {
@@ -46,6 +48,8 @@ public final class EachNames {
     if (!(program instanceof Program.Instruction instruction)) {
       return program.settings().rows() ? ParameterRows.fileName(label) : label;
     }
+    // `endsWith` recognises both `--format gzip` and `--format=gzip`. In the default case, a SQL
+    // query's output gets the extension of its result format, and any other keeps its name.
     return switch (instruction.name()) {
       case "compress" ->
           label
@@ -75,8 +79,9 @@ public final class EachNames {
         : stem(output);
   }
 
-  /// Returns the output that a file belongs to. This is the file itself, or an enclosing folder if
-  /// the program produces several files.
+  /// Returns the entry of `outputs` that a file belongs to. If the program produces a folder for
+  /// each input, that is the nearest enclosing folder, such as `s1` for `s1/plots/a.png`. Otherwise
+  /// it is the file itself.
   ///
   /// @param path the file's path, relative to the job's output
   /// @param outputs the output paths of all inputs
@@ -104,6 +109,8 @@ public final class EachNames {
   }
 
   /// Returns a note that lists the outputs whose inputs no longer exist.
+  ///
+  /// @param removed whether those outputs were deleted (`--prune`) rather than kept
   public static String orphanNote(Collection<String> outputs, boolean removed) {
     String what =
         outputs.size() == 1

@@ -9,8 +9,10 @@ import java.util.Optional;
 /// A job, as recorded in the catalog. A job is one execution of a program over a set of inputs. It
 /// may also be a *step*, which is one command that an external workflow engine submitted.
 ///
-/// @param sessionKey encrypts the job's output until it is published. After that, only the result
-///   holds the key, and this is [WrappedKey#NONE]
+/// @param spec what to run: the program, its inputs, and where to store the output
+/// @param sessionKey encrypts the job's output until it is *published*, which makes it visible
+///   under its output name. After that, only the result holds the key, and this is
+///   [WrappedKey#NONE]
 /// @param endedMillis 0 until the job has ended
 /// @param output the published version, if the job SUCCEEDED and its result is a single object
 /// @param failure a message of the form `what: why: what to do`, if the job FAILED or was CANCELLED
@@ -93,13 +95,13 @@ public record Job(
         spec,
         JobState.ACCEPTED,
         createdMillis,
-        0,
+        /* endedMillis= */ 0,
         sessionKey,
-        Optional.empty(),
-        Optional.empty(),
-        List.of(),
+        /* output= */ Optional.empty(),
+        /* failure= */ Optional.empty(),
+        /* failures= */ List.of(),
         provenance,
-        Optional.empty());
+        /* files= */ Optional.empty());
   }
 
   /// Returns a copy without the list of inputs. Use this when holding or sending many jobs, because
@@ -127,7 +129,7 @@ public record Job(
   }
 
   /// Returns a FAILED copy of a workflow step's job, for when the step's file changes conflicted
-  /// with other writes as they were committed. The step's result is kept.
+  /// with other writes as they were committed. Unlike [#stopped], this keeps `output` and `files`.
   public Job withConflict(String why) {
     return new Job(
         id,
@@ -152,7 +154,11 @@ public record Job(
 
   /// Returns a copy in the RUNNING state, for a job that starts or resumes.
   public Job running() {
-    return with(JobState.RUNNING, 0, Optional.empty(), List.of());
+    return with(
+        JobState.RUNNING,
+        /* atMillis= */ 0,
+        /* why= */ Optional.empty(),
+        /* failedTasks= */ List.of());
   }
 
   /// Returns a copy that has no result and lists the given permanently failed tasks.
@@ -166,7 +172,7 @@ public record Job(
     return with(spec, sessionKey, provenance.map(from -> from.with(work)));
   }
 
-  /// Returns a copy with the given [Provenance#notes].
+  /// Returns a copy with the given notes, which are remarks for the user about how the command ran.
   public Job withNotes(List<String> notes) {
     return with(spec, sessionKey, provenance.map(from -> from.withNotes(notes)));
   }
@@ -219,8 +225,10 @@ public record Job(
         files);
   }
 
-  /// Returns the record to keep after one of the job's inputs was erased. The job is ended, and its
-  /// notes and failure messages are removed.
+  /// Returns the record to keep after one of the job's inputs was erased (permanently removed).
+  ///
+  /// A job that succeeded only loses its notes. Any other job loses its task failures and its
+  /// session key, and its failure message is replaced. If it hadn't ended yet, it is cancelled.
   public Job redacted(long atMillis) {
     return state == JobState.SUCCEEDED
         ? withNotes(List.of())
@@ -235,6 +243,8 @@ public record Job(
   }
 
   /// Returns a SUCCEEDED copy whose result is a single object.
+  ///
+  /// @param nodes the nodes that computed the result
   public Job succeeded(long atMillis, VersionId result, List<NodeId> nodes) {
     return succeeded(atMillis, Optional.of(result), Optional.empty(), nodes);
   }
@@ -244,6 +254,7 @@ public record Job(
     return succeeded(atMillis, Optional.empty(), Optional.of(result), nodes);
   }
 
+  /// Exactly one of `one` (a single object) and `many` (a set of files) is present.
   private Job succeeded(
       long atMillis, Optional<VersionId> one, Optional<JobFiles> many, List<NodeId> nodes) {
     return new Job(
@@ -254,12 +265,13 @@ public record Job(
         atMillis,
         sessionKey,
         one,
-        Optional.empty(),
-        List.of(),
+        /* failure= */ Optional.empty(),
+        /* failures= */ List.of(),
         provenance.map(from -> from.withNodes(nodes)),
         many);
   }
 
+  /// Returns a copy without a result, whose state is `now` and whose end time is `atMillis`.
   private Job with(
       JobState now, long atMillis, Optional<ErrorMessage> why, List<TaskFailure> failedTasks) {
     return new Job(
@@ -269,11 +281,11 @@ public record Job(
         createdMillis,
         atMillis,
         sessionKey,
-        Optional.empty(),
+        /* output= */ Optional.empty(),
         why.map(ErrorMessage::text),
         failedTasks,
         provenance,
-        Optional.empty(),
+        /* files= */ Optional.empty(),
         why.flatMap(ErrorMessage::info));
   }
 

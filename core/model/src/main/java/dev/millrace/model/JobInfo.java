@@ -15,7 +15,8 @@ import java.util.function.UnaryOperator;
 /// @param output the published version, if the job SUCCEEDED and its result is a single object
 /// @param failure a message of the form `what: why: what to do`, if the job FAILED or was CANCELLED
 /// @param failures the first tasks that failed permanently
-/// @param provenance absent for a job from an older release, which did not record it
+/// @param provenance how the result was produced, such as on which nodes. It is absent for a job
+///   from an older release, which did not record it
 /// @param files the published files, if the job SUCCEEDED and its result consists of files
 /// @param errorInfo the code and details of `failure`; absent if the job ended before the store was
 ///   upgraded to data format 13
@@ -100,7 +101,8 @@ public record JobInfo(
 
   /// Whether the job has failed, and has kept its finished tasks for `retry --failed`.
   public boolean canRetryFailed() {
-    // Earlier releases recorded this only in the advice of the message.
+    // A job from an earlier release has no `errorInfo`. In that case, check whether its failure
+    // message advises the user to run `millrace retry`.
     return state == JobState.FAILED
         && errorInfo
             .map(info -> info.detail(ErrorInfo.RETRY_FAILED).equals(Optional.of("true")))

@@ -6,9 +6,11 @@ import java.util.Optional;
 /// The current progress of a job, for display. A job runs in stages, and each stage's input is
 /// divided into *pieces*, one for each task.
 ///
-/// @param job the job. If it has more than 1,000 `--with` files, their versions are omitted,
-///   because progress is polled and listed. The job's `Explanation` has them all
-/// @param revision increases with every change. Pass it back to wait for the next change
+/// @param job the job. It normally lists the exact version of each `--with` file (an extra stored
+///   file that the job's command can read). If there are more than 1,000, the versions are omitted
+///   to keep progress responses small. The job's `Explanation` has them all
+/// @param revision increases with every change. A client passes it with its next progress request
+///   to wait for the next change
 /// @param stage the running stage, where stage 0 processes the input. The byte and piece counts
 ///   refer to this stage
 /// @param inputBytesDone how much of `inputBytesTotal` is done, updated when a piece finishes or
@@ -17,14 +19,13 @@ import java.util.Optional;
 /// @param piecesFailed how many of `piecesTotal` have failed permanently
 /// @param bytesPerSecond the throughput over the last few seconds, or 0 before the first report
 /// @param remaining the estimated time left, absent until there is enough data for an estimate
-/// @param stall identifies a task that has read nothing for a minute
+/// @param stall a description of a task that has read nothing for a minute, if there is one
 /// @param outputBytes how many bytes at the start of the result can already be read. If the result
 ///   consists of files, this is their total size once they are published
 /// @param spread how the job is distributed over the nodes. Absent on a single machine, except
 ///   while the job waits for memory or cores
-/// @param notes remarks for the user. Once the job has ended, they describe how its commands ran.
-///   The progress that is returned when a job is submitted has notes too, which say which outputs
-///   were already up to date
+/// @param notes remarks for the user. In the response to submitting a job, they say which outputs
+///   were already up to date. Once the job has ended, they describe how its commands ran
 @SuppressWarnings("InlineMeSuggester") // the deprecated constructors stay for good
 public record JobProgress(
     JobInfo job,
@@ -110,8 +111,8 @@ public record JobProgress(
         Optional.empty());
   }
 
-  /// Returns the job with only the paths of its `--with` files. Its inputs and labels stay empty,
-  /// as in every `JobInfo`.
+  /// Returns a copy of the job in which each `--with` option has its path, but no list of versions.
+  /// The copy has no inputs or labels, because a `JobInfo` never includes them.
   private static JobInfo withoutVersions(JobInfo job) {
     JobSpec spec = job.spec();
     ProgramSettings settings = spec.program().settings();
@@ -121,8 +122,8 @@ public record JobProgress(
         job.id(),
         new JobSpec(
             spec.program().with(settings.withFiles(paths)),
-            List.of(),
-            List.of(),
+            /* inputs= */ List.of(),
+            /* labels= */ List.of(),
             spec.outputBucket(),
             spec.outputKey(),
             spec.options(),
@@ -168,7 +169,8 @@ public record JobProgress(
         newNotes);
   }
 
-  /// Returns the work that volunteers have done so far, or empty if the job doesn't use volunteers.
+  /// Returns the work that volunteers (PCs that contribute spare CPU time) have done so far, or
+  /// empty if the job doesn't use volunteers.
   public Optional<VolunteerWork> volunteers() {
     return job.spec().options().volunteers().wanted()
         ? job.provenance().map(Provenance::volunteers)

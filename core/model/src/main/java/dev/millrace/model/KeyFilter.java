@@ -5,10 +5,13 @@ import java.util.List;
 /// Filters objects or files by include and exclude patterns. A path is selected if it matches an
 /// include pattern (or there are none) and matches no exclude pattern. Immutable.
 ///
-/// A pattern is matched against whole names at the end of a path: `*.log` matches `a.log` and
-/// `b/a.log`, and `b/*.log` matches `b/a.log` and `c/b/a.log`. A pattern that begins with `/` must
-/// match the whole path. A pattern that matches a folder also matches everything under it. A
-/// pattern that ends with `/` matches only folders.
+/// A path consists of *names* separated by `/`. Patterns are matched as follows:
+///
+/// - A pattern normally matches the last names of a path: `*.log` matches `a.log` and `b/a.log`,
+///   and `b/*.log` matches `b/a.log` and `c/b/a.log`.
+/// - A pattern that begins with `/` is *anchored*, and must match from the start of the path.
+/// - A pattern that ends with `/` matches only folders.
+/// - A pattern that matches a folder also matches everything under it.
 public final class KeyFilter {
   /// Selects everything.
   public static final KeyFilter ALL = new KeyFilter(List.of(), List.of());
@@ -74,7 +77,8 @@ public final class KeyFilter {
 
   /// A parsed include or exclude pattern.
   ///
-  /// @param anchored whether the pattern is anchored, so that it must match the whole path
+  /// @param names the wildcard pattern, without its leading or trailing `/`
+  /// @param anchored whether it must match from the start of the path
   /// @param foldersOnly whether it matches only folders
   private record Rule(KeyPattern names, boolean anchored, boolean foldersOnly) {
     static Rule parse(String text) {
@@ -104,6 +108,7 @@ public final class KeyFilter {
       if (anchored) {
         return names.matches(path);
       }
+      // A pattern without a `/` is compared with the last name only.
       if (!names.hasFolders()) {
         return names.matches(path.substring(path.lastIndexOf('/') + 1));
       }

@@ -7,9 +7,15 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
-/// A pattern with wildcards for keys or parts of keys. `?` matches one character and `*` any number
-/// of characters, except `/`. `**` matches any characters, and `**/` at the beginning of a name
-/// matches any number of folders, also none. All other characters match themselves. Immutable.
+/// A pattern with wildcards for object keys or parts of keys. Immutable.
+///
+/// - `?` matches one character other than `/`.
+/// - `*` matches any number of characters other than `/`.
+/// - `**` matches any characters, including `/`.
+/// - `**/`, at the start of the pattern or after a `/`, matches zero or more folders. So `a/**/b`
+///   matches both `a/b` and `a/x/y/b`.
+///
+/// All other characters match themselves.
 public final class KeyPattern {
   private sealed interface Part {}
 
@@ -66,6 +72,7 @@ public final class KeyPattern {
         while (end < text.length() && text.charAt(end) == '*') {
           end++;
         }
+        // Two or more stars match folders only if they make up a whole name, followed by `/`.
         boolean nameBegins = i == 0 || text.charAt(i - 1) == '/';
         boolean nameEnds = end < text.length() && text.charAt(end) == '/';
         if (end - i == 1) {
@@ -120,6 +127,7 @@ public final class KeyPattern {
             switch (parts.get(i)) {
               case Literal(int c) -> hasCharacter && characters[j] == c && laterPartsMatch[j + 1];
               case Wild.ONE -> hasCharacter && characters[j] != '/' && laterPartsMatch[j + 1];
+              // A star either matches nothing here, or takes character j and carries on from j + 1.
               case Wild.NAME ->
                   laterPartsMatch[j]
                       || (hasCharacter && characters[j] != '/' && thisPartMatches[j + 1]);

@@ -17,8 +17,9 @@ import java.util.stream.Stream;
 /// exclude some of the objects. Immutable.
 ///
 /// Each selected object has a *path*, which the filter tests and which determines the object's name
-/// at a destination. For `KEY`, the path starts after the last `/` in `KEY`. For `KEY/`, it starts
-/// after `KEY/`. With wildcards, it starts after the last `/` before the first wildcard.
+/// at a destination. It is the object's key without the folders that the name spells out, up to the
+/// name's last `/` before any wildcard. For example, the object `a/b/c` has the path `b/c` if the
+/// name is `a/b` or `a/*/c`, and the path `c` if the name is `a/b/`.
 public final class KeySelection {
   /// How to interpret a name that doesn't end with `/`.
   public enum Reach {
@@ -50,6 +51,7 @@ public final class KeySelection {
         wildcards
             ? Optional.of(new KeyPattern(under() ? name.substring(0, name.length() - 1) : name))
             : Optional.empty();
+    // `head` is the text before the first wildcard.
     this.prefix = pattern.map(KeyPattern::head).orElse(name);
     this.pathBegin = prefix.lastIndexOf('/') + 1;
   }
@@ -58,13 +60,13 @@ public final class KeySelection {
   /// it is valid Unicode.
   public static KeySelection literal(String name, Reach reach, KeyFilter filter) {
     ObjectKey.requireUnicode(name);
-    return new KeySelection(name, reach, false, filter);
+    return new KeySelection(name, reach, /* wildcards= */ false, filter);
   }
 
   /// A name that may contain wildcards. Fails with INVALID_ARGUMENT or INVALID_KEY.
   public static KeySelection matching(String name, Reach reach, KeyFilter filter) {
     return KeyPattern.isIn(name)
-        ? new KeySelection(name, reach, true, filter)
+        ? new KeySelection(name, reach, /* wildcards= */ true, filter)
         : literal(name, reach, filter);
   }
 
@@ -111,10 +113,12 @@ public final class KeySelection {
   /// must still be tested with [#selects].
   public List<Range> ranges() {
     if (pattern.isPresent() || under()) {
-      return List.of(new Range(prefix, false));
+      return List.of(new Range(prefix, /* exact= */ false));
     }
-    Range object = new Range(name, true);
-    return reach == Reach.OBJECT ? List.of(object) : List.of(object, new Range(name + "/", false));
+    Range object = new Range(name, /* exact= */ true);
+    return reach == Reach.OBJECT
+        ? List.of(object)
+        : List.of(object, new Range(name + "/", /* exact= */ false));
   }
 
   /// Whether the selection selects the object with this key.
@@ -124,8 +128,10 @@ public final class KeySelection {
 
   private boolean nameMatches(String key) {
     if (pattern.isPresent()) {
-      // A key is selected if it matches the pattern itself, or if it is inside a folder that
-      // matches. `d/*` selects the contents of `d`, but not the folder marker `d/`.
+      // A key is selected in either of two ways:
+      // 1. It matches the pattern, and the name doesn't end with `/`. A folder marker (a key that
+      //    ends with `/`) matches only a name that ends with `**`, so `d/*` doesn't select `d/`.
+      // 2. It is inside a folder that matches, and the name ends with `/` or the reach is `TREE`.
       return (!under() && (!key.endsWith("/") || name.endsWith("**")) && pattern.get().matches(key))
           || ((under() || reach == Reach.TREE) && matchingFolder(key).isPresent());
     }
@@ -156,7 +162,8 @@ public final class KeySelection {
         && !name.contains("**");
   }
 
-  /// Whether to include a folder that a non-recursive listing shows in place of its contents.
+  /// Whether a non-recursive listing should show this folder as an entry. The folder must pass the
+  /// filter. If the selection is [#withinFolder], as for `d/a*`, it must also match the pattern.
   ///
   /// @param folder a folder returned by [#shown], or by a listing of [#prefix]
   public boolean selectsFolder(String folder) {
@@ -170,15 +177,16 @@ public final class KeySelection {
   ///
   /// @param key a key that a recursive listing would select
   public String shown(String key) {
-    // The entry ends at the first `/` at or after `from`. For the key `d/x/y`, the names `d`, `d/`
-    // and `d*/` all list the contents of `d`, and show `d/x/`. The name `d*` lists the matches
-    // themselves, and shows `d/`.
+    // The entry ends at the first `/` at or after `from`. The examples are for the key `d/x/y`.
     int from;
     if (pattern.isEmpty()) {
+      // The names `d` and `d/` list the contents of `d`, and show `d/x/`.
       from = key.equals(name) ? key.length() : under() ? name.length() : name.length() + 1;
     } else if (under()) {
+      // The name `d*/` lists the contents of each matching folder, and also shows `d/x/`.
       from = matchingFolder(key).map(String::length).orElse(0) + 1;
     } else {
+      // The name `d*` lists the matches themselves, and shows `d/`.
       from = matchingFolder(key).map(String::length).orElse(key.length());
     }
     int slash = key.indexOf('/', from);
@@ -205,7 +213,8 @@ public final class KeySelection {
   }
 
   /// Returns a selected key's path relative to the named file or folder, or an empty string for the
-  /// named file itself. The result doesn't change when that file or folder is renamed.
+  /// named file itself. For example, the name `a/b` gives `c` for the key `a/b/c`, whereas [#path]
+  /// gives `b/c`. The result doesn't change when the named file or folder is renamed.
   public String below(String key) {
     if (pattern.isPresent() || under()) {
       return path(key);

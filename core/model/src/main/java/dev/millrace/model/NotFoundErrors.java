@@ -34,15 +34,18 @@ public final class NotFoundErrors {
         ErrorCode.NO_SUCH_BUCKET, "bucket '" + name + "': " + NO_BUCKET, remedy);
   }
 
-  /// Replaces the suggested remedy in every "no such bucket" message within a text. This is for
-  /// errors that exist only as text, because another process sent them or they are stored with a
-  /// job. The text may be truncated in the middle of a suggested name.
+  /// Replaces the remedy (the "what to do" part) in every "no such bucket" message within a text.
+  /// This is for errors that exist only as text, because another process sent them or they are
+  /// stored with a job.
   public static String withBucketRemedy(String text, String remedy) {
     String start = NO_BUCKET + ": ";
     if (!text.contains(start)) {
       return text;
     }
+    // Matches `no such bucket: did you mean 'NAME'?`. The closing `'?` is optional, because the
+    // text may have been truncated in the middle of the name.
     String suggestion = Pattern.quote(start + SUGGESTION) + "'[^']*('\\??)?";
+    // Matches `no such bucket: 'millrace ls' lists them, 'millrace mb NAME' makes it`.
     String advice = Pattern.quote(start + LIST_OR_MAKE) + "'[^']*' makes it";
     return text.replaceAll(suggestion + "|" + advice, Matcher.quoteReplacement(start + remedy));
   }
@@ -98,7 +101,8 @@ public final class NotFoundErrors {
             .formatted(Text.printable(name), bucket));
   }
 
-  /// Returns NO_SUCH_KEY: no object of `bucket` matches the wildcards or the filter.
+  /// Returns NO_SUCH_KEY: no object of `bucket` matches the wildcards or filter in `name`, which is
+  /// the selection as the user wrote it.
   public static MillraceException selected(String name, BucketName bucket) {
     return new MillraceException(
         ErrorCode.NO_SUCH_KEY,
@@ -112,9 +116,10 @@ public final class NotFoundErrors {
         ErrorCode.NO_SUCH_JOB, "job " + id + ": no such job: run 'millrace jobs' to list them");
   }
 
-  /// Returns NO_SUCH_PROGRAM, and suggests the nearest of the other names.
+  /// Returns NO_SUCH_PROGRAM.
   ///
-  /// @param why a further reason; may be empty
+  /// @param why text to append directly after "no such program", such as a note in parentheses
+  ///   about plug-ins that weren't loaded; may be empty
   /// @param others existing programs; the message suggests one with a similar name
   public static MillraceException program(String name, String why, Collection<String> others) {
     String remedy =

@@ -3,7 +3,9 @@ package dev.millrace.model;
 import java.util.Map;
 import java.util.Optional;
 
-/// The view of a stored version (not a delete marker) that callers receive.
+/// Describes one version of a stored file, as API callers see it. Unlike the catalog's own record,
+/// [StoredVersion], it has neither the location of the content nor its encryption key. It never
+/// describes a delete marker.
 ///
 /// @param sequence the version's position in the catalog's order of commits
 /// @param sizeBytes the plaintext length
@@ -12,6 +14,7 @@ import java.util.Optional;
 /// @param producer the job that created the version, if any
 /// @param file the attributes of the original file
 /// @param shortfall present if the version was stored with fewer copies than its policy requires
+/// @param details the S3 attributes, such as HTTP headers, tags, lock and ACL
 /// @param nullVersion whether it was stored while versioning was off, so that S3 reports its
 ///   version id as `null`
 /// @param origin where the version came from, if it was imported
@@ -67,7 +70,7 @@ public record ObjectInfo(
         shortfall,
         details,
         nullVersion,
-        Optional.empty());
+        /* origin= */ Optional.empty());
   }
 
   /// @deprecated Use the canonical constructor.
@@ -97,10 +100,12 @@ public record ObjectInfo(
         file,
         shortfall,
         ObjectDetails.NONE,
-        false);
+        /* nullVersion= */ false);
   }
 
   public static ObjectInfo of(StoredVersion version) {
+    // Only content that is stored in chunks can have a shortfall. The alternative is a small file
+    // whose bytes are in the catalog itself.
     Stored stored = version.stored();
     return new ObjectInfo(
         version.bucket(),

@@ -13,9 +13,9 @@ import java.util.function.Function;
 ///
 /// Only the current version of a key counts. A name whose file was deleted or moved away is free.
 ///
-/// @param cutoff a position in the catalog's order of commits. A file that was saved, restored or
-///   moved to its name after this position counts as changed. If it is absent, the catalog uses the
-///   position at which it accepts the job
+/// @param cutoff a sequence number in the catalog's order of commits. A file counts as *changed* if
+///   it was saved, restored or moved to its name after that commit. If the cutoff is absent, the
+///   catalog fills it in when it accepts the job
 /// @param rerunOf the job that this job repeats. The outputs of that job and of its other reruns
 ///   count as unchanged
 public record Overwrite(Mode mode, Optional<Long> cutoff, Optional<JobId> rerunOf) {
@@ -54,7 +54,7 @@ public record Overwrite(Mode mode, Optional<Long> cutoff, Optional<JobId> rerunO
   }
 
   /// Whether a conflict stops the job from publishing. Such a policy requires the store's data
-  /// format to be at least 13.
+  /// format to be at least 13, that of release 0.7.
   public boolean enforced() {
     return mode != Mode.ALWAYS;
   }
@@ -73,8 +73,9 @@ public record Overwrite(Mode mode, Optional<Long> cutoff, Optional<JobId> rerunO
   /// the job itself could have replaced, but nothing that was saved since.
   public static Overwrite forRerun(JobInfo job) {
     Overwrite earlier = job.spec().options().overwrite().orElse(ALWAYS);
-    // Keep the job's cutoff. If it has none, use 0, so that every existing file counts as changed.
-    // A rerun of a rerun keeps referring to the first job.
+    // `ALWAYS` becomes `UNCHANGED`, to protect the files that were saved since. Keep the job's
+    // cutoff. If it has none, use 0, so that every existing file counts as changed. A rerun of a
+    // rerun keeps referring to the first job.
     return new Overwrite(
             earlier.enforced() ? earlier.mode : Mode.UNCHANGED,
             earlier.cutoff,
@@ -108,6 +109,8 @@ public record Overwrite(Mode mode, Optional<Long> cutoff, Optional<JobId> rerunO
   /// The PRECONDITION_FAILED error for these conflicting files.
   public MillraceException refusal(List<StoredVersion> files) {
     boolean singleFile = files.size() == 1;
+    // Say that someone saved the file only if that is known. A cutoff of 0 makes every file count
+    // as changed, and so proves nothing.
     boolean changed = cutoff.orElse(0L) > 0 && files.getFirst().sequence() > cutoff.orElseThrow();
     return new MillraceException(
         ErrorCode.PRECONDITION_FAILED,
@@ -126,6 +129,8 @@ public record Overwrite(Mode mode, Optional<Long> cutoff, Optional<JobId> rerunO
 
   /// The note for a job that has replaced these files although they had changed.
   public static String note(List<StoredVersion> files) {
+    // A null version (S3's term for a file stored without versioning) may not survive being
+    // replaced, so don't promise that it is still available.
     return NOTE
         + names(files)
         + (files.stream().anyMatch(StoredVersion::nullVersion)

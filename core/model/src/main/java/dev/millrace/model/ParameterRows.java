@@ -20,8 +20,8 @@ import java.util.stream.Collectors;
 ///
 /// A label lists the row's cells, sorted by column name: `dose=5,seed=1`. In values, `%`, `,`, `/`,
 /// `\` and control characters are percent-encoded. The second of two identical rows gets the suffix
-/// `,2`, and so on. A label therefore doesn't depend on its row's position, and results can be
-/// reused for rows just as they are for inputs.
+/// `,2`, and so on. A label therefore doesn't depend on its row's position, so a row's earlier
+/// result can be reused even if the table is reordered or extended.
 public final class ParameterRows {
   /// The maximum number of rows in a job. Each row becomes a task, and may produce a file.
   public static final int MOST_ROWS = 20_000;
@@ -46,6 +46,7 @@ public final class ParameterRows {
               + "|SHLVL|E?UID|PPID|GROUPS|S?RANDOM|SECONDS|LINENO|OPT(IND|ERR)|HISTCMD|FUNCNAME"
               + "|DIRSTACK|PIPESTATUS|GLOBIGNORE");
 
+  // `SPECIAL` matches a character that must be percent-encoded, and `ESCAPE` an encoded one.
   private static final Pattern SPECIAL = Pattern.compile("[%,/\\\\\\p{Cntrl}]");
   private static final Pattern ESCAPE = Pattern.compile("%([0-7][0-9A-F])");
 
@@ -112,6 +113,8 @@ public final class ParameterRows {
   /// @throws MillraceException INVALID_ARGUMENT
   public static Map<String, String> cells(String label) {
     Map<String, String> cells = new TreeMap<>();
+    // Drop the suffix of a repeated row, such as `,2`. Each cell must then be `NAME=VALUE`, without
+    // an encoded NUL (`%00`), which an environment variable can't hold.
     for (String cell : label.replaceFirst(",\\d+\\z", "").split(",", -1)) {
       int equals = cell.indexOf('=');
       if (equals < 0 || cell.contains("%00")) {

@@ -22,19 +22,20 @@ public sealed interface Program {
   /// The program as a person would type it, in one line.
   String displayName();
 
+  /// The options that aren't part of the command or its arguments, such as `--each`.
   ProgramSettings settings();
 
   default boolean isAnalysis() {
     return this instanceof Instruction instruction && instruction.name().equals(ANALYSIS);
   }
 
-  /// Whether the program is an analysis that runs a user's own script, which is passed as its
-  /// `--with` file.
+  /// Whether the program is an analysis that runs a user's own script. The script is passed as a
+  /// `--with` file, which is a stored file that every task can read.
   default boolean runsScript() {
     return isAnalysis() && !settings().with().isEmpty();
   }
 
-  /// Whether the program is a query, which needs no inputs.
+  /// Whether the program is a SQL query. Unlike most programs, a query may have no inputs.
   default boolean isQuery() {
     return this instanceof Instruction instruction && instruction.name().equals(SQL);
   }
@@ -59,8 +60,8 @@ public sealed interface Program {
     return !settings().equals(ProgramSettings.NONE);
   }
 
-  /// Returns the program with [Cut.Unit#AUTO] replaced by lines, which was the default in release
-  /// 0.1.
+  /// Returns the program with its input split by lines instead of automatically ([Cut.Unit#AUTO]).
+  /// Release 0.1 lacks automatic splitting, so this lets a command without `--split` run there.
   default Program withoutAutoCut() {
     return this;
   }
@@ -95,11 +96,12 @@ public sealed interface Program {
   /// standard output.
   ///
   /// @param command the text for the shell
+  /// @param cut how the input is split into pieces
   /// @param reduce a second command, which reads the first command's output for all pieces, in
   ///   order
   /// @param files whether the result consists of the files in the command's output folder instead
   ///   of its standard output
-  /// @param shipped files that the command can use
+  /// @param shipped local scripts or tools that are sent to the workers for the command to use
   record Executable(
       String command,
       Cut cut,
@@ -175,8 +177,9 @@ public sealed interface Program {
     }
   }
 
-  /// How an executable's input is split into pieces. The unit `RECORDS` needs exactly one of
-  /// `recordEnd`, `recordStart` and `recordLines`, and other units allow none of them.
+  /// How an executable's input is split into pieces. With the unit `RECORDS`, a *record* is a group
+  /// of lines, which exactly one of `recordEnd`, `recordStart` and `recordLines` must define. Other
+  /// units allow none of the three.
   ///
   /// @param headerLines the number of leading lines (rows, in CSV) of an input that are repeated at
   ///   the start of each of its pieces
@@ -189,6 +192,8 @@ public sealed interface Program {
       BYTES,
       LINES,
       RECORDS,
+
+      /// An input file is never split.
       WHOLE,
 
       /// A worker detects the record format by inspecting each input.
@@ -198,11 +203,11 @@ public sealed interface Program {
       FASTQ
     }
 
-    public static final Cut LINES = new Cut(Unit.LINES, 0, "");
-    public static final Cut AUTO = new Cut(Unit.AUTO, 0, "");
+    public static final Cut LINES = new Cut(Unit.LINES, /* headerLines= */ 0, /* recordEnd= */ "");
+    public static final Cut AUTO = new Cut(Unit.AUTO, /* headerLines= */ 0, /* recordEnd= */ "");
 
     public Cut(Unit unit, int headerLines, String recordEnd) {
-      this(unit, headerLines, recordEnd, "", 0);
+      this(unit, headerLines, recordEnd, /* recordStart= */ "", /* recordLines= */ 0);
     }
 
     /// Whether the cut uses anything that release 0.1 lacks.

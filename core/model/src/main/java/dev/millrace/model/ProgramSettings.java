@@ -16,7 +16,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// The options of a program other than its own arguments. They affect the result, so they are part
-/// of a job's identity. Release 0.1 supports none of them.
+/// of a job's identity, which decides whether an earlier result can be reused. Release 0.1 supports
+/// none of them.
 ///
 /// @param each whether each input gets its own output, under the job's output folder
 /// @param environment the command's environment variables
@@ -26,10 +27,10 @@ import java.util.stream.Stream;
 ///   in the result
 /// @param asFile whether each run of the command gets one whole input as a file, whose path
 ///   replaces `{}`
-/// @param with additional stored files that every run of the command can read
+/// @param with additional stored files that every run of the command can read (`--with`)
 /// @param headerPrefix the prefix that marks header lines in the command's input and output, or
 ///   empty
-/// @param keepBraces whether `{}` in the command is left unchanged
+/// @param keepBraces whether `{}` in the command is left unchanged, instead of being a placeholder
 /// @param companions which extra files accompany each input, such as the index `a.bam.bai` for
 ///   `a.bam`
 /// @param environmentArchive the stored conda environment or venv in which the command runs. It is
@@ -66,23 +67,23 @@ public record ProgramSettings(
     Optional<Step> step) {
   public static final ProgramSettings NONE =
       new ProgramSettings(
-          false,
-          Map.of(),
-          List.of(),
-          false,
-          false,
-          false,
-          List.of(),
-          "",
-          false,
+          /* each= */ false,
+          /* environment= */ Map.of(),
+          /* okStatuses= */ List.of(),
+          /* unpack= */ false,
+          /* keepHeader= */ false,
+          /* asFile= */ false,
+          /* with= */ List.of(),
+          /* headerPrefix= */ "",
+          /* keepBraces= */ false,
           CompanionRule.NONE,
-          Optional.empty(),
-          false,
-          false,
-          "",
-          "",
-          "",
-          Optional.empty());
+          /* environmentArchive= */ Optional.empty(),
+          /* rows= */ false,
+          /* byKey= */ false,
+          /* keySeparator= */ "",
+          /* outputExtension= */ "",
+          /* callGroup= */ "",
+          /* step= */ Optional.empty());
 
   private static final int MAX_STATUS = 255;
   private static final int MAX_NAME_CHARS = 64;
@@ -181,9 +182,9 @@ public record ProgramSettings(
         environmentArchive,
         rows,
         byKey,
-        "",
-        "",
-        "");
+        /* keySeparator= */ "",
+        /* outputExtension= */ "",
+        /* callGroup= */ "");
   }
 
   /// @deprecated Use [#NONE] and the `with` methods.
@@ -214,7 +215,7 @@ public record ProgramSettings(
         companions,
         environmentArchive,
         rows,
-        false);
+        /* byKey= */ false);
   }
 
   private static void checkVariable(String name, String value) {
@@ -409,9 +410,11 @@ public record ProgramSettings(
     return status == 0 || okStatuses.contains(status);
   }
 
-  /// Returns the settings as command-line options of `run`. Different settings produce different
-  /// options, unless they differ only in [#withVersions], and [#NONE] produces none. Recorded
-  /// results are looked up by this text, so the text for a setting must never change.
+  /// Returns the settings as command-line options of `run`, or an empty list for [#NONE]. Earlier
+  /// results are looked up for reuse by this text, so the text for a setting must never change.
+  ///
+  /// The text distinguishes all settings, with two exceptions: it omits the versions of the
+  /// `--with` files (see [#withVersions]), and it has only the name of a step.
   public List<String> words() {
     List<String> words = new ArrayList<>();
     if (each) {

@@ -28,12 +28,12 @@ import java.util.stream.Stream;
 /// @param arguments follow the entry point. If there are none, the image's defaults are used
 /// @param variables added to the image's environment variables
 /// @param workingDirectory an absolute path, or empty for the image's working directory
-/// @param stdin the stored file to read as standard input. It has a version once the job is
-///   accepted
+/// @param stdin the stored file to read as standard input. The server pins it to one version when
+///   it accepts the step's job
 /// @param binds sorted by path, so a nested bind comes after the bind that contains it
 /// @param temporaryDirectories empty, writable folders whose contents are discarded
-/// @param leaseSeconds the step is stopped when no client has waited for it for this long. With 0,
-///   it doesn't depend on a client
+/// @param leaseSeconds how long the step may keep running while no client is waiting for it, or 0
+///   to let it run without a client
 public record Step(
     String name,
     String run,
@@ -50,7 +50,7 @@ public record Step(
   public static final long ANY_MEMORY = 1L << 50;
 
   /// The limits of a step that doesn't specify any.
-  public static final TaskLimits DEFAULT_LIMITS = limits(1000, ANY_MEMORY);
+  public static final TaskLimits DEFAULT_LIMITS = limits(/* milliCores= */ 1000, ANY_MEMORY);
 
   private static final int MAX_BINDS = 10_000;
   private static final int MAX_NAME_CHARS = 256;
@@ -63,6 +63,7 @@ public record Step(
 
   /// A stored file or folder that appears at a path.
   ///
+  /// @param path the absolute path inside the container
   /// @param key a file, or a folder if it is empty or ends with `/`. A folder needn't exist
   /// @param writable whether the step may change it
   public record Bind(String path, BucketName bucket, String key, boolean writable) {
@@ -72,6 +73,7 @@ public record Step(
         throw invalid("bind '/'", "it would hide the image: choose another path");
       }
       if (!key.isEmpty()) {
+        // The constructor throws if the key is invalid.
         var _ = new ObjectKey(key);
       }
       // The only system bucket that a step may bind is `.inputs`, which holds uploaded local files,
@@ -128,16 +130,16 @@ public record Step(
   /// A step that runs these arguments, without binds.
   public static Step of(List<String> arguments) {
     return new Step(
-        "",
-        "",
-        Optional.empty(),
+        /* name= */ "",
+        /* run= */ "",
+        /* entrypoint= */ Optional.empty(),
         arguments,
-        Map.of(),
-        "",
-        Optional.empty(),
-        List.of(),
-        List.of(),
-        0);
+        /* variables= */ Map.of(),
+        /* workingDirectory= */ "",
+        /* stdin= */ Optional.empty(),
+        /* binds= */ List.of(),
+        /* temporaryDirectories= */ List.of(),
+        /* leaseSeconds= */ 0);
   }
 
   /// Returns the limits of a step with these cores and this memory. The other limits are generous
@@ -150,7 +152,8 @@ public record Step(
         memoryBytes, MAX_THREADS, milliCores, tebibyte, tebibyte, TimeUnit.DAYS.toMillis(MAX_DAYS));
   }
 
-  /// The program of a job that runs this step. Its `command` only describes the step.
+  /// Returns the program for a job that runs this step. The step itself travels in the program's
+  /// settings. The program's `command` text is only for display, so it may be shortened.
   ///
   /// @param image the stored file of a container image. The server refuses a step without one
   public Program.Executable program(Optional<ObjectRef> image) {
@@ -161,10 +164,10 @@ public record Step(
     }
     return new Program.Executable(
         line.isBlank() ? "(the image's command)" : line,
-        new Program.Cut(Program.Cut.Unit.WHOLE, 0, ""),
-        Optional.empty(),
-        true,
-        List.of(),
+        new Program.Cut(Program.Cut.Unit.WHOLE, /* headerLines= */ 0, /* recordEnd= */ ""),
+        /* reduce= */ Optional.empty(),
+        /* files= */ true,
+        /* shipped= */ List.of(),
         ProgramSettings.NONE.withEnvironmentArchive(image).withStep(Optional.of(this)));
   }
 

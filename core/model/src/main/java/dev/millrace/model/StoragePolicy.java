@@ -13,13 +13,15 @@ public sealed interface StoragePolicy {
   /// The default policy of a cluster.
   StoragePolicy AUTO = new Auto();
 
-  /// The number of nodes that store a copy or shard of each chunk, if enough nodes are available.
+  /// The most members that a volume can have under this policy, however large the cluster is.
   int members();
 
-  /// How many members a volume should have, in a cluster with this many failure domains.
+  /// How many members a volume should have, in a cluster with this many failure domains. Only for
+  /// [Auto] can this be less than [#members].
   int target(int domains);
 
-  /// The fewest members with which a write is still acknowledged while nodes are missing.
+  /// How many members must store a chunk before its write is acknowledged. This can be less than
+  /// [#target], so that writes continue while nodes are missing.
   int minimum(int domains);
 
   /// How many members a read needs.
@@ -43,6 +45,7 @@ public sealed interface StoragePolicy {
           "policy '%s': invalid storage policy: use replicated(1) to replicated(8), auto, or erasure(DATA,PARITY) with 1 to 16 data and 1 to 4 parity shards"
               .formatted(Text.printable(text)));
     }
+    // Group 1 is the number of copies. Groups 2 and 3 are the numbers of data and parity shards.
     if (matcher.group(1) != null) {
       return new Replicated(Integer.parseInt(matcher.group(1)));
     }
@@ -99,7 +102,7 @@ public sealed interface StoragePolicy {
 
     @Override
     public int minimum(int domains) {
-      // A write may lack one of two or three copies, or two of four or more.
+      // With two or three copies, a write may leave out one. With four or more, it may omit two.
       return Math.max(1, copies <= 3 ? copies - 1 : copies - 2);
     }
 
@@ -115,7 +118,7 @@ public sealed interface StoragePolicy {
   }
 
   /// Reed-Solomon erasure coding, with `data` + `parity` shards of each chunk, each on a different
-  /// node.
+  /// node. Any `data` of the shards are enough to rebuild the chunk.
   record Erasure(int data, int parity) implements StoragePolicy {
     public static final int MOST_PARITY = 4;
 
@@ -136,6 +139,7 @@ public sealed interface StoragePolicy {
 
     @Override
     public int minimum(int domains) {
+      // Require one shard more than a read needs, so that the chunk survives one failure.
       return data + 1;
     }
 

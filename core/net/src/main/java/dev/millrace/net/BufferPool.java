@@ -21,8 +21,10 @@ import java.util.concurrent.locks.ReentrantLock;
 ///
 /// A large buffer is lent only if usage stays within 75% of the budget, and a medium one within
 /// 90%. Under load, new streams therefore continue with smaller buffers instead of waiting for the
-/// slowest stream. A caller must not block in [#acquire] while it holds a buffer that only it can
-/// release. This rule guarantees that every waiting caller eventually gets a buffer.
+/// slowest stream.
+///
+/// To prevent deadlock, a caller must not block in [#acquire] while it holds a buffer that no other
+/// thread will release. Every waiting caller then eventually gets a buffer.
 ///
 /// Idle buffers are kept for reuse until the JVM needs their memory for something else.
 public final class BufferPool {
@@ -32,8 +34,8 @@ public final class BufferPool {
   public enum Size {
     SMALL(1, 10),
     MEDIUM(8, 9),
-    /// `QUARTER` and [#HALF] are the sizes for shards and short chunks. Both count as large
-    /// buffers, and `larger` never returns them.
+    /// `QUARTER` and [#HALF] are fractions of `LARGE`, for short chunks and erasure-coded shards.
+    /// They have the same limit as `LARGE`, and `larger` and `smaller` skip them.
     QUARTER(16, 7.5),
     HALF(32, 7.5),
     LARGE(64, 7.5);
@@ -72,7 +74,7 @@ public final class BufferPool {
       return (long) (budgetBytes * budgetTenths / 10);
     }
 
-    /// The smallest size with room for this many frames.
+    /// The smallest size with room for this many frames, or `LARGE` if none has.
     public static Size of(int frames) {
       for (Size size : values()) {
         if (frames <= size.frames) {
@@ -128,14 +130,14 @@ public final class BufferPool {
   ///
   /// @throws MillraceException INTERRUPTED
   public byte[] acquire(int frames) {
-    return await(Size.of(frames), true, Long.MAX_VALUE).orElseThrow();
+    return await(Size.of(frames), /* orSmaller= */ true, Long.MAX_VALUE).orElseThrow();
   }
 
   /// Returns a buffer of exactly this size, or empty if none becomes available within `atMost`.
   ///
   /// @throws MillraceException INTERRUPTED
   public Optional<byte[]> acquire(Size size, Duration atMost) {
-    return await(size, false, atMost.toNanos());
+    return await(size, /* orSmaller= */ false, atMost.toNanos());
   }
 
   private Optional<byte[]> await(Size size, boolean orSmaller, long nanos) {
@@ -179,6 +181,7 @@ public final class BufferPool {
     }
     lentBytes += size.bytes();
     peakLentBytes = Math.max(peakLentBytes, lentBytes);
+    // Reuse an idle buffer if possible. It is null if the garbage collector has reclaimed it.
     while (!idle(size).isEmpty()) {
       idleBytes -= size.bytes();
       byte[] idleBuffer = idle(size).pop().get();
@@ -186,7 +189,8 @@ public final class BufferPool {
         return Optional.of(idleBuffer);
       }
     }
-    // Drop idle buffers of other sizes, largest first, to stay within the budget.
+    // A new buffer is needed. To stay within the budget, drop idle buffers of other sizes, largest
+    // first.
     for (Size other : List.of(Size.values()).reversed()) {
       while (lentBytes + idleBytes > budgetBytes && idle(other).poll() != null) {
         idleBytes -= other.bytes();

@@ -16,12 +16,14 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/// Sends this process's catalog commands to a master so that each is executed only once. Every
-/// command gets an id, and is resent with the same id if its response is lost. Thread-safe. See
-/// decision 22.
+/// Sends this process's changes (*commands*) to the catalog, the metadata database on the master
+/// nodes, so that each is executed only once. Every command gets an id, and is resent with the same
+/// id if its response is lost. Thread-safe. See
+/// `docs/decisions/0022-exactly-once-catalog-commands.md`.
 ///
-/// The first command starts a session. If the catalog has forgotten the session, a new one is
-/// started.
+/// An id consists of a *session* and a number within that session. The catalog remembers the
+/// outcomes of a session's commands, but keeps only a limited number of sessions. The first command
+/// starts a session, and a new one is started if the catalog has forgotten it.
 public final class CommandSender {
   /// The time limit for a command with all its attempts.
   static final Duration TOTAL_TIMEOUT = Duration.ofSeconds(15);
@@ -45,6 +47,7 @@ public final class CommandSender {
   /// @param pause the delay before a command is resent
   CommandSender(CatalogMaster master, Clock clock, IdSource ids, Duration pause) {
     this.master = master;
+    // A paced clock runs slower while this machine is overloaded, which extends the time limit.
     this.clock = clock.paced();
     this.ids = ids;
     this.pause = pause;
@@ -55,12 +58,12 @@ public final class CommandSender {
     try {
       return executeInSession(command);
     } finally {
-      // Later queries must see this change, so they must not skip the check that their catalog
-      // replica is up to date (the read barrier; see `ReadScope`). This applies to all threads,
-      // because others may learn of the change through a cache, a lock or a result.
+      // A request's first query checks that its catalog replica is up to date, and its later
+      // queries reuse that check (see `ReadScope`). They must see this change, so expire the check.
+      // Do so for all threads, which may learn of the change through a cache, a lock or a result.
       //
-      // For an upload, only this request's barrier is expired. Only the uploading client learns of
-      // the change, and a busy gateway commits too many uploads to expire all barriers each time.
+      // An upload expires only this request's check. Only the uploading client learns of the
+      // change, and a busy server commits too many uploads to expire all checks each time.
       if (isUpload(command)) {
         ReadScope.expire();
       } else {
@@ -76,7 +79,7 @@ public final class CommandSender {
 
   private <R> R executeInSession(CatalogCommand<R> command) {
     long endNanos = clock.nanoTime() + TOTAL_TIMEOUT.toNanos();
-    CommandNumbers numbers = session(null);
+    CommandNumbers numbers = session(/* forgotten= */ null);
     try {
       return execute(numbers, command, endNanos);
     } catch (MillraceException e) {
@@ -87,8 +90,9 @@ public final class CommandSender {
     }
   }
 
-  /// Returns this process's session, and starts one if necessary. A new session's id consists of
-  /// the catalog's session count and a random number.
+  /// Returns this process's session, and starts one if necessary. A new session's id consists of a
+  /// random number and the number of sessions that the catalog has opened so far. That count lets
+  /// the catalog tell a new session from an old one that it has forgotten.
   ///
   /// @param forgotten a session that the catalog has forgotten, and that must be replaced, or null
   private CommandNumbers session(@Nullable CommandNumbers forgotten) {

@@ -37,7 +37,7 @@ import javax.net.ssl.SSLException;
 /// Thread-safe.
 ///
 /// A request is retried for about three minutes while its error is [ErrorResponse#temporary] or its
-/// connection breaks. A server that has never responded gets only a few attempts, because its
+/// connection breaks. If the server has never responded, there are only a few attempts, because its
 /// address may be wrong. An unreachable server is reported as UNAVAILABLE.
 public final class S3Client {
   /// The pauses between this many attempts take about three minutes.
@@ -159,6 +159,8 @@ public final class S3Client {
           try (InputStream in = reply.body()) {
             byte[] body = in.readNBytes(DOCUMENT_BYTES);
             String length = reply.header("content-length");
+            // Detect a successful response that is shorter than its `Content-Length`. A response to
+            // HEAD has that header but never a body.
             if (reply.errorResponse().isEmpty()
                 && !request.method().equals("HEAD")
                 && length.matches("\\d{1,9}")
@@ -178,9 +180,9 @@ public final class S3Client {
   /// Sends a request, and passes its response to `reader`. The response may be an error, including
   /// a temporary one that outlasted all retries.
   public <T> T send(Request request, Reader<T> reader) {
-    // A temporary error, which `attempt` throws as BUSY, is always retried. So is a broken
-    // connection to a server that has responded before. A timeout, or a connection failure at a
-    // server that has never responded, gets only `FEW_ATTEMPTS`.
+    // Two failures get all `ATTEMPTS`: a temporary error, which `attempt` throws as BUSY, and a
+    // broken connection to a server that has responded before. Two get only `FEW_ATTEMPTS`: a
+    // timeout, and a failed connection to a server that has never responded.
     var attempts = new AtomicInteger();
     var unansweredAttempts = new AtomicInteger();
     return Retry.forOutage(ATTEMPTS, pause)
@@ -193,9 +195,12 @@ public final class S3Client {
             () -> attempt(request, reader, attempts.incrementAndGet() == ATTEMPTS));
   }
 
-  /// Makes one attempt. A temporary error is thrown as BUSY, so that the request is retried. On the
-  /// last attempt it goes to `reader` instead, unless so many consecutive requests have ended this
-  /// way that the server must be down. It is then thrown as UNAVAILABLE.
+  /// Makes one attempt, and passes the response to `reader` unless it is a temporary error. For a
+  /// temporary error:
+  ///
+  /// - Before the last attempt, this throws BUSY, so that the request is retried.
+  /// - On the last attempt, the error normally goes to `reader`. But if many requests in a row have
+  ///   exhausted their attempts, the server must be down, and this throws UNAVAILABLE.
   private <T> T attempt(Request request, Reader<T> reader, boolean isLastAttempt) {
     try {
       Reply reply = sendOnce(request);
@@ -219,7 +224,8 @@ public final class S3Client {
         access.client().send(signed(request, destination), IDLE_TIMEOUT);
     responded = true;
     Map<String, String> headers = reply.headers();
-    // An object's content may look like an error document, but an error response has no ETag.
+    // A successful response with an ETag is never an error, even if the object's content looks like
+    // an error document. Without an ETag, check the start of the body.
     if (reply.success() && headers.containsKey("etag")) {
       return new Reply(headers, reply.body(), Optional.empty());
     }
@@ -232,6 +238,7 @@ public final class S3Client {
     }
     reply.body().close();
     var errorResponse = ErrorResponse.of(reply.status(), start, headers);
+    // If the server rejects a nonstandard host name, use its IP address from now on.
     if (errorResponse.status() == 400
         // NOLINT: MinIO refuses a `Host` with an underscore, and has no code of its own for that
         && errorResponse.message().contains("invalid hostname")

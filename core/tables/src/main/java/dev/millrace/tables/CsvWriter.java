@@ -13,7 +13,10 @@ public final class CsvWriter {
   private static final Pattern NUMBER = Pattern.compile("[-+]?\\d+(?:\\.\\d+)?");
 
   private final OutputStream out;
+
+  /// The current row, in its first `length` bytes. `endRow` writes it to `out`.
   private byte[] row = new byte[128];
+
   private int length;
   private boolean atRowStart = true;
 
@@ -27,6 +30,7 @@ public final class CsvWriter {
     if (addPlain(text)) {
       return this;
     }
+    // A formula starts with `=`, `+`, `-` or `@`. A signed number such as `-5` isn't one.
     String start = text.stripLeading();
     boolean formula =
         !start.isEmpty() && "=+-@".indexOf(start.charAt(0)) >= 0 && !NUMBER.matcher(text).matches();
@@ -60,6 +64,7 @@ public final class CsvWriter {
     if (value < 0 || value > Integer.MAX_VALUE) {
       return cell(Long.toString(value));
     }
+    // Fast path: count the digits, and write them straight into the row, from right to left.
     int digits = 1;
     for (long power = 10; power <= value; power *= 10) {
       digits++;
@@ -79,6 +84,7 @@ public final class CsvWriter {
     }
     // Fast path for numbers with at most one decimal place, which covers most vital signs.
     number(tenths / 10);
+    // Extend the cell that was just added. `reserve` always leaves space for these two bytes.
     if (tenths % 10 != 0) {
       row[length++] = '.';
       row[length++] = (byte) ('0' + tenths % 10);
@@ -106,9 +112,12 @@ public final class CsvWriter {
     return endCell(at + bytes.length);
   }
 
-  /// Reserves space for a cell, one decimal place and the line end. Returns the offset at which the
-  /// cell starts. It also writes the separating comma, which the first cell of a row overwrites.
-  /// Nothing counts as added until [#endCell].
+  /// Makes space for a cell of `bytes` bytes, and returns the offset at which the cell starts. It
+  /// allows four extra bytes: a comma, a decimal point and digit for `number(double)`, and a line
+  /// feed.
+  ///
+  /// The comma is always written. The first cell of a row needs none, so it starts at the comma's
+  /// offset and overwrites it. Nothing counts as added until [#endCell].
   private int reserve(int bytes) {
     if (length + bytes + ",.0\n".length() > row.length) {
       row = Arrays.copyOf(row, 2 * row.length + bytes);

@@ -22,6 +22,8 @@ import org.jspecify.annotations.Nullable;
 /// @param numbers the date's three numbers, in the order in which they were written
 /// @param fixedOrder present if the text itself shows the order
 /// @param timed whether the text includes a time of day
+/// @param microsOfDay the time since midnight, or 0 if the text has none
+/// @param offset the UTC offset, if the text has one or names a known time zone
 public record DateText(
     List<Integer> numbers,
     Optional<TimeFormat> fixedOrder,
@@ -49,7 +51,8 @@ public record DateText(
       Pattern.compile(
           "(?i)\\[?(?:(?<days>\\d{1,4}) ?d(?:ays?)?,? )?" + TIME + "(?: ?(?:h|uhr))?]?");
 
-  /// Finds the time within a date, with its UTC offset if it has one, such as `T22:00:00+01:00`.
+  /// Finds the time within a date, with its UTC offset if it has one, such as `T22:00:00+01:00`. A
+  /// number that is followed by `-`, `.` or `/` is left for the date, and not taken as an offset.
   private static final Pattern TIME_IN_DATE =
       Pattern.compile(
           "(?i)(?:(?<=\\d)T|(?<!\\d))"
@@ -58,15 +61,20 @@ public record DateText(
 
   /// Matches a date followed by a time whose separators aren't colons, or that has no separators,
   /// such as `2027-03-15_22-00-00` or `20270315T220000`. The groups are the date, hours, separator,
-  /// minutes, seconds, and any fraction or `Z`.
+  /// minutes, seconds, and any fraction or `Z`. The lookbehind requires a time without separators
+  /// to have at least four digits.
   private static final Pattern TIME_WITHOUT_COLONS =
       Pattern.compile(
           "(.{7,}?\\d)[ T_-](\\d\\d?)([-._h]?)(\\d\\d)(?:\\3(\\d\\d))?(?<=\\d[-._h]\\d\\d|\\d{4})((?:\\.\\d+)?Z?)");
 
   private static final Pattern MINUTES_AND_SECONDS =
       Pattern.compile("(\\d{1,6}):([0-5]\\d(?:[.,]\\d{1,9})?)");
+
+  /// Matches a final time zone name, such as `(Central European Time)` or `[Europe/Berlin]`.
   private static final Pattern TRAILING_ZONE_NAME =
       Pattern.compile("\\([\\p{L} ]+\\)$|\\[\\w+/\\w+]$");
+
+  /// Matches one number or one word of a date.
   private static final Pattern PART = Pattern.compile("\\d+|\\p{L}+");
 
   /// Matches words in a date that are ignored: weekdays, ordinal suffixes, prepositions and unknown
@@ -135,7 +143,7 @@ public record DateText(
         // brackets for a date.
         return Numbers.isNumber(text) || text.matches(".*[(\\[].*|[\\d ,;]*")
             ? null
-            : date(rest, -1, null);
+            : date(rest, /* micros= */ -1, /* writtenOffset= */ null);
       }
       // `ZoneOffset` needs two digits for the hours before a colon, so `+1:00` becomes `+01:00`.
       String offset = time.group("offset");
@@ -152,14 +160,19 @@ public record DateText(
   /// such as `March 15 2027` is left alone, because its last number is the year rather than 20:27.
   private static String withColons(String text) {
     Matcher match = TIME_WITHOUT_COLONS.matcher(text);
+    // Group 1 is the date. If it has only words and one number, as in `March 15`, it still lacks
+    // its year. Group 5 is the seconds, which may be missing.
     return match.matches() && !match.group(1).matches("\\p{L}[^\\d]*\\d+")
         ? match.replaceFirst(match.group(5) == null ? "$1 $2:$4$6" : "$1 $2:$4:$5$6")
         : text;
   }
 
   /// Reads the three numbers of a date from text whose time has been removed. A month name counts
-  /// as one of them, and shows their order, as does a first number above 31. Eight digits are read
-  /// as `yyyyMMdd`, but only if there was a time. Returns null if the text isn't a valid date.
+  /// as its number. Eight digits are read as `yyyyMMdd`, but only if there was a time. Returns null
+  /// if the text isn't a valid date in any order.
+  ///
+  /// The order is fixed if the text has a month name (`Mar 5 27` is month first, and `5 Mar 27` is
+  /// day first), or if the first number is above 31 and so must be the year.
   ///
   /// @param micros the time of day, or -1 if the text had none
   private static @Nullable DateText date(
@@ -226,6 +239,8 @@ public record DateText(
       char shapeChar = i < secondsEnd ? ISO_SHAPE.charAt(i) : i == secondsEnd ? '.' : '9';
       char c = text.charAt(i);
       boolean digit = shapeChar >= '0' && shapeChar <= '9';
+      // Where the template has a digit, require one that is no higher. Otherwise require the
+      // template's separator.
       if (digit ? c < '0' || c > shapeChar : c != shapeChar && !(shapeChar == 'T' && c == ' ')) {
         return NONE;
       }
@@ -265,6 +280,7 @@ public record DateText(
     return Long.parseLong(match.group(1)) * 60_000_000 + Math.round(seconds * 1e6);
   }
 
+  /// Converts a match of `TIME` to microseconds since midnight.
   private static long micros(Matcher match) {
     long hour = number(match, "h");
     if (match.group("half") != null) {
@@ -286,9 +302,9 @@ public record DateText(
     return Long.parseLong(Objects.requireNonNullElse(match.group(group), "0"));
   }
 
-  /// Interprets the date in the given order, and returns its microseconds since 1970, ignoring the
-  /// offset. Returns [#NONE] if the date is invalid in that order. Two-digit years mean 1969 to
-  /// 2068.
+  /// Returns the date's microseconds since 1970, ignoring the offset. The numbers are read in
+  /// `fixedOrder` if it is present, and otherwise in the `stated` order. Returns [#NONE] if the
+  /// date is invalid in that order. Two-digit years mean 1969 to 2068.
   public long epochMicrosIn(TimeFormat stated) {
     TimeFormat order = fixedOrder.orElse(stated);
     boolean yearFirst = order == TimeFormat.YEAR_FIRST;

@@ -7,9 +7,11 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Reads a table's rows from its first line on, including empty ones. Not thread-safe.
+/// Reads the rows of a table, such as a CSV file or a workbook's sheet. It starts at the first
+/// line, and includes empty rows. Not thread-safe.
 public interface Rows extends Closeable {
-  /// The maximum number of lines and characters in one text row.
+  /// The maximum number of lines and characters in one row of a text file. A row spans several
+  /// lines if a quoted cell contains line breaks.
   record Bounds(int lines, int chars) {
     /// Tight bounds for recordings of measurements, so that a stray quote can't swallow many of the
     /// following rows.
@@ -19,7 +21,8 @@ public interface Rows extends Closeable {
     public static final Bounds FREE_TEXT = new Bounds(100_000, 1 << 22);
   }
 
-  /// Removes spaces and single quotes around a cell.
+  /// Removes the spaces and one pair of single quotes around a cell. All no-break spaces (U+00A0
+  /// and U+202F) become ordinary spaces first.
   static String trim(String cell) {
     String text = cell.replace('\u00a0', ' ').replace('\u202f', ' ').strip();
     return text.length() > 1 && text.charAt(0) == '\'' && text.endsWith("'")
@@ -49,23 +52,30 @@ public interface Rows extends Closeable {
   final class Line {
     private final long number;
     private final String text;
+
+    /// The character at which `text` is split. Unused if the row was created with its cells.
     private final char separator;
+
+    /// The trimmed cells, or null if `text` hasn't been split yet.
     private @Nullable List<String> cells;
 
     /// The cells before they were trimmed. Only a row that was created by `of` has them.
     private @Nullable List<String> written;
 
+    /// Creates a row that has already been split into cells.
     public Line(long number, List<String> cells, String text) {
       this(number, text, ',');
       this.cells = cells;
     }
 
+    /// Creates a row without quotes, which is split when its cells are first needed.
     Line(long number, String text, char separator) {
       this.number = number;
       this.text = text;
       this.separator = separator;
     }
 
+    /// Creates a row from untrimmed cells, as is done for a text row that contains quotes.
     static Line of(long number, List<String> written, String text) {
       List<String> cells = new ArrayList<>(written);
       cells.replaceAll(cell -> trim(cell).replace("\r\n", "\n").replace('\r', '\n'));
@@ -96,6 +106,8 @@ public interface Rows extends Closeable {
       if (written != null) {
         return written.get(index);
       }
+      // `PlainCells`, the cells of a lazily split row, can cut the untrimmed cell from the row's
+      // text. For any other row, only the cells themselves are known.
       return cells() instanceof PlainCells plain ? plain.written(index) : cells().get(index);
     }
 
@@ -119,7 +131,8 @@ public interface Rows extends Closeable {
       return false;
     }
 
-    /// The table's format settings, as far as they are known.
+    /// The table's separator, decimal mark, encoding and sheet, as far as they are known. By
+    /// default, only the decimal mark is known, and it is a point.
     default Dialect dialect() {
       return new Dialect(
           Optional.empty(), Optional.of("point"), Optional.empty(), Optional.empty());

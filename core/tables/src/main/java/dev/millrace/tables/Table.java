@@ -23,8 +23,14 @@ public final class Table {
 
   private final String file;
   private final Rows.Opener opener;
+
+  /// The beginning of the file: its first header (`names()`, empty if there is none), its row of
+  /// units, and its first data rows.
   private final TableStart start;
+
+  /// Recognises typical column names, and normalizes their spelling.
   private final HeaderHints hints;
+
   private final Section firstSection;
   private final List<String> names;
 
@@ -68,6 +74,7 @@ public final class Table {
       return section == null ? null : section.arrange(line.cells());
     }
 
+    /// Whether this is a data row with more cells than its header allows.
     public boolean tooLong() {
       return section != null && section.tooLong(line.cells());
     }
@@ -100,6 +107,8 @@ public final class Table {
     int width = firstSection.tableWidth();
     List<String> names =
         new ArrayList<>(start.names().subList(0, Math.min(width, start.names().size())));
+    // If the rows have more cells than the header has names, the extra columns get empty names.
+    // They normally come last, but R's row numbers come first.
     if (names.size() + 1 == width && hasRowNames(start)) {
       names.addFirst("");
     }
@@ -108,7 +117,8 @@ public final class Table {
   }
 
   /// Detects R's row names: R writes each row's number before its cells, with no column name for
-  /// it. The number is either quoted or followed by a time.
+  /// it. The number must be followed by a time, or be quoted while the next cell isn't, as in
+  /// `"1",72,98`.
   private static boolean hasRowNames(TableStart start) {
     return !start.names().isEmpty()
         && start.data().stream()
@@ -186,6 +196,8 @@ public final class Table {
 
   /// Whether most rows have fewer cells than the header, and their last cells count as empty.
   public boolean hasShortRows() {
+    // Compare the cells that a row needs with the columns that the header names. If there is no
+    // header, all columns count.
     return firstSection.minCells()
         < Math.min(
             firstSection.columns().size(),
@@ -204,6 +216,8 @@ public final class Table {
     private final Rows rows;
     private final Runnable checkCancelled;
     private Section section = firstSection;
+
+    /// Whether the previous row was a header in the middle of the file.
     private boolean afterHeader;
 
     private Cursor(Rows rows, Runnable checkCancelled) {
@@ -223,7 +237,7 @@ public final class Table {
       // it is repeated under a later header.
       if (line.number() <= start.lastLine()
           || (afterHeader && line.cells().equals(start.units()))) {
-        return new Row(line, null);
+        return new Row(line, /* section= */ null);
       }
       afterHeader = isHeader(line);
       if (afterHeader) {
@@ -244,8 +258,8 @@ public final class Table {
   ///
   /// - It repeats the first header.
   /// - It has at least two known names.
-  /// - It has one known name among several, and at least one of its names is a typical column name
-  ///   according to `hints`.
+  /// - It has several names, of which one is known, and at least one (the same or another) is a
+  ///   typical column name according to `hints`.
   private boolean isHeader(Rows.Line line) {
     if (start.names().isEmpty() || isPlainlyData(line.text())) {
       return false;
@@ -308,6 +322,11 @@ public final class Table {
     }
     // A row under this header needs a cell for each column, and may end with any number of extra
     // empty cells. Its cells must be rearranged into the table's column order.
-    return new Section(columns, columns.size(), Section.ANY, names.size(), false);
+    return new Section(
+        columns,
+        /* minCells= */ columns.size(),
+        /* paddedCells= */ Section.ANY,
+        /* tableWidth= */ names.size(),
+        /* inPlace= */ false);
   }
 }

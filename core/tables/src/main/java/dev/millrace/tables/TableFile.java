@@ -18,6 +18,7 @@ import org.apache.commons.compress.compressors.bzip2.BZip2CompressorInputStream;
 
 /// Opens a file as a table. Its first bytes decide whether it is a workbook, compressed, or text.
 public final class TableFile {
+  /// How much of a text file is examined to detect its encoding and separator.
   private static final int HEAD_BYTES = 1 << 18;
 
   private static final Pattern NAME =
@@ -26,18 +27,21 @@ public final class TableFile {
   private TableFile() {}
 
   /// Whether a file in a folder is treated as a table. This includes unsupported spreadsheet
-  /// formats, so that they fail with a remedy instead of being skipped silently.
+  /// formats, so that the user gets an error with advice instead of having them skipped silently.
   public static boolean isTable(String fileName) {
     return NAME.matcher(fileName).matches();
   }
 
-  /// Opens a table, and detects its encoding and separator unless they are specified.
+  /// Opens a table, and detects its encoding and separator unless they are specified in `stated`.
+  /// Rows are limited to the size that suits recordings of measurements.
   public static Rows.Opener of(Source file, Dialect stated) throws IOException {
     return of(file, stated, Rows.Bounds.RECORDING);
   }
 
+  /// Opens a table whose text rows may have at most the lines and characters that `bounds` allows.
   public static Rows.Opener of(Source file, Dialect stated, Rows.Bounds bounds) throws IOException {
     Optional<String> decimal = stated.decimal();
+    // An Excel workbook is a ZIP file.
     if (isZip(file)) {
       return Workbook.of(file, decimal, stated.sheet());
     }
@@ -49,6 +53,7 @@ public final class TableFile {
     }
     Charset charset = stated.encoding().map(Charset::forName).orElseGet(() -> charset(head));
     String text = new String(head, charset);
+    // A NUL character near the start indicates a binary file.
     if (text.chars().limit(32).anyMatch(c -> c == 0)) {
       throw new UnreadableTableException(
           file.name(), "not a text file", "save it as CSV or as xlsx");
@@ -66,6 +71,7 @@ public final class TableFile {
 
       @Override
       public boolean guessesEncoding() {
+        // A Unicode encoding is detected from evidence. Windows-1252 is only the fallback.
         return stated.encoding().isEmpty() && !charset.name().startsWith("UTF");
       }
 
@@ -88,6 +94,7 @@ public final class TableFile {
       return new GZIPInputStream(in, 1 << 16);
     }
     if (isBzip2(file)) {
+      // `true` makes it read all concatenated bzip2 streams, instead of only the first.
       return new BZip2CompressorInputStream(in, true);
     }
     return isZstd(file) ? new ZstdInputStreamNoFinalizer(in) : in;
@@ -110,7 +117,7 @@ public final class TableFile {
   }
 
   public static boolean isZstd(Source file) {
-    // A Zstandard file may start with a skippable frame.
+    // The file starts with the magic number of either a normal frame or a skippable one.
     return HexFormat.of().formatHex(file.bytes(0, 4)).matches("28b52ffd|5.2a4d18");
   }
 
@@ -131,6 +138,8 @@ public final class TableFile {
     if (begins(head, "feff") || (head.length > 3 && head[1] != 0 && head[0] == 0 && head[2] == 0)) {
       return StandardCharsets.UTF_16BE;
     }
+    // `false` tells the decoder that more input may follow, because `head` can end in the middle of
+    // a character. `efbbbf` is UTF-8's byte order mark.
     boolean valid =
         !UTF_8
             .newDecoder()

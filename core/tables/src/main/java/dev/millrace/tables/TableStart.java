@@ -15,8 +15,8 @@ import java.util.stream.Stream;
 /// everything above the header, such as a device's name and settings. A cell that is a number or a
 /// time is called a *value*, and data rows are recognised by where they have values.
 ///
-/// The caller's `HeaderHints` help to find the header. An *expected* name is a typical column name,
-/// and a *measurement* is the name of a column that the caller wants to read.
+/// The caller's `HeaderHints` help to find the header. They recognise *expected* names, which are
+/// typical column names, and *measurements*, which are the columns that the caller wants to read.
 ///
 /// @param names the column names as written; empty if the table has no header
 /// @param units the row of units under the names; empty if there is none
@@ -28,7 +28,10 @@ public record TableStart(
     long lastLine,
     List<Rows.Line> data) {
   private static final int MAX_ROWS = 1000;
+
+  /// How many rows [#orAfterSettings] searches for a better header.
   private static final int MAX_SETTINGS = 5000;
+
   private static final int MAX_CHARS = 1 << 19;
 
   /// The number of consecutive rows of the same shape that shows that the data has begun.
@@ -36,8 +39,8 @@ public record TableStart(
 
   private static final Pattern DATA_SECTION = Pattern.compile("(?i)\\[\\w*data]");
 
-  /// Matches the first cell of a settings line, such as `Range=`, unless that line introduces the
-  /// column names.
+  /// Matches the first cell of a settings line, such as `Range=`. A cell such as `ChannelTitle=`
+  /// doesn't match, because the rest of its line may be the column names.
   private static final Pattern SETTING = Pattern.compile("(?i)(?!channel|column|label).+=");
 
   /// Reads the first rows.
@@ -47,7 +50,7 @@ public record TableStart(
   public static TableStart of(
       String file, Rows.Opener table, HeaderHints hints, Runnable checkCancelled)
       throws IOException {
-    return readSkipping(file, table, hints, 0, checkCancelled);
+    return readSkipping(file, table, hints, /* skipped= */ 0, checkCancelled);
   }
 
   private boolean hasKnownHeader(HeaderHints hints) {
@@ -88,9 +91,13 @@ public record TableStart(
     return this;
   }
 
-  /// Whether the rows before a later header are a title, rather than data under an earlier header
-  /// of the same table. They count as data if both headers begin with the same name, or if at least
-  /// two of them have values in the same columns as the first row under the later header.
+  /// Whether the rows above the `later` header are its title. They might instead be earlier data of
+  /// the same table, which must not be skipped. The result is false in any of these cases:
+  ///
+  /// - The later header has fewer than two data rows, or the first of them has no values.
+  /// - This header and the later one begin with the same name.
+  /// - At least two rows above the later header have values in exactly the same columns as its
+  ///   first data row.
   private boolean isTitleOf(TableStart later, HeaderHints hints) {
     if (later.data.size() < 2
         || (!names.isEmpty()
@@ -106,13 +113,13 @@ public record TableStart(
             < 2;
   }
 
-  /// Reads the start of a table whose title has at least `skipped` rows. The search for the header
-  /// begins after those rows, after the last marker line such as `[Data]`, and after any YAML front
-  /// matter. `first` is the index of the row at which it begins.
+  /// Reads the start of a table whose title has at least `skipped` rows.
   private static TableStart readSkipping(
       String file, Rows.Opener table, HeaderHints hints, int skipped, Runnable checkCancelled)
       throws IOException {
     List<Rows.Line> rows = new ArrayList<>();
+    // The search for the header begins at the index `first`: after the skipped rows, after the last
+    // marker line such as `[Data]`, and after any YAML front matter.
     int first = skipped;
     try (Rows all = table.open()) {
       long chars = 0;
@@ -133,11 +140,14 @@ public record TableStart(
       throw new UnreadableTableException(file, "it is empty", "export it again");
     }
     var search = new Search(rows.subList(first, rows.size()), hints);
+    // The search's indexes are relative to `first`.
     int at = search.header();
     if (at < 0) {
-      return new TableStart(List.of(), List.of(), List.of(), 0, rows)
+      // There is no header, so everything above the first data row is the title.
+      return new TableStart(List.of(), List.of(), List.of(), /* lastLine= */ 0, rows)
           .withLongerTitle(first + search.firstData());
     }
+    // `last` is the last row before the data: the header, or the row of units below it.
     int last = first + at + (search.isUnits(at + 1) ? 1 : 0);
     return new TableStart(
         rows.subList(0, first + at),
@@ -177,7 +187,8 @@ public record TableStart(
             data.subList(rows, data.size()));
   }
 
-  /// Returns a header's cells, without any leading comment marker.
+  /// Returns a header's cells, without any leading comment marker. In `# time hr`, split at spaces,
+  /// the marker is a cell of its own. In `#time,hr`, it is part of the first name.
   static List<String> names(Rows.Line header) {
     List<String> names = new ArrayList<>(header.cells());
     if (names.getFirst().equals("#") && header.text().matches("# +\\w.*")) {
@@ -239,6 +250,8 @@ public record TableStart(
       List<List<String>> later =
           rows.stream().skip(rows.size() / 2).limit(100).map(Rows.Line::cells).toList();
       this.rowCells = mode(later.stream().mapToInt(List::size));
+      // Only rows with a value count. The columns are shifted by 1, so that `mode`'s result of 0
+      // for no such rows becomes -1.
       this.valueColumn =
           mode(later.stream().mapToInt(cells -> firstValue(cells) + 1).filter(at -> at > 0)) - 1;
       int laterFilled =
@@ -266,6 +279,7 @@ public record TableStart(
               .orElse(rows.size());
     }
 
+    /// Returns the index of the first number or time among the cells, or -1 if there is none.
     private static int firstValue(List<String> cells) {
       return IntStream.range(0, cells.size())
           .filter(i -> isValue(cells.get(i)))
@@ -287,14 +301,15 @@ public record TableStart(
 
     /// Returns the index of the first header row, or -1 if there is no header.
     ///
-    /// The best-scoring row above the data wins. A row of units directly below the best row so far
-    /// doesn't compete. In a table with values, a tie goes to the later row. If the winner repeats
-    /// an earlier header of the same table, that earlier header is returned.
+    /// The row above the data with the best [#score] wins. If it repeats an earlier header of the
+    /// same table, that earlier header is returned instead.
     int header() {
       int best = -1;
       int bestScore = 0;
       for (int i = 0, dataRowsSeen = 0; i < dataStart; dataRowsSeen += isData(i++) ? 1 : 0) {
-        int score = isUnits(i) && best == i - 1 ? 0 : score(i, dataRowsSeen > 0);
+        // A row of units directly below the best row so far doesn't compete with it.
+        int score = isUnits(i) && best == i - 1 ? 0 : score(i, /* afterData= */ dataRowsSeen > 0);
+        // In a table with values, a tie goes to the later row, which is closer to the data.
         boolean tiesAndIsLater =
             score == bestScore && score > 0 && valueColumn >= 0 && best < dataStart;
         if (score > bestScore || tiesAndIsLater) {
@@ -338,6 +353,8 @@ public record TableStart(
       }
       boolean expected = names.stream().anyMatch(hints::expects);
       boolean lastBeforeData = row + 1 == dataStart;
+      // A row with values is a header only if they are column numbers, as in `time,1,2,3`. It must
+      // also have an expected name, be as wide as the data, and lie directly above it.
       boolean hasNumberedColumns =
           expected
               && lastBeforeData
@@ -352,8 +369,8 @@ public record TableStart(
           filledWidth(cells) >= 2
               && (cells.size() * 2 > filledCells
                   || (expected && lastBeforeData && names.stream().anyMatch(hints::isMeasurement)));
-      // Without an expected name, the row must be as wide as the data or directly above it. It must
-      // not be a comment such as `# rate: 1`, nor follow a data row that starts with a value.
+      // Without an expected name, the row must be as wide as the data or directly above it, and not
+      // a comment such as `# rate: 1`. If data rows start with a value, it must precede them all.
       boolean fits =
           expected
               || (filledCells > 1
@@ -372,8 +389,8 @@ public record TableStart(
         return false;
       }
       List<String> cells = rows.get(row).cells();
-      // Such a row has no values and no expected column names. A name is tolerated if it is also a
-      // unit, or contains `_` or `/`.
+      // Such a row has no values and no expected column names. An expected name doesn't count if it
+      // could be a unit too: the hints know it as one, or it contains `_` or `/`.
       return firstValue(cells) < 0
           && cells.stream()
               .noneMatch(cell ->
@@ -385,9 +402,11 @@ public record TableStart(
     /// Whether a row is an earlier header of the same table. A recorder writes a header each time
     /// it starts, and the first may have fewer names.
     ///
-    /// The row must have several names and no values, and be followed by a row with values. Most of
-    /// its names must occur in the `later` header. Alternatively, both may start with the same
-    /// name, if the following row has its first value in the same column as the data.
+    /// The row must have several names and no values. The next row, not counting a row of units,
+    /// must have values. The row must also resemble the `later` header, in one of two ways:
+    ///
+    /// - Most of its names occur in the later header.
+    /// - Both start with the same name, and the next row's first value is in `valueColumn`.
     private boolean isEarlierHeader(int row, List<String> later) {
       List<String> names = names(rows.get(row));
       Set<String> keys = later.stream().map(hints::key).collect(Collectors.toSet());
@@ -406,6 +425,7 @@ public record TableStart(
     /// Whether a row consists of column numbers, such as `0,1,2` or `,0`, which programs write as
     /// the header of unnamed columns.
     private static boolean isColumnNumbers(List<String> cells) {
+      // At least three numbers are needed, or just one after an empty first cell.
       int first = cells.getFirst().isEmpty() ? 1 : 0;
       return cells.size() + first > 2
           && IntStream.range(first, cells.size())

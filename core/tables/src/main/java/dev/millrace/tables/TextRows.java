@@ -8,6 +8,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Reads CSV (RFC 4180) with any separator and any line endings. Spaces around a cell are removed.
+/// If the separator is a space, any run of spaces and tabs counts as one separator.
 ///
 /// A quoted cell may span lines. If its closing quote isn't found within the limits on lines and
 /// characters ([Rows.Bounds]), the first line becomes a row with one cell, and the following lines
@@ -23,11 +24,19 @@ final class TextRows implements Rows {
   private final Bounds bounds;
   private final char[] buffer = new char[1 << 14];
   private final List<Ahead> ahead = new ArrayList<>();
+
+  /// Collects the line that is being read, which may span several fills of `buffer`.
   private final StringBuilder partial = new StringBuilder();
+
   private int bufferPosition;
   private int bufferLimit;
+
+  /// Whether the last line ended with `\r`, so that a following `\n` belongs to that line ending.
   private boolean afterCarriageReturn;
+
+  /// The line ending that came before the line that `readLine` last returned.
   private String lineEnd = "\n";
+
   private long lines;
 
   TextRows(String file, Reader reader, char separator, Bounds bounds) {
@@ -44,6 +53,8 @@ final class TextRows implements Rows {
       return null;
     }
     long number = ++lines;
+    // An overlong line becomes a row with one cell. A line without quotes is split later, if its
+    // cells are needed.
     if (first.length() >= bounds.chars()) {
       return new Line(number, List.of(first), first);
     }
@@ -55,6 +66,8 @@ final class TextRows implements Rows {
     if (end == End.WHOLE) {
       return Line.of(number, cells, first);
     }
+    // If a quote is still open, append further lines until it closes or a limit is reached. They
+    // stay in `ahead`, so that they can be read as rows of their own if this row is damaged.
     var text = new StringBuilder(first);
     int extraLines = 0;
     while (end == End.IN_QUOTES
@@ -76,6 +89,7 @@ final class TextRows implements Rows {
     return Line.of(number, cells, text.toString());
   }
 
+  /// Makes sure that `ahead` has a line at `index`. Returns false at the end of the file.
   private boolean readAheadTo(int index) {
     if (index == ahead.size()) {
       String line = readLine();
@@ -107,7 +121,9 @@ final class TextRows implements Rows {
 
   /// The state in which the scan of a row ends.
   private enum End {
+    /// The row is complete and valid.
     WHOLE,
+    /// A quoted cell is still open.
     IN_QUOTES,
     /// Text follows a closing quote.
     DAMAGED
@@ -116,6 +132,8 @@ final class TextRows implements Rows {
   /// Splits a row into `cells`, without trimming them.
   private static End scan(String rawRow, char separator, List<String> cells) {
     String row = separator == ' ' ? rawRow.strip().replace('\t', ' ') : rawRow;
+    // A cell runs from `at` to `end`, and `start` is its first character that isn't a space. In a
+    // quoted cell, `close` is the closing quote, and the search for the separator begins there.
     for (int at = 0; at <= row.length(); ) {
       int start = at;
       while (start < row.length() && row.charAt(start) == ' ') {
@@ -140,6 +158,7 @@ final class TextRows implements Rows {
     return End.WHOLE;
   }
 
+  /// Returns the index of the next quote that isn't doubled (`""`), or -1 if there is none.
   private static int closingQuote(String row, int start) {
     int at = row.indexOf('"', start);
     while (at >= 0 && row.startsWith("\"\"", at)) {
@@ -170,6 +189,7 @@ final class TextRows implements Rows {
         bufferPosition = end + 1;
         return line;
       }
+      // Otherwise collect the line in `partial`, dropping any characters beyond the limit.
       partial.append(
           buffer,
           bufferPosition,

@@ -35,11 +35,17 @@ final class Workbook implements Rows.Opener {
   private static final int MAX_BYTES = 32 << 20;
 
   private static final long MAX_SHEET_BYTES = 2L << 30;
+
+  /// One more than a table may have, so that a sheet that is too wide is rejected, not cut short.
   private static final int MAX_CELLS = Table.MAX_COLUMNS + 1;
+
   private static final int DAY_MILLIS = 86_400_000;
+
+  /// Excel shows at most 15 significant digits.
   private static final MathContext SHOWN_DIGITS = new MathContext(15);
 
-  /// A time value below this is treated as a duration, unless its format shows only a date.
+  /// Excel stores both dates and durations as a number of days. A number below this is treated as a
+  /// duration, unless its format shows only a date.
   private static final int LONGEST_DURATION_DAYS = 1000;
 
   /// Matches the parts of a cell format that say nothing about the number's meaning: quoted text,
@@ -64,6 +70,7 @@ final class Workbook implements Rows.Opener {
     this.content =
         withParseErrors(() -> {
           checkUnpackedSize(content);
+          // The library rejects cells that hold ISO 8601 dates, so turn them into text cells.
           return IsoDateCells.asTexts(content);
         });
     this.formulasNotComputed = withParseErrors(() -> asksToRecalculate(content));
@@ -71,6 +78,8 @@ final class Workbook implements Rows.Opener {
     this.sheet = sheet;
   }
 
+  /// @param decimalMark `point` or `comma` if the user chose one. It is only passed on in `dialect`
+  /// @param sheet the name of the sheet to read, or empty to find it automatically
   static Workbook of(Source file, Optional<String> decimalMark, Optional<String> sheet) {
     if (file.sizeBytes() > MAX_BYTES) {
       throw tooLarge(file.name());
@@ -85,13 +94,14 @@ final class Workbook implements Rows.Opener {
 
   @Override
   public Dialect dialect() {
-    return new Dialect(Optional.empty(), decimalMark, Optional.empty(), sheet);
+    return new Dialect(
+        /* separator= */ Optional.empty(), decimalMark, /* encoding= */ Optional.empty(), sheet);
   }
 
   @Override
   public Rows open() {
-    // The options read the cell formats, and turn an unparsable cell into an error cell instead of
-    // an exception.
+    // The first option reads the cell formats. The second turns an unparsable cell into an error
+    // cell instead of an exception.
     ReadableWorkbook book =
         withParseErrors(() ->
             new ReadableWorkbook(
@@ -135,10 +145,11 @@ final class Workbook implements Rows.Opener {
     }
   }
 
-  /// Returns a cell's value, or its formula if that was never computed. Programs that don't compute
-  /// formulas save a placeholder: openpyxl an empty value, and XlsxWriter 0. These count as
-  /// placeholders only if the workbook asks to be recalculated, because otherwise they are real
-  /// results.
+  /// Returns a cell's value, or its formula if that was never computed.
+  ///
+  /// Programs that don't compute formulas save a placeholder as the value: openpyxl saves an empty
+  /// string, and XlsxWriter saves 0. Both could also be real results, so they count as placeholders
+  /// only if the workbook asks to be recalculated.
   private String valueOrFormula(Cell cell) {
     if (cell.getFormula() == null) {
       return text(cell);
@@ -156,6 +167,7 @@ final class Workbook implements Rows.Opener {
       for (var entry : Collections.list(zip.getEntries())) {
         long maxBytes = IsoDateCells.isSheet(entry.getName()) ? MAX_SHEET_BYTES : MAX_BYTES;
         try (InputStream in = zip.getInputStream(entry)) {
+          // Skip as much as the entry may contain. Any byte after that is one too many.
           in.skipNBytes(Math.min(entry.getSize(), maxBytes));
           if (in.read() >= 0) {
             throw tooLarge(file);
@@ -216,15 +228,18 @@ final class Workbook implements Rows.Opener {
     if (id == 9 || id == 10 || format.contains("%")) {
       return CsvWriter.plain(number.movePointRight(2).round(SHOWN_DIGITS).doubleValue()) + "%";
     }
+    // It is a plain number if it is negative, or if its format is not a date or time. A custom date
+    // or time format has a code for years, days, hours or seconds.
     if (value < 0
         || !((id >= 14 && id <= 22)
             || (id >= 45 && id <= 47)
             || format.matches("(?i).*[ydhs].*"))) {
       return CsvWriter.plain(value);
     }
-    // The format is a date or time, so the value counts days. A format with a year but no hours
-    // shows only a date. Small values are durations or times of day: 1.5 becomes `1 d 12:00:00`.
+    // The value counts days. A custom format with a year but no hours shows only a date.
     boolean showsOnlyDay = (id >= 14 && id <= 17) || format.matches("(?i)[^h]*y[^h]*");
+    // A small value is a duration or a time of day: 1.5 becomes `1 d 12:00:00`. With a date-only
+    // format, that applies only below 1, where the value has no date part.
     if (value < (showsOnlyDay ? 1 : LONGEST_DURATION_DAYS)) {
       Duration elapsed = Duration.ofMillis(Math.round(value * DAY_MILLIS));
       String time = DateTimeFormatter.ISO_LOCAL_TIME.format(LocalTime.MIDNIGHT.plus(elapsed));

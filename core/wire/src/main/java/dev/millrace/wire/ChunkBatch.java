@@ -15,13 +15,14 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
-/// Small chunks of one volume that are stored or read in a single call. The encoded body starts
-/// with a table, followed by the chunks' encrypted frames in the same order. Numbers are
-/// big-endian.
+/// Several small chunks (units of stored file data) that are stored or read in a single call to a
+/// node. They all belong to one volume, which is a group of chunks. The encoded body starts with a
+/// table that has one entry per chunk, followed by the chunks' encrypted frames in the same order.
+/// The numbers below are field sizes in bytes, and values are big-endian.
 ///
 /// ```
 /// an entry of the table:
-/// | id in the volume: 8 | plaintext bytes: 4 | header bytes: 4 | recovery header |
+/// | id in the volume: 8 | plaintext length: 4 | recovery header length: 4 | recovery header |
 /// ```
 ///
 /// A *frame* is an encrypted block with up to 128 KiB of data. The *recovery header* is the
@@ -34,6 +35,7 @@ public record ChunkBatch(List<EncryptedChunk> chunks) {
   /// The limit of [#sizeBytes].
   public static final int MAX_BYTES = 8 * EncryptedChunk.ENCRYPTED_FRAME_BYTES;
 
+  /// The size of a table entry without its recovery header.
   private static final int ENTRY_BYTES = Long.BYTES + 2 * Integer.BYTES;
 
   public ChunkBatch {
@@ -84,6 +86,7 @@ public record ChunkBatch(List<EncryptedChunk> chunks) {
             .toList());
   }
 
+  /// Encodes the table, which is the first part of the body.
   public byte[] table() {
     ByteBuffer table =
         ByteBuffer.allocate(
@@ -105,6 +108,8 @@ public record ChunkBatch(List<EncryptedChunk> chunks) {
     }
     var in = new DataInputStream(source);
     List<EncryptedChunk> chunks = new ArrayList<>(count);
+    // First read the table. Each entry's lengths are validated before anything is allocated for it.
+    // `leftBytes` is the part of `sizeBytes` that the entries so far don't account for.
     long leftBytes = sizeBytes;
     while (chunks.size() < count) {
       if (leftBytes < ENTRY_BYTES) {
@@ -130,6 +135,7 @@ public record ChunkBatch(List<EncryptedChunk> chunks) {
     if (leftBytes != 0) {
       return Optional.empty();
     }
+    // Then read the frames into the buffers that were allocated above.
     for (EncryptedChunk chunk : chunks) {
       in.readFully(chunk.buffer());
     }

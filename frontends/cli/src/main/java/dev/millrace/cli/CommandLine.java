@@ -28,7 +28,8 @@ public final class CommandLine {
   /// When this variable is set to anything, failures are printed with their stack traces.
   private static final String DEBUG_VARIABLE = "MILLRACE_DEBUG";
 
-  /// The commands that are refused by a client that can't run a node.
+  /// The commands that need a full installation. The portable client, which can connect to a node
+  /// but not run one, refuses them.
   private static final Set<String> NODE_COMMANDS =
       Set.of("up", "down", "setup", "local", "monitor", "catalog", "mount", "workflow");
 
@@ -36,6 +37,7 @@ public final class CommandLine {
 
   /// Runs a command line with the streams and signals of this process.
   ///
+  /// @param access connects commands to a running node, or opens the store in this process
   /// @return the exit status; everything is closed on return
   public static int run(String[] args, NodeAccess access) {
     return new SystemTerminal().run(args, access);
@@ -82,6 +84,9 @@ public final class CommandLine {
     }
   }
 
+  /// Finds the command `name`, and either prints its help or runs it. Returns the exit status.
+  ///
+  /// @param words the command-line arguments, without the command's name
   private static int run(
       String name, List<String> words, NodeAccess access, Terminal terminal, StandardOutput out) {
     @Nullable Command command = Commands.create(name);
@@ -94,6 +99,7 @@ public final class CommandLine {
     Syntax syntax = new Syntax(name, Commands.summary(name).text());
     command.define(syntax);
     if (asksForHelp(name, words)) {
+      // `run --exec`, which runs a shell command, has its own help page.
       boolean exec = name.equals("run") && words.stream().anyMatch(CommandLine::isExec);
       out.line((exec ? ExecutableOptions.page() : HelpCommand.page(name)).stripTrailing());
       return ExitStatus.DONE;
@@ -104,11 +110,14 @@ public final class CommandLine {
     Arguments arguments = syntax.parse(words);
     try (Session session = new Session(terminal, access, out, arguments)) {
       run(command, arguments, session);
+      // Update the information about the cluster that is cached on this machine.
       session.refreshHome();
       return session.status();
     }
   }
 
+  /// Runs a parsed command. If it fails with a message that mentions nodes, the names of their
+  /// machines are added to the message.
   private static void run(Command command, Arguments arguments, Session session) {
     try {
       for (String option : arguments.ignoredOptions()) {
@@ -144,8 +153,9 @@ public final class CommandLine {
     return word.equals("--help") || word.equals("-h");
   }
 
-  // Removes the command's name from the arguments and returns it. Global options may come before
-  // the name.
+  // Removes the command's name from the arguments and returns it, or returns "" if there is none.
+  // Global options may come before the name. They are skipped, together with the separate value of
+  // `--home` or `--wait`. `--version` and `--help` stand for the commands `version` and `help`.
   private static String takeName(List<String> words) {
     for (int i = 0; i < words.size(); i++) {
       switch (words.get(i)) {
@@ -171,8 +181,8 @@ public final class CommandLine {
   private static int reportFailure(
       MillraceException failure, Terminal terminal, StandardOutput out) {
     out.flushQuietly(); // The output so far comes before the message.
-    // If writing to standard output failed, report that instead. If its reader has just closed the
-    // pipe, as `head` does, exit without a message.
+    // If writing to standard output failed, report that instead. If the only problem is that the
+    // reader closed the pipe, as `head` does, exit without a message.
     MillraceException reported = out.failure().orElse(failure);
     if (BrokenPipe.isCauseOf(reported)) {
       return ExitStatus.READER_GONE;

@@ -286,8 +286,8 @@ final class Commands {
       case "erase" -> new EraseCommand();
       case "find" -> new FindCommand();
       case "du" -> new DiskUseCommand();
-      case "cp" -> new CopyCommand(false);
-      case "mv" -> new CopyCommand(true);
+      case "cp" -> new CopyCommand(/* move= */ false);
+      case "mv" -> new CopyCommand(/* move= */ true);
       case "mb" -> new MakeBucketCommand();
       case "rb" -> new RemoveBucketCommand();
       case "policy" -> new PolicyCommand();

@@ -37,12 +37,14 @@ import java.util.stream.Stream;
 /// ledger (the counts of file versions that lack copies). Each scrape calls `update`, which sets
 /// all gauges afresh. Metrics whose values are unknown are omitted. Not thread-safe.
 final class ClusterMetrics {
-  /// This timeout and `SOURCE_TIMEOUT` add up to less than Prometheus' default scrape timeout of 10
-  /// seconds.
+  /// How long to wait for the cluster's status. The backup and job calls start only afterwards, so
+  /// this and `SOURCE_TIMEOUT` must add up to less than Prometheus' default timeout of 10 seconds.
   private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(3);
 
   private static final Duration SOURCE_TIMEOUT = Duration.ofSeconds(5);
 
+  // Each source is a call that may hang. `start` runs it in the background, and `await` returns its
+  // result, or empty if it failed or timed out.
   private final MetricSource<Optional<ClusterStatus>> clusterSource;
   private final MetricSource<List<NodeResources>> resourceSource;
   private final MetricSource<List<DutyStatus>> dutySource;
@@ -72,7 +74,7 @@ final class ClusterMetrics {
 
   void update() {
     // Clear all gauges, so that a metric whose source fails is omitted instead of staying stale.
-    gauges.values().forEach(gauge -> gauge.register(List.of(), true));
+    gauges.values().forEach(gauge -> gauge.register(List.of(), /* overwrite= */ true));
     List.of(clusterSource, resourceSource, dutySource).forEach(MetricSource::start);
     publishNodes(millrace.admin().nodes());
     // If the status call fails or times out, the cluster is taken to have no quorum.
@@ -88,14 +90,16 @@ final class ClusterMetrics {
     backupSource.start();
     jobSource.start();
     publish("millrace.quorum", 1);
-    cluster.ifPresentOrElse(this::publish, () -> publish(millrace.admin().ledger(false)));
+    cluster.ifPresentOrElse(
+        this::publish, () -> publish(millrace.admin().ledger(/* current= */ false)));
     backupSource.await().ifPresent(this::publishBackups);
     jobSource.await().ifPresent(this::publishJobs);
   }
 
   /// Publishes the metrics for a cluster that has no quorum. There is then no leader to declare
   /// nodes lost, so this gateway reports the nodes that don't respond as lost. Alerting rules from
-  /// earlier releases depend on that. See decision 231.
+  /// earlier releases depend on that. See
+  /// `docs/decisions/0231-resource-history-and-metrics-without-a-quorum.md`.
   private void publishWithoutQuorum() {
     publish("millrace.quorum", 0);
     publish("millrace.healthy", 0);
@@ -157,6 +161,9 @@ final class ClusterMetrics {
     publish("millrace.disk.writable", disks, disk -> disk.writable() ? 1 : 0);
   }
 
+  /// Publishes the state of each duty on each node. An empty value omits the metric for that duty:
+  /// `failing` is omitted if the number of failures is unknown, and `unknown` exists only for
+  /// duties whose state is unknown.
   private void publishDuties(List<DutyStatus> duties) {
     publishDuties("millrace.duty.failures", duties, DutyStatus::failures);
     publishDuties(
@@ -196,12 +203,14 @@ final class ClusterMetrics {
     publish(
         "millrace.backup.targets.failing",
         status.targets().stream().filter(it -> it.failure().isPresent()).count());
+    // A store is paused after a restore, until an administrator confirms it.
     publish("millrace.paused", status.paused().isPresent() ? 1 : 0);
   }
 
   private void publish(LedgerReport status) {
     Redundancy ledger = status.redundancy();
     publish("millrace.healthy", status.healthy() ? 1 : 0);
+    // A reminder is only advice, and doesn't count as a problem.
     publish("millrace.problems", status.problems().stream().filter(one -> !one.reminder()).count());
     publish("millrace.ledger.counting", ledger.counting() ? 1 : 0);
     publish("millrace.ledger.versions", ledger.versions());
@@ -238,6 +247,6 @@ final class ClusterMetrics {
   private void publish(String name, Stream<MultiGauge.Row<?>> rows) {
     gauges
         .computeIfAbsent(name, _ -> MultiGauge.builder(name).register(registry))
-        .register(rows.toList(), true);
+        .register(rows.toList(), /* overwrite= */ true);
   }
 }

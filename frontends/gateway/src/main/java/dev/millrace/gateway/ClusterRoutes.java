@@ -23,7 +23,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// The routes for the administration of a cluster.
+/// The HTTP routes for the administration of a cluster. `ROUTES` describes each route and names its
+/// handler, which calls [ClusterAdmin]. A handler's `path` holds the values of the placeholders in
+/// the route's path, such as `{node}`.
 final class ClusterRoutes {
   static final List<CustomRoute<ClusterRoutes>> ROUTES =
       List.of(
@@ -186,6 +188,7 @@ final class ClusterRoutes {
   }
 
   private void remove(Exchange exchange, Map<String, String> path) {
+    // By default, the node must have been drained: its data has moved to other nodes.
     Removal unforced = exchange.query().flag("lost") ? Removal.LOST : Removal.DRAINED;
     cluster.remove(node(path), exchange.query().flag("force") ? Removal.FORCED : unforced);
     exchange.respond(Response.empty());
@@ -195,6 +198,8 @@ final class ClusterRoutes {
     return NodeId.parse(path.getOrDefault("node", ""));
   }
 
+  /// Reads the JSON body, and rejects any field that isn't listed. Calling it without fields
+  /// therefore checks that the body has none.
   private static JsonObject readBodyWithFields(Exchange exchange, String... fields) {
     return Json.read(exchange, Json.REQUEST_BYTES).allow(Set.of(fields));
   }

@@ -38,6 +38,7 @@ import java.util.function.Function;
 /// The HTTP routes that submit, list, follow and cancel jobs. A gateway serves them to users, and
 /// the primary balancer (the active job scheduler) serves them to gateways.
 final class JobRoutes {
+  /// How long a long poll collects changes in a job's progress before it responds. See `await`.
   private static final long PROGRESS_BATCH_MILLIS = 200;
 
   private static final String IDEMPOTENCY_KEY = "Idempotency-Key";
@@ -130,7 +131,9 @@ final class JobRoutes {
   /// Creates the route group for one caller.
   ///
   /// @param requestParser parses the JSON of a job request
-  /// @param jobsForIdempotencyKey returns the caller's job interface for an idempotency key
+  /// @param largeRequests reads request bodies, and limits the memory that large ones use
+  /// @param jobsForIdempotencyKey returns a `Jobs` for the caller whose `submit` uses the given
+  ///   idempotency key, so that a retry returns the same job
   JobRoutes(
       Jobs jobs,
       Function<JsonObject, JobRequest> requestParser,
@@ -148,6 +151,8 @@ final class JobRoutes {
     JobRoutes sharedRoutes =
         new JobRoutes(primary, JobJson::request, new LargeRequests(), (_, _) -> primary);
     List<Route> routes = new ArrayList<>(CustomRoute.boundTo(sharedRoutes, ROUTES));
+    // Submits a job under the id in the path. `ReadScope` lets the request's catalog queries share
+    // one check that the local replica is up to date.
     routes.add(
         Route.of(
             "PUT",
@@ -160,6 +165,7 @@ final class JobRoutes {
                           ReadScope.call(() -> primary.submit(job(path), JobJson.request(json))));
               Json.respond(exchange, JobJson.of(job));
             }));
+    // Repeats the job in the path, under the new id in the query parameter `as`.
     routes.add(
         Route.of(
             "PUT",
@@ -211,6 +217,7 @@ final class JobRoutes {
     Query query = exchange.query();
     var filter =
         new JobFilter(query.optional("owner"), query.flag("unfinished"), query.optional("run"));
+    // Respond with one page if the request has `limit` or `before`, and otherwise with all jobs.
     Json.respondList(
         exchange,
         "jobs",
@@ -240,9 +247,9 @@ final class JobRoutes {
   /// Waits until the job's revision, which increases as its progress changes, exceeds `revision`.
   ///
   /// Responding after every short task would cost as much as the task itself. So if the caller has
-  /// seen an earlier report, this first waits briefly for the revision `Long.MAX_VALUE`, a wait
-  /// that only the end of the job cuts short. The end is therefore reported immediately, while
-  /// other changes are batched.
+  /// seen an earlier report (`revision > 0`), changes are first collected for a moment. That wait
+  /// asks for a revision above `Long.MAX_VALUE`, so it returns early only if the job ends. If
+  /// nothing has changed by then, the rest of `waitMillis` is spent waiting for the next change.
   private JobProgress await(JobId id, long revision, long waitMillis) {
     long batchMillis = revision > 0 ? Math.min(waitMillis, PROGRESS_BATCH_MILLIS) : 0;
     JobProgress progress = jobs.await(id, Long.MAX_VALUE, Duration.ofMillis(batchMillis));
@@ -262,6 +269,8 @@ final class JobRoutes {
         resultHeaders(RouteSchema.BYTES),
         OptionalLong.empty(),
         body -> {
+          // Skip the bytes that the caller already has. Their checksum must match the caller's,
+          // because part of the result may have been recomputed since.
           SkippingOutput rest = new SkippingOutput(body, offset, crc);
           jobs.output(id, rest);
           rest.verify();

@@ -31,7 +31,8 @@ import java.util.concurrent.TimeUnit;
 /// Transfers bytes directly between the store and a local file, without sending them over the
 /// connection. This is only offered to callers that run on this machine as the same user, and so
 /// could open the file themselves. The response streams the progress, and the transfer stops if the
-/// caller disconnects. See decision 7.
+/// caller disconnects. A file that a caller passes by path like this is called a *shared file*. See
+/// decision 7.
 final class LocalFileTransfer {
   private static final long PROGRESS_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
@@ -62,10 +63,12 @@ final class LocalFileTransfer {
     if (headerValue.isEmpty()) {
       return Optional.empty();
     }
+    // In a download, the header only announces that the path will follow in the body.
     if (!headerValue.get().equals(ApiNames.NAMED_LATER)) {
       throw MillraceException.invalid(
           "header " + ApiNames.SHARED_FILE + ": not '" + ApiNames.NAMED_LATER + "': send that");
     }
+    // Send the object's headers in an interim response (status 103).
     exchange.announce(headers);
     byte[] fileField = exchange.body(SharedFile.FIELD_CHARS);
     return fileField.length == 0
@@ -85,7 +88,8 @@ final class LocalFileTransfer {
     return field;
   }
 
-  /// A transfer of bytes that reports its progress.
+  /// A transfer of bytes that reports its progress. Each `TransferLine` is one line of JSON in the
+  /// response, and `run` returns the last one, which gives the outcome.
   @FunctionalInterface
   private interface Move {
     TransferLine run(FileChannel channel, ProgressWriter progress) throws IOException;
@@ -215,8 +219,8 @@ final class LocalFileTransfer {
       return file.path();
     }
 
-    // This method and `endedElsewhere` tell a client's body that the node is reading its file
-    // directly. This body is already on the node, so neither can be called.
+    // `readElsewhere` and `endedElsewhere` are for a `FileBody` in a client process, to tell it
+    // that the node is reading its file directly. This one is on the node, so a call is a bug.
     @Override
     public void readElsewhere() {
       throw new IllegalStateException("bug: the node reads " + file.path() + " itself");
@@ -285,6 +289,7 @@ final class LocalFileTransfer {
       progress.moved(writtenBytes);
     }
 
+    /// Finishes a file that is written with holes. Any other file needs no final step.
     void end() {
       if (sparse.isEmpty()) {
         return;

@@ -150,6 +150,8 @@ final class ObjectRoutes {
               .handledBy(ObjectRoutes::restore));
 
   private final Files files;
+
+  /// Fails with UNSUPPORTED if this node doesn't support plans.
   private final Supplier<Plans> plans;
 
   ObjectRoutes(Files files, Supplier<Plans> plans) {
@@ -163,6 +165,7 @@ final class ObjectRoutes {
     return new ObjectRef(bucket, key, exchange.query().parsed("version", VersionId::parse));
   }
 
+  /// Whether the query requests a plan, with `plan=true` or with `plan` and no value.
   private static boolean wantsPlan(Exchange exchange) {
     return exchange.query().optional("plan").equals(Optional.of(""))
         || exchange.query().flag("plan");
@@ -198,6 +201,8 @@ final class ObjectRoutes {
       Json.respond(exchange, PlanJson.of(plans.get().read(ref)));
       return;
     }
+    // If the client passes a local file, write the content straight into that file. The callback
+    // returns false if it hasn't done so, and the content is then sent in the response as usual.
     VersionResponse response =
         new VersionResponse(exchange)
             .withHeaders(ObjectHeaders::of)
@@ -206,7 +211,7 @@ final class ObjectRoutes {
                     .map(shared -> shared.get(object))
                     .orElse(false));
     // The `PART` header marks one of several range requests for the same version. `openPart` keeps
-    // that version readable for the next one, even if it is deleted in between.
+    // that version readable for the next request, even if the version is deleted in between.
     if (exchange.header(ApiNames.PART).isPresent() && !response.conditional()) {
       response.send(_ -> files.openPart(ref, response.range()));
       return;
@@ -252,6 +257,7 @@ final class ObjectRoutes {
 
   private void restore(Exchange exchange, Map<String, String> path) {
     ObjectRef ref = ref(exchange, path);
+    // `ref` treats the version as optional, but a restore needs one.
     var _ = exchange.query().required("version");
     VersionId current = VersionId.parse(exchange.query().required("current"));
     Json.respond(exchange, VersionJson.of(files.restore(ref, current)));
@@ -273,8 +279,13 @@ final class ObjectRoutes {
         VersionJson::of);
   }
 
-  /// Copies a version, or moves it if the query has `move`. With `ifCurrent`, it only changes the
-  /// version's file attributes (`file`), so the source and the destination must be the same key.
+  /// Handles three operations, which the query selects:
+  ///
+  /// - By default, it copies a version to a key.
+  /// - With `move`, it moves the version there.
+  /// - With `ifCurrent`, it only sets the file attributes in the body's field `file`, provided that
+  ///   the source is still its key's newest version. The source must then specify a version, and
+  ///   the destination must be the same key.
   private void copy(Exchange exchange, Map<String, String> path) {
     JsonObject body =
         Json.read(exchange, Json.REQUEST_BYTES).allow(Set.of("source", "bucket", "key", "file"));

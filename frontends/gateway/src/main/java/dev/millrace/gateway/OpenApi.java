@@ -17,10 +17,13 @@ import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
-/// Describes the routes of the API in OpenAPI 3.1. For a route that is generated from an
-/// `Operation`, the schemas come from the operation's request and response records. For a custom
-/// route, they come from its [RouteSchema].
+/// Generates the OpenAPI 3.1 document that describes the HTTP API. There are two kinds of route:
+///
+/// - A route that is generated from an `Operation`, which declares an API call with a request
+///   record and a response record. Its schemas are derived from those records.
+/// - A custom route, which has a hand-written handler. Its schemas come from its [RouteSchema].
 final class OpenApi {
+  /// Matches a variable in a path template, such as `{name}` in `/rules/{name}`.
   private static final Pattern VARIABLE = Pattern.compile("\\{(\\w+)}");
 
   private final JsonSchemas operationSchemas = JsonSchemas.forOperations();
@@ -61,6 +64,7 @@ final class OpenApi {
           case ApiRoute.Custom it -> describe(it.schema());
         };
     item.put("x-permission", lowerCase(entry.permission().name()));
+    // An empty `security` array exempts the route from the document's bearer token requirement.
     if (entry.permission() == Permission.ANYONE) {
       item.putArray("security");
     }
@@ -73,6 +77,8 @@ final class OpenApi {
   private ObjectNode describe(Route route, Operation<?, ?> operation) {
     ObjectNode item =
         object().put("operationId", operation.name()).put("summary", operation.summary());
+    // `request` starts with all fields of the request record. `extractParameter` removes those that
+    // are sent in the path or the query, and the remaining fields form the body.
     ObjectNode request = operationSchemas.of(operation.request());
     ArrayNode parameters = item.putArray("parameters");
     variables(route.template())
@@ -93,7 +99,7 @@ final class OpenApi {
     ObjectNode item = object().put("operationId", route.name()).put("summary", route.summary());
     ArrayNode parameters = item.putArray("parameters");
     variables(route.template())
-        .forEach(name -> parameters.add(parameter(name, "path", true, string())));
+        .forEach(name -> parameters.add(parameter(name, "path", /* required= */ true, string())));
     for (RouteSchema.Parameter it : route.parameters()) {
       parameters.add(
           parameter(
@@ -104,6 +110,8 @@ final class OpenApi {
               .put("description", it.meaning()));
     }
     if (!route.requests().isEmpty()) {
+      // `requests()` lists the forms that the body may have. The body is optional if any form isn't
+      // JSON, since raw content, such as a file, may be empty.
       boolean required = route.requests().stream().allMatch(body -> body.json().isPresent());
       addBodies(item.putObject("requestBody").put("required", required), route.requests());
     }
@@ -137,7 +145,9 @@ final class OpenApi {
     }
   }
 
-  /// OpenAPI 3.1 has no form for JSON lines, so they are described as the items of an array.
+  /// Returns the schema of one form of body: a string for text or binary data, and otherwise the
+  /// schema of its JSON record. OpenAPI 3.1 can't express JSON Lines (`ApiNames.LINES`), so such a
+  /// body is described as an array with one item per line.
   private ObjectNode schema(Body body) {
     if (body.json().isEmpty()) {
       return body.mediaType().startsWith("text/") ? string() : string().put("format", "binary");

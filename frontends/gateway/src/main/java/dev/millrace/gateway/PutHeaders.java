@@ -55,13 +55,15 @@ final class PutHeaders {
         precondition(exchange),
         expectedBytes(exchange),
         exchange.header("Content-MD5").map(PutHeaders::md5),
-        _ -> {},
+        /* progress= */ _ -> {},
         fileAttributes(exchange),
         exchange.header(ApiNames.VERSION).map(VersionId::parse),
         requireFull(exchange),
         exchange.header(ApiNames.S3_ATTRIBUTES).map(PutHeaders::s3).orElse(S3Attributes.NONE));
   }
 
+  /// Parses the header with a file's S3 attributes: its content headers, its tags, and under
+  /// `imported` what is preserved from another server, such as the original version id.
   private static S3Attributes s3(String value) {
     JsonObject json =
         JsonObject.parse(unBase64(ApiNames.S3_ATTRIBUTES, value))
@@ -82,6 +84,8 @@ final class PutHeaders {
     return value.equals("true");
   }
 
+  /// Returns the user metadata. It can be sent as one header per entry, or as a single header with
+  /// a JSON object in base64. If both have the same entry, the JSON object wins.
   private static Map<String, String> metadata(Exchange exchange) {
     Map<String, String> metadata =
         new HashMap<>(exchange.headersWithPrefix(ApiNames.METADATA_PREFIX));
@@ -130,6 +134,7 @@ final class PutHeaders {
         .orElse(new Precondition.None());
   }
 
+  /// Returns the ETag in an `If-Match` header, without its quotes. `*` and lists are rejected.
   private static String etag(String value) {
     boolean quoted = value.length() >= 2 && value.startsWith("\"") && value.endsWith("\"");
     String etag = quoted ? value.substring(1, value.length() - 1) : value;

@@ -7,10 +7,12 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Declares the parameters, request bodies and responses of a [CustomRoute]. The router rejects
-/// query parameters that aren't declared here.
+/// Declares the parameters, request bodies and responses of a [CustomRoute], which is an HTTP API
+/// route with a hand-written handler. The router rejects query parameters that aren't declared
+/// here. Start with [#of], chain the methods that add to it, and finish with [#handledBy].
 ///
 /// @param name the route's unique `operationId` in OpenAPI, in lowercase with hyphens
+/// @param template the URL path with placeholders, such as `/api/v1/jobs/{job}`
 /// @param parameters the query and header parameters. Path parameters come from the template
 /// @param requests the forms that the request body may have
 /// @param responses all responses except failures
@@ -40,6 +42,7 @@ record RouteSchema(
       return new Body(ApiNames.JSON, Optional.of(type));
     }
 
+    /// A body of newline-delimited JSON, with one record of this type per line.
     static Body lines(Class<? extends Record> type) {
       return new Body(ApiNames.LINES, Optional.of(type));
     }
@@ -79,20 +82,25 @@ record RouteSchema(
 
   /// Adds a query parameter that may be left out.
   RouteSchema query(String parameter, Class<?> type, String meaning) {
-    return with(new Parameter(ParameterLocation.QUERY, parameter, type, false, meaning));
+    return with(
+        new Parameter(ParameterLocation.QUERY, parameter, type, /* required= */ false, meaning));
   }
 
   RouteSchema requiredQuery(String parameter, String meaning) {
-    return with(new Parameter(ParameterLocation.QUERY, parameter, String.class, true, meaning));
+    return with(
+        new Parameter(
+            ParameterLocation.QUERY, parameter, String.class, /* required= */ true, meaning));
   }
 
   /// Adds a header field that may be left out.
   RouteSchema header(String field, Class<?> type, String meaning) {
-    return with(new Parameter(ParameterLocation.HEADER, field, type, false, meaning));
+    return with(
+        new Parameter(ParameterLocation.HEADER, field, type, /* required= */ false, meaning));
   }
 
   RouteSchema requiredHeader(String field, Class<?> type, String meaning) {
-    return with(new Parameter(ParameterLocation.HEADER, field, type, true, meaning));
+    return with(
+        new Parameter(ParameterLocation.HEADER, field, type, /* required= */ true, meaning));
   }
 
   private RouteSchema with(Parameter parameter) {
@@ -124,6 +132,7 @@ record RouteSchema(
     return responds(ResponseSchema.of(204, "Done"));
   }
 
+  /// Completes the route. `G` is the class that contains the handler method.
   <G> CustomRoute<G> handledBy(CustomRoute.Handler<G> handler) {
     return new CustomRoute<>(this, handler);
   }

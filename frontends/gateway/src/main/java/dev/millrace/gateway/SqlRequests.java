@@ -52,18 +52,25 @@ final class SqlRequests {
     byte[] body = exchange.body(MAX_BYTES);
     String type = exchange.header("Content-Type").orElse("").toLowerCase(Locale.ROOT);
     if (!type.startsWith(ApiNames.JSON)) {
-      var query = new Query(decodeUtf8(body), format, new Answers(List.of()), List.of(), List.of());
-      return job(query, Query.DEFAULT_LIMITS, false);
+      var query =
+          new Query(
+              decodeUtf8(body),
+              format,
+              new Answers(List.of()),
+              /* flags= */ List.of(),
+              /* parameters= */ List.of());
+      return job(query, Query.DEFAULT_LIMITS, /* fresh= */ false);
     }
     requireFewTokens(body);
     SqlRequest request = RecordJson.request(body, Map.of(), SqlRequest.class);
     TaskLimits defaults = Query.DEFAULT_LIMITS;
+    // The `answers` say how to read ambiguous files, such as `dates=day-first`.
     return job(
         new Query(
             request.query(),
             format,
             new Answers(request.answers().orElse(List.of())),
-            List.of(),
+            /* flags= */ List.of(),
             request.parameters().map(SqlRequests::parameters).orElse(List.of())),
         new TaskLimits(
             request.memoryBytes().orElse(defaults.memoryBytes()),
@@ -75,10 +82,11 @@ final class SqlRequests {
         request.fresh().orElse(false));
   }
 
+  /// @param fresh whether to recompute the result instead of reusing an earlier one
   private static JobRequest job(Query query, TaskLimits limits, boolean fresh) {
     return query.request(
-        Optional.empty(),
-        new JobOptions(limits, false, Priority.NORMAL),
+        /* output= */ Optional.empty(),
+        new JobOptions(limits, /* unsandboxed= */ false, Priority.NORMAL),
         fresh ? JobRequest.Reuse.FRESH : JobRequest.Reuse.ALLOWED);
   }
 
@@ -138,6 +146,8 @@ final class SqlRequests {
         text(json));
   }
 
+  /// Returns a parameter's value as text: a string as it is, anything else as JSON, and empty for
+  /// null.
   private static Optional<String> text(@Nullable Object json) {
     return Optional.ofNullable(json)
         .map(it -> it instanceof String text ? text : new String(RecordJson.bytes(it), UTF_8));

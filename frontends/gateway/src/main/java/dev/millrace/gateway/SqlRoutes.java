@@ -35,9 +35,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// The routes that run a SQL query and return its rows. The response starts only after the query
-/// has succeeded, and includes its length. Failures are therefore always JSON, and any client can
-/// detect a truncated response.
+/// The HTTP routes that run a SQL query as a job, and return its rows. No rows are sent until the
+/// query has succeeded, and the response then states its length. A failure can therefore always be
+/// sent as a JSON error, and any client can detect a truncated response.
+///
+/// If the query outlasts the request's `wait` parameter, the response is 202 with the job's
+/// progress. The client then fetches the rows with `GET /sql/{job}`.
 final class SqlRoutes {
   private static final String JOB = "x-millrace-job";
   private static final String NOTES = "x-millrace-notes";
@@ -49,9 +52,12 @@ final class SqlRoutes {
 
   private static final String CSV = "text/csv";
   private static final String PARQUET = "application/vnd.apache.parquet";
+
+  /// The formats by media type. `ApiNames.LINES` is `application/x-ndjson`.
   private static final Map<String, ResultFormat> FORMATS =
       Map.of(
           CSV, ResultFormat.CSV, ApiNames.LINES, ResultFormat.JSONL, PARQUET, ResultFormat.PARQUET);
+
   private static final Pattern WEIGHT = Pattern.compile(";\\s*q=([01](?:\\.\\d*)?)");
 
   static final List<CustomRoute<SqlRoutes>> ROUTES =
@@ -72,6 +78,7 @@ final class SqlRoutes {
     this.jobs = jobs;
   }
 
+  /// Adds the `wait` parameter and the responses that both routes share to a route's description.
   private static RouteSchema withRows(RouteSchema route) {
     return route
         .query(
@@ -107,6 +114,7 @@ final class SqlRoutes {
     respondWithRows(exchange, progress, waitMillis(exchange), query.format());
   }
 
+  /// Reads the `wait` parameter, which must be between 0 and `ApiNames.POLL_MILLIS`.
   private static Optional<Long> waitMillis(Exchange exchange) {
     return exchange.query().number("wait", 0, ApiNames.POLL_MILLIS);
   }
@@ -157,6 +165,7 @@ final class SqlRoutes {
         200, headers, OptionalLong.of(ended.outputBytes()), body -> jobs.output(id, body));
   }
 
+  /// Waits until the job has ended, or for at most `waitMillis` if that is present.
   private JobProgress await(JobProgress initial, Optional<Long> waitMillis) {
     long startNanos = Clock.system().nanoTime();
     JobProgress progress = initial;
@@ -186,6 +195,8 @@ final class SqlRoutes {
       return new MillraceException(
           job.state() == JobState.CANCELLED ? ErrorCode.CANCELLED : ErrorCode.JOB_FAILED, message);
     }
+    // The last task failure decides the code. `LOST` means that a node or disk was unavailable, and
+    // `FINAL` that a retry would have failed too.
     ErrorCode code =
         switch (job.failures().getLast().kind()) {
           case LIMIT -> ErrorCode.LIMIT_HIT;
@@ -227,6 +238,7 @@ final class SqlRoutes {
     return headers;
   }
 
+  /// Escapes one UTF-16 code unit for a JSON string that contains only printable ASCII.
   private static String escaped(int unit) {
     return unit < ' ' || unit > '~' || unit == '"' || unit == '\\'
         ? "\\u%04x".formatted(unit)

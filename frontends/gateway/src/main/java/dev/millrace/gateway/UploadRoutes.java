@@ -19,6 +19,10 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /// The routes for resumable uploads by the tus protocol, version 1.0.0 (tus.io).
+///
+/// A client creates an upload with `POST`, and sends the file's bytes with one or more `PATCH`
+/// requests. After an interruption, it asks with `HEAD` how many bytes have arrived, and continues
+/// from that offset. `HEAD` is served by the `GET` route.
 final class UploadRoutes {
   private static final String UPLOADS = ApiNames.ROOT + "/uploads";
   private static final String VERSION = "1.0.0";
@@ -37,11 +41,15 @@ final class UploadRoutes {
           "Tus-Max-Size",
           Long.toString(Uploads.MAX_BYTES));
 
+  /// The headers that [#progress] can return. `ApiNames.VERSION` is the header with the ID of the
+  /// stored file version, and is unrelated to the protocol version, [#VERSION].
   private static final List<String> PROGRESS_HEADERS =
       List.of("Upload-Offset", "Upload-Expires", ApiNames.VERSION);
 
-  /// The header with the catalog's sequence number from when the user previewed the upload. If a
-  /// different file has been stored under the key since then, the upload fails.
+  /// An optional header that keeps an upload from replacing a file that the user hasn't seen. Its
+  /// value marks the moment when the user previewed the upload, as a sequence number of the catalog
+  /// (the metadata database). If a different file has been stored under the key since then, the
+  /// upload fails.
   private static final String CUTOFF = "Millrace-Cutoff";
 
   private static final String OFFSET_DESCRIPTION = "The position of the first byte of the body";
@@ -95,6 +103,7 @@ final class UploadRoutes {
               .responds(ResponseSchema.of(NO_CONTENT, "Done").withHeaders(PROGRESS_HEADERS))
               .handledBy(withTusHandling(UploadRoutes::overridden)));
 
+  /// The work of one route. `id` is the upload ID in the path, or empty if the path has none.
   private interface Action {
     Response run(UploadRoutes routes, Exchange exchange, String id);
   }
@@ -105,6 +114,7 @@ final class UploadRoutes {
     this.uploads = uploads;
   }
 
+  /// Starts the description of a route that requires the header with the tus protocol version.
   private static RouteSchema tus(String name, String route, String summary) {
     return RouteSchema.of(name, route, summary)
         .requiredHeader("Tus-Resumable", String.class, VERSION);
@@ -150,7 +160,7 @@ final class UploadRoutes {
     Map<String, String> location = Map.of("Location", UPLOADS + "/" + upload.id());
     try {
       if (hasUploadContentType(exchange)) {
-        upload = store(exchange, upload.id(), 0);
+        upload = store(exchange, upload.id(), /* offsetBytes= */ 0);
       }
       return with(empty(CREATED, progress(upload)), location);
     } catch (MillraceException e) {
@@ -174,7 +184,9 @@ final class UploadRoutes {
         : wrongContentTypeResponse();
   }
 
+  /// Appends the request body to an upload, and returns the upload's new state.
   private Upload store(Exchange exchange, String id, long offsetBytes) {
+    // Convert the body's length, which may be unknown, from an OptionalLong to an Optional.
     Optional<Long> bodyBytes = exchange.bodyBytes().stream().boxed().findAny();
     return uploads.get().append(id, offsetBytes, bodyBytes, exchange.body());
   }
@@ -195,8 +207,8 @@ final class UploadRoutes {
     };
   }
 
-  /// Returns the headers that describe an upload's progress. Once it has finished, its ID is also
-  /// the ID of the stored version.
+  /// Returns the headers that describe an upload's progress. An unfinished upload reports when it
+  /// expires. A finished one reports the ID of the stored file version, which equals the upload ID.
   private static Map<String, String> progress(Upload upload) {
     String offset = Long.toString(upload.offsetBytes());
     return upload.finished()

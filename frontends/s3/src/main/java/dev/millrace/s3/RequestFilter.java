@@ -14,10 +14,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Removes the headers and query parameters that an S3 request's operation doesn't support. An
-/// unsupported header or parameter causes an error only if ignoring it would break what the caller
-/// asked for (decision 111). Other unsupported `x-amz-` headers are removed, so that they can't
-/// satisfy a policy condition. Has no side effects.
+/// Deals with the headers and query parameters that an S3 request's operation doesn't support
+/// (decision 111). Has no side effects.
+///
+/// If ignoring one would break what the caller asked for, such as encryption or a condition on a
+/// write, the request is rejected. Other unsupported `x-amz-` and `x-minio-` headers are removed.
+/// Otherwise, a header that has no effect could still satisfy a condition in a bucket policy.
 final class RequestFilter {
   /// The headers that every operation supports, because the signature check, the body decoder or
   /// the permission check handles them.
@@ -39,7 +41,8 @@ final class RequestFilter {
       Pattern.compile("x-amz-(meta-.*|copy-source|.*-customer-key)");
 
   /// Headers that a write must not ignore: conditions, checksums with unknown algorithms, appends,
-  /// renames, and the dates and ETags that MinIO's replication sets.
+  /// renames, and the dates and ETags that MinIO's replication sets. The checksums with known
+  /// algorithms match too, but are accepted earlier, as `COMMON_HEADERS`.
   private static final Pattern ESSENTIAL_TO_WRITES =
       Pattern.compile(
           "x-amz-(if-.*|source-expected-bucket-owner|checksum-(?!(mode|type|algorithm)$).*"
@@ -61,7 +64,8 @@ final class RequestFilter {
           "max-uploads");
 
   /// Matches the name of a query parameter that may select an operation unknown to Millrace. S3
-  /// identifies each new operation by a parameter without a value, such as `?tagging`.
+  /// identifies each new operation by a *subresource*: a parameter without a value, such as
+  /// `?tagging`.
   private static final Pattern OPERATION_NAME = Pattern.compile("(?!x-)[a-z][-A-Za-z]+");
 
   private RequestFilter() {}
@@ -129,9 +133,9 @@ final class RequestFilter {
     }
   }
 
-  /// Rejects query parameters that a write must not ignore. A request that names no known
-  /// subresource may be meant for an operation that Millrace lacks, and must not run as a plain put
-  /// or delete.
+  /// Rejects query parameters that a write must not ignore. In particular, an unknown subresource
+  /// may select an operation that Millrace lacks. For example, `DELETE /bucket/key?newFeature` must
+  /// not run as a plain delete of the object.
   private static void checkWriteParameters(S3Request request, S3Operation operation) {
     if (request.parameter("versionId").isPresent() && operation.hasAction(S3Action.PUT_OBJECT)) {
       throw S3Error.INVALID_ARGUMENT.exception(operation.name() + " takes no versionId");

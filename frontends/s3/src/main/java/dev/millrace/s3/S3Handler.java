@@ -36,8 +36,8 @@ import org.slf4j.LoggerFactory;
 
 /// The HTTP handler of the S3 endpoint. It takes each request through the same steps: decode it,
 /// authenticate it, find its operation, remove unsupported headers, check permissions and call the
-/// operation's handler. Health probes, STS calls and MinIO admin calls are dispatched separately.
-/// Thread-safe.
+/// operation's handler. Health probes, MinIO admin calls and STS calls (requests for temporary
+/// credentials) are dispatched separately. Thread-safe.
 final class S3Handler implements HttpHandler {
   private static final Logger LOG = LoggerFactory.getLogger(S3Handler.class);
   private static final String REQUEST_ID = "x-amz-request-id";
@@ -62,7 +62,8 @@ final class S3Handler implements HttpHandler {
     this.sts = new Sts(access, signatures);
     this.admin =
         new AdminApi(access, signatures, () -> monitoring.health().test(HealthProbe.WRITE), clock);
-    // Start from the time, so that request ids don't repeat after a restart.
+    // Start from the time, so that request ids don't repeat after a restart. The shift leaves room
+    // for about a million ids per millisecond.
     this.requestIds = new AtomicLong(clock.currentMillis() << 20);
   }
 
@@ -154,6 +155,9 @@ final class S3Handler implements HttpHandler {
   /// Dispatches a request. Health probes, STS and admin calls, and CORS preflights are handled
   /// first. What remains is either a browser form upload, whose signature and headers are in the
   /// form's fields, or an ordinary S3 request.
+  ///
+  /// @param sent the request as the client sent it, before `RequestFilter` removes the headers that
+  ///   its operation doesn't support
   private void serve(Exchange exchange, S3Request sent, Map<String, String> responseHeaders) {
     if (!config.plainHttp() && !exchange.secure()) {
       throw S3Error.ACCESS_DENIED.exception("This endpoint only accepts HTTPS");
@@ -180,18 +184,26 @@ final class S3Handler implements HttpHandler {
       form.signer().requireSessionToken(form.request().header(Signatures.SESSION_TOKEN));
       S3Operation operation = router.require(form.request());
       S3Request request = RequestFilter.apply(form.request(), operation);
-      var file = new Payload(request, form.signer(), form::file, OptionalLong.empty(), true);
+      var file =
+          new Payload(
+              request,
+              form.signer(),
+              form::file,
+              /* rawLength= */ OptionalLong.empty(),
+              /* checksumHeaderApplies= */ true);
       var call = new S3Call(exchange, request, form.signer(), file, access, responseHeaders, clock);
       call.replaceResponse(headers -> form.response(sent.url(exchange), headers));
       // Run it as a put, but have the change feed record the new version as a form upload.
       FeedOrigin.NONE.as(FeedEntry.Type.POSTED).run(() -> run(operation, call));
     } else {
       Signer signer = signatures.verify(sent, exchange.clientAddress());
+      // A presigned URL can carry headers in its query string.
       S3Request withQueryHeaders = QueryHeaders.merge(sent);
       signer.requireSessionToken(withQueryHeaders.header(Signatures.SESSION_TOKEN));
       S3Operation operation = router.require(withQueryHeaders);
       // An `x-amz-` header that the signature doesn't cover is an error. The exception is an ACL
-      // header that would be ignored anyway (for compatibility with MinIO), which is dropped.
+      // header that would be ignored anyway (for compatibility with MinIO), which is dropped. The
+      // header is never ignored in a request for `?acl`, whose purpose is to set the ACL.
       S3Request request =
           signer.requireSigned(
               RequestFilter.apply(withQueryHeaders, operation),
@@ -207,8 +219,8 @@ final class S3Handler implements HttpHandler {
   }
 
   /// Checks the operation's permission and the expected bucket owner, and then calls its handler.
-  /// If the handler fails after the request body has failed, the body's failure is reported as the
-  /// real cause.
+  /// If reading the request body fails, and the handler then throws, the read error is reported as
+  /// the real cause.
   private void run(S3Operation operation, S3Call call) {
     Payload body = call.body();
     operation.action().ifPresent(call::permitMainAction);

@@ -19,15 +19,17 @@ import java.util.stream.Stream;
 
 /// The part of [S3Operations] for buckets, objects, multipart uploads, tags and locks. Each entry
 /// gives the operation's name, its route, the S3 action that authorizes it, its handler, and the
-/// extra headers that it accepts.
+/// extra headers that it accepts. In a header name, a trailing `*` matches any suffix.
 ///
-/// A `null` action means that the handler checks permissions itself. A route that ends with `copy`
-/// is selected by the header `x-amz-copy-source`.
+/// A route such as `PUT /bucket/key?uploadId` matches a PUT request for an object that has the
+/// query parameter `uploadId`. If the route ends with `copy`, the request must also have the header
+/// `x-amz-copy-source`. A `null` action means that the handler checks permissions itself.
 final class StorageOperations {
-  /// The header that selects server-side encryption, together with `KMS_KEY_ID` and `CUSTOMER_KEY`.
-  /// On UploadPart and CompleteMultipartUpload, these headers only repeat the upload's settings.
-  /// GetObject and HeadObject list `ENCRYPTION` and `KMS_KEY_ID` only so that their handler can
-  /// reject them.
+  /// This header and the next two configure server-side encryption. UploadPart and
+  /// CompleteMultipartUpload accept them, but there they only repeat the upload's settings.
+  ///
+  /// `ENCRYPTION` and `KMS_KEY_ID` are invalid on GetObject and HeadObject. They are listed for
+  /// those operations only so that the request reaches the handler, which rejects it.
   private static final String ENCRYPTION = "x-amz-server-side-encryption";
 
   private static final String KMS_KEY_ID = ENCRYPTION + "-aws-kms-key-id";
@@ -43,7 +45,7 @@ final class StorageOperations {
 
   private static List<S3Operation> buckets() {
     return List.of(
-        operation("ListBuckets", "GET /", null, Buckets::list),
+        operation("ListBuckets", "GET /", /* action= */ null, Buckets::list),
         operation(
             "CreateBucket",
             "PUT /bucket",
@@ -178,7 +180,11 @@ final class StorageOperations {
             "x-amz-if-match-size",
             "x-amz-if-match-last-modified-time"),
         operation(
-            "DeleteObjects", "POST /bucket?delete", null, Deletes::deleteObjects, Locks.BYPASS));
+            "DeleteObjects",
+            "POST /bucket?delete",
+            /* action= */ null,
+            Deletes::deleteObjects,
+            Locks.BYPASS));
   }
 
   private static List<S3Operation> uploads() {
@@ -239,7 +245,7 @@ final class StorageOperations {
     return List.of(
         operation(
             "GetObjectTagging", "GET /bucket/key?tagging", S3Action.GET_OBJECT_TAGGING, Tags::get),
-        operation("PutObjectTagging", "PUT /bucket/key?tagging", null, Tags::put),
+        operation("PutObjectTagging", "PUT /bucket/key?tagging", /* action= */ null, Tags::put),
         operation(
             "DeleteObjectTagging",
             "DELETE /bucket/key?tagging",

@@ -36,7 +36,9 @@ final class RemoteTasks {
   /// How often a running task checks again that its input buckets still allow volunteers.
   private static final long PERMISSION_CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+  /// A task fails if the volunteer sends nothing about it for this long.
   static final long MAX_SILENCE_NANOS = TimeUnit.SECONDS.toNanos(60);
+
   private static final long MAX_TASK_NANOS = TimeUnit.HOURS.toNanos(1);
   private static final int MAX_COUNTERS = 64;
   private static final int MESSAGE_CHARS = 200;
@@ -45,7 +47,12 @@ final class RemoteTasks {
   private final PacketChannel channel;
   private final JobGrants grants;
   private final Clock clock;
+
+  /// Numbers the tasks that are sent to this volunteer. A packet identifies its task by this
+  /// *attempt* number.
   private final AtomicLong attempts = new AtomicLong();
+
+  /// The packets that each running task has yet to handle, by attempt number.
   private final Map<Long, BlockingQueue<Packet.OfTask>> inboxes = new ConcurrentHashMap<>();
 
   RemoteTasks(String volunteer, PacketChannel channel, JobGrants grants, Clock clock) {
@@ -66,7 +73,8 @@ final class RemoteTasks {
 
   /// Delivers a packet to its task. A packet for a task that has ended is dropped.
   ///
-  /// @return false if the task has sent more unanswered requests than `Packet.CREDIT` allows
+  /// @return false if the task's inbox is full, because the volunteer has sent more unanswered
+  ///   requests than the protocol allows (`Packet.CREDIT`)
   boolean deliver(Packet.OfTask packet) {
     BlockingQueue<Packet.OfTask> inbox = inboxes.get(packet.attempt());
     return inbox == null || inbox.offer(packet);
@@ -160,6 +168,7 @@ final class RemoteTasks {
           case Packet.Result _ -> throw failure("its result has too many counters");
           case Packet.Failed failed ->
               throw failure("it failed (" + Text.printable(failed.message(), MESSAGE_CHARS) + ")");
+          // Only the gateway may send these packets.
           case Packet.Data _, Packet.Written _, Packet.Cancel _ ->
               throw failure("it sent a packet of the gateway");
         }
@@ -182,6 +191,7 @@ final class RemoteTasks {
       }
     }
 
+    /// Fails if the task was cancelled, has timed out, or may no longer run on a volunteer.
     private void requireMayContinue() {
       context.check();
       long now = clock.nanoTime();
@@ -194,6 +204,7 @@ final class RemoteTasks {
       }
     }
 
+    /// Sends a packet, after waiting until the connection's flow control has space for it.
     void send(Packet packet) {
       do {
         requireMayContinue();
@@ -234,6 +245,8 @@ final class RemoteTasks {
       return data;
     }
 
+    /// Writes output from the volunteer and acknowledges it. A part with a file name starts a new
+    /// output file.
     private void write(Packet.Output part) throws IOException {
       part.file().ifPresent(context::beginFile);
       if (part.data().length > 0) {

@@ -33,7 +33,8 @@ import java.util.stream.Stream;
 
 /// Accepts the connections of volunteers, which are PCs that lend CPU time to jobs without joining
 /// the cluster, and keeps a [VolunteerSession] for each. It does no work while no volunteer is
-/// connected. Thread-safe. See decision 54.
+/// connected. It runs on a gateway, which is a node that serves the cluster's API. Thread-safe. See
+/// decision 54.
 public final class VolunteerEndpoint implements Registration {
 
   /// The heap that one volunteer task can use on the gateway, for its buffer and its packets.
@@ -75,8 +76,8 @@ public final class VolunteerEndpoint implements Registration {
   public VolunteerEndpoint(VolunteerAdmin admin, ProxyWorkers host, IdSource ids, Duties duties) {
     this.duties = duties;
     this.admin = admin;
-    // The number of tasks that fit into the heap's share limits both the sessions and, through the
-    // semaphore below, the tasks of all sessions together.
+    // Compute how many tasks fit into the volunteers' share of the heap. This number is the limit
+    // on sessions, and the semaphore below also makes it the limit on the tasks of all sessions.
     this.maxSessions = (int) (Runtime.getRuntime().maxMemory() / HEAP_DIVISOR / BYTES_PER_TASK);
     this.parts =
         new VolunteerSession.Parts(
@@ -93,8 +94,8 @@ public final class VolunteerEndpoint implements Registration {
     return Route.open("GET", Packet.PATH, (exchange, _) -> connect(exchange));
   }
 
-  /// Records this gateway's address, so that volunteers and logins that use other gateways can
-  /// discover it.
+  /// Periodically records this gateway's address in the catalog, and refreshes `gateways`.
+  /// Volunteers and logged-in clients that use other gateways can then fail over to this one.
   public void advertise(NodeId gateway) {
     timers.add(
         duties.start(
@@ -149,6 +150,8 @@ public final class VolunteerEndpoint implements Registration {
     var _ = session.channel().ended().thenRunAsync(session::leave, cleanupExecutor);
   }
 
+  /// Lets each session's connection (channel) resend unacknowledged packets and detect a silent
+  /// volunteer. Also removes the sessions that had already ended on the previous run.
   private void stepChannels() {
     leaving.forEach(this::remove);
     for (VolunteerSession session : sessions) {
@@ -159,6 +162,8 @@ public final class VolunteerEndpoint implements Registration {
     }
   }
 
+  /// Disconnects and removes a session. A volunteer's first packet is `Hello`, and the catalog is
+  /// told about the session only after that. So only such a session has an end to report.
   private void remove(VolunteerSession session) {
     session.channel().abort();
     leaving.remove(session);

@@ -46,6 +46,8 @@ final class VolunteerSession {
   /// The dependencies that all sessions of a gateway share.
   ///
   /// @param host registers a volunteer as a worker with the balancer
+  /// @param builtIn this node's built-in programs (*instructions*), such as `grep`
+  /// @param records the catalog's records about volunteers
   /// @param places one permit for each task that this gateway's volunteers may hold together
   record Parts(
       ProxyWorkers host,
@@ -65,13 +67,17 @@ final class VolunteerSession {
   private final String id;
 
   private final PacketChannel channel;
+
+  /// Decides which jobs' input data the volunteer may see.
   private final JobGrants grants;
+
   private final RemoteTasks tasks;
 
   /// The volunteer's first packet. It is null until that packet has been accepted and this
   /// connection has been recorded in the catalog.
   private volatile Packet.@Nullable Hello hello;
 
+  /// Why the volunteer says that it is paused, or empty while it accepts tasks.
   private volatile Optional<String> pauseReason = Optional.empty();
 
   @GuardedBy("this")
@@ -123,16 +129,19 @@ final class VolunteerSession {
       greet(helloPacket);
     } else if (packet instanceof Packet.Status(Optional<String> why) && hello != null) {
       pauseReason = why.map(text -> Text.printable(text, MAX_PAUSE_REASON_CHARS));
+      // A volunteer that resumes is registered again by the gateway's next `offerToBalancer` call.
       if (why.isPresent()) {
         withdraw();
       }
     } else if (!(packet instanceof Packet.OfTask ofTask) || hello == null) {
-      end("it sent a packet out of turn: see docs/design/protocol.md", false);
+      end("it sent a packet out of turn: see docs/design/protocol.md", /* retry= */ false);
     } else if (!tasks.deliver(ofTask)) {
-      end("it sent more than its credit: see docs/design/protocol.md", false);
+      end("it sent more than its credit: see docs/design/protocol.md", /* retry= */ false);
     }
   }
 
+  /// Checks the volunteer's `Hello`. If it is acceptable, records the connection in the catalog,
+  /// responds with `Welcome`, and offers the volunteer to the balancer.
   private void greet(Packet.Hello helloPacket) {
     if (helloPacket.version() != Packet.VERSION
         || helloPacket.slots() < 1
@@ -141,9 +150,11 @@ final class VolunteerSession {
           "its hello has another version than "
               + Packet.VERSION
               + ", or no slot and place: see docs/design/protocol.md",
-          false);
+          /* retry= */ false);
     } else if (compatibleInstructions(helloPacket).isEmpty()) {
-      end("its Millrace version doesn't match the cluster's: install the cluster's release", false);
+      end(
+          "its Millrace version doesn't match the cluster's: install the cluster's release",
+          /* retry= */ false);
     } else {
       try {
         pauseReason = helloPacket.pause().map(text -> Text.printable(text, MAX_PAUSE_REASON_CHARS));
@@ -163,12 +174,13 @@ final class VolunteerSession {
           LOG.info("event=volunteer-joined name={} address={}", volunteer.name(), address);
         }
       } catch (MillraceException e) {
-        end("the gateway can't take it now (" + e.code() + "): try again", true);
+        end("the gateway can't take it now (" + e.code() + "): try again", /* retry= */ true);
       }
     }
   }
 
-  /// Returns the built-in instructions for which the volunteer has the same version as this node.
+  /// Returns the built-in programs of which the volunteer has the same version (`semantics()`) as
+  /// this node. Each is wrapped in a proxy that runs it on the volunteer.
   private List<Instruction> compatibleInstructions(Packet.Hello helloPacket) {
     return parts.builtIn().all().stream()
         .filter(builtIn ->
@@ -180,13 +192,15 @@ final class VolunteerSession {
 
   /// Ends the session if the volunteer is revoked or suspended. Returns whether the session
   /// continues.
+  ///
+  /// @param reputation the volunteer's record in the catalog, or empty if its token was revoked
   boolean endUnlessAllowed(Optional<VolunteerReputation> reputation) {
     if (reputation.isEmpty()) {
-      end("its token was revoked: ask an administrator for a new one", false);
+      end("its token was revoked: ask an administrator for a new one", /* retry= */ false);
     } else if (reputation.get().suspended()) {
       end(
           "it is suspended, because one of its results was wrong: check this PC, and ask an administrator for a new token",
-          false);
+          /* retry= */ false);
     }
     return !hasEnded();
   }
@@ -200,6 +214,8 @@ final class VolunteerSession {
         || hasEnded()) {
       return;
     }
+    // Reserve as many of the gateway's free places as the volunteer can use. They are released when
+    // the registration is closed, or at once if registering fails.
     int places =
         Math.min(Math.min(helloPacket.places(), MAX_PLACES), parts.places().availablePermits());
     if (places > 0 && parts.places().tryAcquire(places)) {
@@ -249,7 +265,8 @@ final class VolunteerSession {
 
   /// Updates the volunteer's presence record, or ends this session if a later one has replaced it.
   ///
-  /// @param stored the presence record, read after this session was recorded
+  /// @param stored the presence record. The caller must have read it after `greet` recorded this
+  ///   session, so that another session id in it can only belong to a later session
   void updatePresence(Row<Presence> stored) {
     if (!stored.value().session().equals(id)) {
       endAsReplaced();
@@ -268,7 +285,7 @@ final class VolunteerSession {
   }
 
   void endAsReplaced() {
-    end("another PC has connected with its token: give each PC its own", false);
+    end("another PC has connected with its token: give each PC its own", /* retry= */ false);
   }
 
   /// Returns the volunteer's current state for its presence record. It counts as working if it has

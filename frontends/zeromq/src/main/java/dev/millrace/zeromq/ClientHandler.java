@@ -31,6 +31,9 @@ import org.slf4j.LoggerFactory;
 
 /// Handles the requests of one ZeroMQ client, within the permissions of its client key. A client
 /// can fetch and store files, or offer to run tasks, which makes it a [ForeignWorker]. Thread-safe.
+///
+/// The client's *session* is the time during which its requests are served. It ends when the
+/// connection closes, or earlier if the gateway calls `endSession`.
 final class ClientHandler implements ClientService.Handler {
   private static final Logger LOG = LoggerFactory.getLogger(ClientHandler.class);
 
@@ -76,6 +79,10 @@ final class ClientHandler implements ClientService.Handler {
     }
   }
 
+  /// Handles a decoded request. A worker sends `Idle` to ask for a task, and `OfAttempt` requests
+  /// while it runs one.
+  ///
+  /// @param encoding the request's encoding, which the response uses too
   private Message handle(ClientRequest request, Encoding encoding) {
     return switch (request) {
       case ClientRequest.Fetch fetch -> receipt(fetch(fetch), encoding);
@@ -88,6 +95,7 @@ final class ClientHandler implements ClientService.Handler {
     };
   }
 
+  /// Builds the final response to a fetch or a store, which identifies the transferred version.
   private static Message receipt(ObjectInfo file, Encoding encoding) {
     return ClientCodec.fileReceipt(encoding, file.id(), file.sizeBytes(), file.etag());
   }
@@ -124,14 +132,15 @@ final class ClientHandler implements ClientService.Handler {
   /// Files are transferred in small messages called pieces. The client's `credit` is the number of
   /// pieces that may be in flight at once.
   private FlowControlWindow window(int credit) {
-    return new FlowControlWindow(connection, credit, () -> {});
+    return new FlowControlWindow(connection, credit, /* cancellationCheck= */ () -> {});
   }
 
   /// Returns the client's worker. A client sends an `Idle` request whenever it wants a task, and
   /// the first one registers it as a worker.
   private synchronized ForeignWorker register(ClientRequest.Idle offer) {
     ClientFiles.require(key, ClientRight.WORK);
-    connection.requireOpen(); // Otherwise nobody would stop the worker.
+    // If the session has ended, `stopWorker` may already have run, and would miss a new worker.
+    connection.requireOpen();
     ForeignWorker registered = worker;
     if (registered == null) {
       NodeId id = new NodeId(parts.ids().timeOrdered());

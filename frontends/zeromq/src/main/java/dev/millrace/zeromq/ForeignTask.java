@@ -44,11 +44,14 @@ final class ForeignTask {
   private final Map<String, String> options;
   private final Connection connection;
   private final PieceInput input;
+
+  /// The task's inputs, each a byte range of one file. The worker requests them by index.
   private final List<Segment> segments;
+
   private final OutputStream output;
   private final TaskContext context;
 
-  /// Only the task's thread uses this field.
+  /// The number of output bytes received so far. Only the task's thread uses this field.
   private long outputBytes;
 
   /// The worker's latest request. A connection has only one request in progress at a time.
@@ -83,6 +86,7 @@ final class ForeignTask {
             .formatted(attempt.number(), attempt.job()));
   }
 
+  /// Returns the message that assigns this task to the worker.
   Message order(Encoding encoding) {
     return ClientCodec.order(encoding, attempt, program, options, segments.size());
   }
@@ -140,6 +144,7 @@ final class ForeignTask {
   ///   any error from the input or output
   void serve() {
     while (true) {
+      // This throws if the task has been cancelled.
       context.check();
       Request next = awaitRequest();
       if (next == null) {
@@ -167,8 +172,9 @@ final class ForeignTask {
       Waits.uninterrupted(
           () -> TimeUnit.MILLISECONDS.timedWait(this, FlowControlWindow.CHECK_MILLIS));
     }
+    // While `serve` is running, `end` is called only when the worker asks for a new task.
     if (ended) {
-      throw abandonedError("it asked for another task", null);
+      throw abandonedError("it asked for another task", /* cause= */ null);
     }
     return pendingRequest();
   }
@@ -213,9 +219,11 @@ final class ForeignTask {
     outputBytes +=
         new PieceReceiver(window(offered.credit()), header(offered.lengthBytes()))
             .transferTo(output);
-    return ClientCodec.partReceipt(encoding, "", 0, outputBytes);
+    return ClientCodec.partReceipt(encoding, /* label= */ "", /* offset= */ 0, outputBytes);
   }
 
+  /// Returns the flow control for one transfer. Data is transferred in pieces, and `credit` is the
+  /// number of pieces that the worker allows to be in flight at once.
   private FlowControlWindow window(int credit) {
     return new FlowControlWindow(connection, credit, context::check);
   }

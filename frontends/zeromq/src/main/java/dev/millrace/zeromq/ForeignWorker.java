@@ -28,9 +28,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/// An external program that is connected over ZeroMQ and has offered to run tasks. It is presented
-/// to the gateway as an [Instruction], so the gateway handles its tasks like any worker's,
-/// including keys, reading, encryption and results. Thread-safe.
+/// Represents an external program (the *worker*) that is connected to a gateway over ZeroMQ and has
+/// offered to run tasks. Thread-safe.
+///
+/// This class implements [Instruction], the interface of in-process programs such as `grep`. The
+/// gateway therefore reads the input, encrypts the output and reports the result as for any task,
+/// and only the computation is passed to the worker. The worker polls for tasks ([#nextOrder]), and
+/// runs one at a time:
 ///
 /// ```
 ///          a waiting task is handed to the worker
@@ -56,7 +60,7 @@ final class ForeignWorker implements Instruction {
   private final Connection connection;
 
   /// Passes a task from its own thread to the thread that serves the program's request for a task.
-  private final SynchronousQueue<ForeignTask> handOver = new SynchronousQueue<>(true);
+  private final SynchronousQueue<ForeignTask> handOver = new SynchronousQueue<>(/* fair= */ true);
 
   private final AtomicLong attempts = new AtomicLong();
   private volatile @Nullable ForeignTask latestTask;
@@ -64,7 +68,13 @@ final class ForeignWorker implements Instruction {
   ForeignWorker(NodeId id, ClientKey key, ClientRequest.Idle offer, Connection connection) {
     this.id = id;
     this.key = key.id();
-    this.info = new InstructionInfo(key.name(), offer.description(), "", false, offer.options());
+    this.info =
+        new InstructionInfo(
+            key.name(),
+            offer.description(),
+            /* example= */ "",
+            /* files= */ false,
+            offer.options());
     this.offer = offer;
     this.connection = connection;
   }
@@ -75,7 +85,8 @@ final class ForeignWorker implements Instruction {
         id, info.name(), offer.version(), task != null && !task.hasEnded());
   }
 
-  /// Responds to an idle worker with a task, or with [Message#DONE] if none arrives soon.
+  /// Responds to an idle worker with a task, or with the empty response [Message#DONE] if none
+  /// arrives within `IDLE_MILLIS`.
   Message nextOrder(ClientRequest.Idle idle, Encoding encoding) {
     if (!idle.equals(offer)) {
       throw MillraceException.invalid(
@@ -88,6 +99,7 @@ final class ForeignWorker implements Instruction {
     return task == null ? Message.DONE : task.order(encoding);
   }
 
+  /// Handles a request that the worker makes about the task that it is running.
   Message handle(ClientRequest.OfAttempt request, Encoding encoding) {
     ForeignTask task = latestTask;
     if (task == null) {
@@ -101,8 +113,9 @@ final class ForeignWorker implements Instruction {
     return info;
   }
 
-  /// Returns the version number that decides whether earlier results can be reused. It depends on
-  /// the client key, so that results computed with a revoked key aren't reused.
+  /// Returns the version number that decides whether earlier results can be reused. It adds 64 bits
+  /// of the client key's id to the program's own version, so that results computed with a revoked
+  /// key aren't reused under a new key.
   @Override
   public long semantics() {
     return key.value().low() + offer.version();
@@ -119,6 +132,8 @@ final class ForeignWorker implements Instruction {
     return new RemoteCall(values);
   }
 
+  /// The program with one job's options. `run` hands a task to the worker, and then serves the
+  /// worker's requests until the task has finished.
   private final class RemoteCall implements Call {
     private final Map<String, String> options;
 

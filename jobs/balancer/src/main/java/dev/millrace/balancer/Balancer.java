@@ -84,7 +84,7 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
   private static final Duration POSTPONED_PAUSE = Duration.ofMillis(250);
 
   private final Catalog catalog;
-  private final StoredJobs stored;
+  private final StoredJobs stored; // The jobs that are recorded in the catalog.
   private final JobContent content;
   private final OfferedPrograms programs;
   private final IdSource ids;
@@ -95,13 +95,13 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
   private final PartialReuse partial;
   private final ProvenanceLookup provenanceLookup;
   private final HistoricalCosts historicalCosts;
-  private final LiveJobs live;
+  private final LiveJobs live; // The jobs that are running in this balancer.
   private final ResultFinder results;
-  private final JobStarts starts = new JobStarts();
+  private final JobStarts starts = new JobStarts(); // The jobs that are starting or postponed.
   private final boolean inCluster;
   private final ReentrantLock resumeLock = new ReentrantLock();
 
-  /// The rule for a resumption that `resumeWhenAsked` deferred. Empty once it has been applied.
+  /// The argument for the `resumeAll` call that `resumeWhenAsked` deferred. Empty if none is due.
   @GuardedBy("resumeLock")
   private Optional<ResumeRule> pendingRule = Optional.empty();
 
@@ -139,13 +139,11 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
     live.volunteers().setLedger(ledger);
   }
 
-  /// Lets jobs use the sandbox levels that the store allows, instead of only the full level. Call
-  /// it before the first job begins.
+  /// Permits all sandbox levels that the store allows, not only full. Call before any job begins.
   public void followSandboxPolicy(SandboxSettings settings) {
     sandboxes.useSettings(settings);
   }
 
-  /// Continues all jobs that have not ended, and returns their number.
   public int resumeAll() {
     return resumeAll(ResumeRule.ALL);
   }
@@ -154,7 +152,7 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
   /// with the reason, if an input or its instruction no longer exists, or if `rule` refuses it.
   public int resumeAll(ResumeRule rule) {
     this.rule = rule;
-    live.askWorkers();
+    live.askWorkers(); // Resumed jobs adopt the task attempts that the workers still hold.
     if (inCluster) {
       stored
           .find(JobFilter.ALL, Optional.empty(), StoredJobs.PAGE_JOBS)
@@ -222,7 +220,7 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
     return live.refusedReports();
   }
 
-  /// Defers `resumeAll` until a job is submitted or awaited, rather than just shown or cancelled.
+  /// Defers `resumeAll` until a job is submitted or awaited. Showing or cancelling doesn't count.
   public void resumeWhenAsked(ResumeRule rule) {
     resumeLock.lock();
     try {
@@ -300,8 +298,8 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
         id, () -> findStoredJob(id).isPresent() ? progressOfAcceptedJob(id) : accept(id, request));
   }
 
-  /// Accepts a job. During an upgrade from 0.1, the default `--split` mode (`AUTO`) is UNSUPPORTED.
-  /// The job is then split by lines, unless it needs other features that 0.1 lacks (`extended`).
+  /// Accepts a job. While a cluster upgrades from 0.1, automatic splitting fails as UNSUPPORTED. It
+  /// then retries with splitting by lines (`older`), unless 0.1 can't run that either (`extended`).
   private JobProgress accept(JobId id, JobRequest request) {
     Program program = request.program();
     // `APART` means that a job reuses no earlier result, and that no later job reuses its result.
@@ -334,7 +332,7 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
       return withSubmissionNotes(
           reuseOrStart(id, request.with(request.program(), allowed), valid), valid, List.of());
     }
-    // `--each`: delete the outputs that `--prune` selects, and compute only the outdated ones.
+    // `--each` has one output per input. Apply `--prune`, and compute only the outdated outputs.
     EachPlanner.Plan plan = each.plan(valid, request);
     live.outputs().remove(valid.bucket(), plan.pruned());
     JobRequest planned = request.with(request.program(), plan.reuse());
@@ -361,7 +359,7 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
     Admitted admitted = admission.admit(valid);
     if (inCluster) {
       OwnedProgram program = OwnedProgram.of(admitted.spec());
-      live.recall(program, historicalCosts.takeLastAttempts(program));
+      live.recall(program, historicalCosts.takeLastAttempts(program)); // Learn what tasks cost.
     }
     Optional<PartialReuse.Found> found =
         request.reuse() == JobRequest.Reuse.ALLOWED
@@ -386,12 +384,12 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
       job = catalog.execute(accept);
     } catch (MillraceException e) {
       if (e.code() == ErrorCode.TIMEOUT && !inCluster) {
-        abandon(id); // The job may have been accepted, but no one knows its id.
+        abandon(id); // Cancel it: it may have been recorded, but the caller never learns its id.
       }
       throw e;
     }
     if (inCluster && !job.spec().inputs().equals(admitted.spec().inputs())) {
-      return progressOfAcceptedJob(id); // this id was accepted before its inputs changed
+      return progressOfAcceptedJob(id); // An earlier request created it, with older input versions.
     }
     boolean reusesTaskResults = job.provenance().flatMap(Provenance::tookFrom).isPresent();
     return reusesTaskResults && found.isPresent()
@@ -441,6 +439,7 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
     return results.next(id, task);
   }
 
+  /// The progress of a job that isn't running here. If postponed, it shows 0 slots and the reason.
   private JobProgress progressOfInactiveJob(JobId id) {
     JobProgress progress = live.withSpread(reuse.withNotes(fromCatalog(id)));
     Optional<String> why = starts.whyPostponed(id);
@@ -470,6 +469,7 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
 
   private JobHistory recordedHistory(JobId id, int from) {
     boolean ended = catalog.query(new CatalogQuery.GetJob(id)).state().ended();
+    // The job isn't running here, so attempts that are recorded as running are shown as stopped.
     return catalog
         .query(new CatalogQuery.GetHistory(id, from))
         .stopped(ended ? TaskAttempt.Outcome.CANCELLED : TaskAttempt.Outcome.ABANDONED);

@@ -26,9 +26,11 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Gatherers;
 
-/// Deletes the leftover data and records of old jobs, as [JobRetentionRule] defines. One thread
-/// must call [#step] regularly.
+/// Deletes the leftover data and records of old jobs, once [JobRetentionRule] says that they have
+/// expired. One thread must call [#step] regularly.
 public final class JobCleanup {
+  /// The system buckets that hold uploaded inputs, results without a named output, intermediate
+  /// outputs (`PIECES`), files that were shipped with programs, and task logs.
   private static final List<BucketName> JOB_DATA_BUCKETS =
       List.of(
           BucketName.INPUTS,
@@ -61,12 +63,12 @@ public final class JobCleanup {
     }
   }
 
-  /// Runs one cleanup pass over the system buckets that hold job data, and then over the records of
-  /// jobs whose results no longer exist. Files that unfinished jobs use are kept. Results are
-  /// deleted before the jobs that computed them.
+  /// Runs one cleanup pass. It first deletes the expired files in `JOB_DATA_BUCKETS`, except those
+  /// that unfinished jobs use. It then deletes the records of old jobs whose results no longer
+  /// exist.
   ///
-  /// @param deleteResults whether to delete old results too. Pass false if `Expiry` handles them,
-  ///   since it also takes into account when a result was last requested
+  /// @param deleteResults whether to delete old results too. Pass false if the `Expiry` class
+  ///   deletes them instead. Unlike this class, it considers when a result was last requested
   public Removed step(boolean deleteResults) {
     Set<ObjectRef> inUse = new HashSet<>();
     forEachVersionInUse(ref -> {
@@ -78,8 +80,9 @@ public final class JobCleanup {
     for (BucketName bucket : JOB_DATA_BUCKETS) {
       versions += deleteResults || !bucket.equals(BucketName.RESULTS) ? sweep(bucket, inUse) : 0;
     }
-    // A job's record is kept while a copy of its result exists. `FindUnusedJobs` doesn't know about
-    // copies that don't list the job as their producer, so those jobs are excluded here.
+    // A job's record is kept while a copy of its result exists. `FindUnusedJobs` sees a copy only
+    // if it lists the job as its producer. `SourceRecords` knows about the other copies, so use it
+    // to exclude their jobs.
     Set<JobId> jobsWithCopiedResults = SourceRecords.copiedJobs(catalog::query);
     int forgotten =
         Page.<Job>stream(last ->
@@ -99,6 +102,8 @@ public final class JobCleanup {
     return inUse;
   }
 
+  /// Visits every file that an unfinished job reads: its inputs, its `--with` files and environment
+  /// archive, and the files that were shipped with its program.
   private void forEachVersionInUse(Consumer<ObjectRef> action) {
     new StoredJobs(catalog)
         .unfinished()
@@ -119,6 +124,8 @@ public final class JobCleanup {
         .orElse(List.of());
   }
 
+  /// Deletes the records of the given jobs that have expired and are no longer needed, and returns
+  /// their number. A record is needed while the job's output exists, or another job has used it.
   private int removeOldJobRecords(List<Job> jobs) {
     List<Job> old = rule.expiredJobs(jobs, clock.currentMillis());
     Set<JobId> inUse =
@@ -131,10 +138,9 @@ public final class JobCleanup {
     return forgotten;
   }
 
-  /// Whether the result of an old job still exists. This check is needed only for jobs that were
-  /// accepted before the catalog began to record which versions each job creates. Such jobs have no
-  /// `provenance`. For any other job, this method returns false, because the `JobsInUse` query
-  /// covers it.
+  /// Whether a job has no `provenance` and its result still exists. Such a job was accepted before
+  /// the catalog began to record which versions each job creates, so the `JobsInUse` query can't
+  /// see its result.
   private boolean untrackedResultExists(Job job) {
     if (job.provenance().isPresent() || job.output().isEmpty()) {
       return false;
@@ -145,13 +151,20 @@ public final class JobCleanup {
         .isPresent();
   }
 
+  /// Destroys a bucket's expired versions, except those in `inUse`, and returns their number.
   private int sweep(BucketName bucket, Set<ObjectRef> inUse) {
     int removed = 0;
     Optional<ListRequest.Cursor> after = Optional.empty();
     do {
       var query =
           new CatalogQuery.ListObjects(
-              new ListRequest(bucket, "", "", true, after, Limits.PAGE_ENTRIES));
+              new ListRequest(
+                  bucket,
+                  /* prefix= */ "",
+                  /* delimiter= */ "",
+                  /* allVersions= */ true,
+                  after,
+                  Limits.PAGE_ENTRIES));
       Optional<ListPage> page =
           Failures.emptyOn(ErrorCode.NO_SUCH_BUCKET, () -> catalog.query(query));
       List<Listed> entries = page.map(ListPage::entries).orElse(List.of());

@@ -7,8 +7,8 @@ import java.util.Optional;
 /// section 3). A byte stands for the ISO 8859-1 character with the same number.
 ///
 /// Back-references are refused. RE2 does not have them, because it guarantees a time that is linear
-/// in the input. `\<` and `\>` are not translated: [WordBoundaryPattern] matches such expressions
-/// instead of RE2.
+/// in the input. RE2 also lacks `\<` and `\>` (start and end of a word). They are copied unchanged,
+/// and such an expression is then matched by [WordBoundaryPattern] instead of RE2.
 ///
 /// For example, `^id\(ab\)*+` becomes `\Aid(?:(?:ab))*\x{2b}`. The leading `^` is an anchor, the
 /// group becomes non-capturing, and the repetition wraps it in another group. The `+` is escaped,
@@ -27,6 +27,8 @@ final class BasicRegex {
   private final boolean ignoreCase;
   private final StringBuilder out = new StringBuilder();
   private final LiteralRun literals = new LiteralRun();
+
+  /// Estimates the size of the compiled pattern, and rejects a pattern that is too large.
   private final PatternCost cost = new PatternCost();
 
   /// The index of the next character to read from `pattern`.
@@ -41,7 +43,8 @@ final class BasicRegex {
   /// alternative. At such a position, `*` is an ordinary character.
   private boolean atBegin = true;
 
-  /// The start of the last atom in `out`; -1 when a repetition has nothing to repeat.
+  /// Where the last *atom* starts in `out`. An atom is what a repetition operator applies to: a
+  /// character, a character class or a group. It is -1 when there is nothing to repeat.
   private int atomStart = -1;
 
   /// The start in `out` of each group that is still open, indexed by nesting depth.
@@ -88,7 +91,7 @@ final class BasicRegex {
           if (isLiteralOperator()) {
             literal('*');
           } else {
-            repeat("*", 1);
+            repeat("*", /* times= */ 1);
           }
         }
         case '^' -> {
@@ -113,6 +116,8 @@ final class BasicRegex {
     }
   }
 
+  /// Whether the `^` that was just read is an anchor, because it is at the start of the pattern or
+  /// directly after `\(` or `\|`. Anywhere else, it is an ordinary character.
   private boolean startsExpression() {
     int before = at - 1;
     return before == 0 || endsWithOperator(before, '(') || endsWithOperator(before, '|');
@@ -131,10 +136,13 @@ final class BasicRegex {
     return slashes % 2 == 1;
   }
 
+  /// Whether the `$` that was just read is an anchor, because it is at the end of the pattern or
+  /// directly before `\)` or `\|`.
   private boolean endsExpression() {
     return at == pattern.length() || pattern.startsWith("\\)", at) || pattern.startsWith("\\|", at);
   }
 
+  /// Translates the character that follows a backslash.
   private void escape() throws BadPatternException {
     if (at == pattern.length()) {
       throw new BadPatternException("trailing backslash");
@@ -174,7 +182,7 @@ final class BasicRegex {
         if (isLiteralOperator()) {
           literal(c);
         } else {
-          repeat(String.valueOf(c), 1);
+          repeat(String.valueOf(c), /* times= */ 1);
         }
       }
       case 'w' -> atom(WORD);
@@ -235,6 +243,7 @@ final class BasicRegex {
     atomStart = out.length();
     atBegin = false;
     if (ignoreCase && isLetter(c)) {
+      // Match both cases, as in `[aA]`. In ASCII, they differ only in the bit `0x20`.
       char lower = (char) (c | 0x20);
       out.append('[').append(lower).append((char) (lower ^ 0x20)).append(']');
       literals.add(lower, depth);
@@ -252,6 +261,10 @@ final class BasicRegex {
     }
   }
 
+  /// Wraps the last atom in a group, and appends a repetition operator.
+  ///
+  /// @param times how many copies of the atom count toward the pattern's cost. It is 1 for `*`, `+`
+  ///   and `?`, which compile to a single copy
   private void repeat(String operator, int times) throws BadPatternException {
     cost.repeat(times);
     literals.repeated(operator);
@@ -298,11 +311,14 @@ final class BasicRegex {
 
   /// Finds the longest literal string that every match must contain.
   private static final class LiteralRun {
+    /// The current literal: the ordinary characters that have been read in a row.
     private final StringBuilder run = new StringBuilder();
+
     private String longest = "";
     private boolean hasAlternatives;
 
-    /// Whether the last character of `run` is repeated by `+`, so that no other can be appended.
+    /// Whether the last character of `run` is repeated by `+`. The next character must then start a
+    /// new literal: `ab\+c` matches `abbc`, which doesn't contain `abc`.
     private boolean endsWithRepetition;
 
     /// Adds a character, unless it is inside a group, which may turn out to be optional.

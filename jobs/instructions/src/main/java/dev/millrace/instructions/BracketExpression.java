@@ -3,10 +3,11 @@ package dev.millrace.instructions;
 import dev.millrace.instructions.BasicRegex.BadPatternException;
 import java.util.BitSet;
 
-/// A parsed bracket expression such as `[^[:digit:]a-f]`, which denotes a set of bytes in the C
-/// locale (POSIX.1-2024, XBD 9.3.5).
+/// A parsed bracket expression from a POSIX regular expression, such as `[^[:digit:]a-f]`. It
+/// denotes a set of bytes in the C locale (POSIX.1-2024, XBD 9.3.5).
 ///
 /// @param members the bytes listed, before any complement is applied
+/// @param complement whether the expression starts with `^`, and so matches the bytes not listed
 /// @param end the index in the pattern just after the closing bracket
 record BracketExpression(BitSet members, boolean complement, int end) {
   private static final int BYTES = 256;
@@ -20,6 +21,7 @@ record BracketExpression(BitSet members, boolean complement, int end) {
       if (at >= pattern.length()) {
         throw new BadPatternException("unmatched [, [^, [:, [., or [=");
       }
+      // A `]` in the first position is an ordinary member, as in `[]a]`.
       if (pattern.charAt(at) == ']' && !first) {
         return new BracketExpression(members, complement, at + 1);
       }
@@ -31,6 +33,7 @@ record BracketExpression(BitSet members, boolean complement, int end) {
       }
       Element low = Element.parse(pattern, at);
       at = low.end;
+      // A `-` forms a range, unless it comes last, as in `[a-]`, where it is an ordinary member.
       boolean range =
           pattern.startsWith("-", at) && at + 1 < pattern.length() && pattern.charAt(at + 1) != ']';
       if (!range) {
@@ -46,6 +49,7 @@ record BracketExpression(BitSet members, boolean complement, int end) {
     }
   }
 
+  /// Returns the index of `close`, such as `:]`, after the two-character opener at index `at`.
   private static int closing(String pattern, int at, String close) throws BadPatternException {
     int found = pattern.indexOf(close, at + 2);
     if (found < 0) {
@@ -54,7 +58,10 @@ record BracketExpression(BitSet members, boolean complement, int end) {
     return found;
   }
 
-  /// One character in a bracket expression, written either plainly or as `[.c.]` or `[=c=]`.
+  /// One character in a bracket expression. It is written either plainly, or as a collating symbol
+  /// `[.c.]` or an equivalence class `[=c=]`. In the C locale, all three mean just that character.
+  ///
+  /// @param end the index in the pattern just after the element
   private record Element(int value, int end) {
     static Element parse(String pattern, int at) throws BadPatternException {
       boolean bracketed = pattern.startsWith("[.", at) || pattern.startsWith("[=", at);
@@ -62,6 +69,7 @@ record BracketExpression(BitSet members, boolean complement, int end) {
         return new Element(pattern.charAt(at), at + 1);
       }
       int close = closing(pattern, at, pattern.charAt(at + 1) + "]");
+      // There must be exactly one character between the delimiters.
       if (close != at + 3) {
         throw new BadPatternException("invalid collation character");
       }
@@ -69,6 +77,8 @@ record BracketExpression(BitSet members, boolean complement, int end) {
     }
   }
 
+  /// Adds the bytes of a character class such as `[:digit:]`. The upper bound of `BitSet.set` is
+  /// exclusive, hence the `+ 1`.
   private static void addClass(BitSet members, String name) throws BadPatternException {
     switch (name) {
       case "digit" -> members.set('0', '9' + 1);
@@ -128,10 +138,12 @@ record BracketExpression(BitSet members, boolean complement, int end) {
     if (complement) {
       set.flip(0, BYTES);
     }
+    // A match must stay within one line, so even a complement never matches a line feed.
     set.clear('\n');
     if (set.isEmpty()) {
       return "[^\\x{00}-\\x{10ffff}]"; // matches nothing
     }
+    // Write each run of consecutive bytes as a hexadecimal range, such as `\x{61}-\x{66}` for a-f.
     StringBuilder regex = new StringBuilder("[");
     for (int low = set.nextSetBit(0); low >= 0; ) {
       int end = set.nextClearBit(low);

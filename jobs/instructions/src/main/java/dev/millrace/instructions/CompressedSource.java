@@ -14,9 +14,14 @@ import dev.millrace.program.Segment;
 /// the part of the format that is being read, for the error message if the file ends there.
 final class CompressedSource {
   private final PieceInput input;
+
+  /// The part of the task's input that holds the compressed file.
   private final Segment segment;
+
   private final byte[] buffer;
-  private long read; // the number of bytes of the segment that were read into the buffer
+
+  /// The number of bytes that have been read from the file into the buffer so far.
+  private long read;
 
   // The unconsumed bytes are those from `buffer[from]` up to, but not including, `buffer[to]`.
   private int from;
@@ -42,13 +47,14 @@ final class CompressedSource {
     return to - from;
   }
 
+  /// Consumes bytes that are already in the buffer.
   void advance(int bytes) {
     from += bytes;
   }
 
   /// Reads until the buffer holds at least `bytes` unconsumed bytes.
   ///
-  /// @return `bytes`, or the smaller number that is available at the end of the input
+  /// @return `bytes`, or the number that remain if the input ends sooner. It doesn't throw then
   int require(int bytes) {
     while (available() < bytes) {
       if (from > 0) {
@@ -75,6 +81,7 @@ final class CompressedSource {
     return ZstdHeader.readLittleEndian(buffer, from, Integer.BYTES);
   }
 
+  /// Returns up to four of the next bytes in hexadecimal, for an error message.
   String peekHex() {
     byte[] bytes = new byte[require(Integer.BYTES)];
     System.arraycopy(buffer, from, bytes, 0, bytes.length);

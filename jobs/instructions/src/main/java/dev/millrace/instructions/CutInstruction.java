@@ -62,7 +62,10 @@ public final class CutInstruction implements Instruction {
   /// Collects the options as they are parsed, and builds the `Call` that runs `cut` with them.
   private static final class Parts {
     private Optional<CutList> list = Optional.empty();
+
+    /// Whether `list` selects fields (`-f`) rather than bytes (`-b` or `-c`).
     private boolean fields;
+
     private Optional<Byte> delimiter = Optional.empty();
     private Optional<Bytes> outputDelimiter = Optional.empty();
     private boolean delimitedOnly;
@@ -85,11 +88,12 @@ public final class CutInstruction implements Instruction {
         case "only-delimited" -> delimitedOnly = true;
         case "zero-terminated" -> lineEnd = 0;
         default -> {
-          // -n is ignored
+          // `INFO` declares no other options.
         }
       }
     }
 
+    /// Parses a list such as `1,3-5`. `option` is the option as the user typed it, for messages.
     private CutList list(String option, String value) {
       try {
         return CutList.parse(value);
@@ -107,7 +111,7 @@ public final class CutInstruction implements Instruction {
       return bytes[0];
     }
 
-    /// The delimiter for a value. An empty value means NUL.
+    /// Returns the bytes of a delimiter option's value. An empty value means one NUL byte.
     private static byte[] bytesOrNul(String value) {
       return value.isEmpty() ? new byte[1] : value.getBytes(UTF_8);
     }
@@ -132,13 +136,17 @@ public final class CutInstruction implements Instruction {
 
   /// Selects and prints the requested bytes or fields of a line.
   private sealed interface LineSelector {
-    /// @param end the end of the line, excluding its line feed
+    /// Prints the selected parts of the line that begins at `bytes[start]`.
+    ///
+    /// @param end the end of the line, excluding its terminator
     void apply(byte[] bytes, int start, int end, OutputStream output) throws IOException;
 
     /// The byte at the end of each line.
     byte lineEnd();
   }
 
+  /// Selects bytes (`-b` or `-c`). Positions in `list` start at 1, and ranges include both ends.
+  ///
   /// @param outputDelimiter the separator of the ranges in the output
   private record ByteCut(CutList list, Bytes outputDelimiter, byte lineEnd)
       implements LineSelector {
@@ -161,6 +169,8 @@ public final class CutInstruction implements Instruction {
     }
   }
 
+  /// Selects fields (`-f`), which are numbered from 1.
+  ///
   /// @param outputDelimiter the separator of the fields in the output
   private record FieldCut(
       CutList list, byte delimiter, Bytes outputDelimiter, byte lineEnd, boolean delimitedOnly)
@@ -168,6 +178,7 @@ public final class CutInstruction implements Instruction {
     @Override
     public void apply(byte[] bytes, int start, int end, OutputStream output) throws IOException {
       int fieldEnd = fieldEnd(bytes, start, end);
+      // A line without any delimiter is printed whole, or skipped with `-s`.
       if (fieldEnd == end) {
         if (!delimitedOnly) {
           output.write(bytes, start, end - start);
@@ -201,6 +212,7 @@ public final class CutInstruction implements Instruction {
       output.write(lineEnd);
     }
 
+    /// Returns the index of the next delimiter at or after `from`, or `end` if there is none.
     private int fieldEnd(byte[] bytes, int from, int end) {
       int at = from;
       while (at < end && bytes[at] != delimiter) {
@@ -228,9 +240,11 @@ public final class CutInstruction implements Instruction {
       return false;
     }
 
+    /// Lets a later job reuse the output for an input that has moved to another position in the
+    /// list of inputs. A task's state is always empty for `cut`, so it needs no adjustment.
     @Override
     public Optional<Bytes> stateForShiftedInputs(Bytes state, int by) {
-      return Optional.of(state); // the state is always empty
+      return Optional.of(state);
     }
 
     @Override

@@ -47,8 +47,9 @@ public final class GrepInstruction implements Instruction {
               .repeated(),
           Option.text("pattern", "PATTERN", "The text to search for").word());
 
-  /// With `-c`, each task returns one record per segment as its state: the input's index (4 bytes)
-  /// and the line count (8 bytes). This is the size of that record.
+  /// A task's *state* is the data that it passes to the step that combines the results. With `-c`,
+  /// the state has one record per segment: the input's index (4 bytes) and the number of selected
+  /// lines (8 bytes). This is the size of that record.
   private static final int SEGMENT_BYTES = 12;
 
   /// The version of this program's behaviour. Increase it whenever its output changes, so that
@@ -65,7 +66,8 @@ public final class GrepInstruction implements Instruction {
 
   @Override
   public Call call(Options options) {
-    // Of -F (fixed strings) and GNU's -G (basic regular expression), the last one given wins.
+    // Of -F (fixed strings) and -G (basic regular expression), the last one given wins. `INFO`
+    // doesn't declare -G, but `ToolTable` accepts it for compatibility with GNU grep.
     boolean fixed = false;
     for (Given option : options.given()) {
       fixed =
@@ -76,6 +78,7 @@ public final class GrepInstruction implements Instruction {
           };
     }
     List<String> patterns = options.texts("regexp");
+    // As in GNU grep, several `-e` patterns are equivalent to one text with a pattern on each line.
     String patternText = patterns.isEmpty() ? options.text("pattern") : String.join("\n", patterns);
     Printing printing =
         new Printing(
@@ -130,6 +133,7 @@ public final class GrepInstruction implements Instruction {
         if (segment.lengthBytes() == 0) {
           continue; // Empty segments get no record in the task's state.
         }
+        // Like grep, prefix each line with its file's name only if there are several inputs.
         Printer printer =
             new Printer(
                 output, block, matcher, options, context.inputCount() > 1 ? segment.label() : "");
@@ -152,6 +156,7 @@ public final class GrepInstruction implements Instruction {
       long selected = 0;
       int start = 0;
       while (start < block.end()) {
+        // The start of the next matching line, or `block.end()` if there is none.
         int match = matcher.nextMatchingLine(start);
         if (options.invert) {
           selected += printer.selectAllLines(start, match);
@@ -169,6 +174,7 @@ public final class GrepInstruction implements Instruction {
       return selected;
     }
 
+    /// For `-c`, adds up the counts in all tasks' states, and prints one total for each input.
     private void reduce(
         List<Combine.InputFile> inputs, List<TaskResult> results, OutputStream jobResult)
         throws IOException {
@@ -232,6 +238,7 @@ public final class GrepInstruction implements Instruction {
       return count;
     }
 
+    /// Prints a matching line, or only its matches with `-o`. Prints nothing with `-c`.
     void line(int start, int end) throws IOException {
       if (options.count) {
         return;

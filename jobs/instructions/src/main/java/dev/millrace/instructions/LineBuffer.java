@@ -12,17 +12,20 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// Reads a *segment* (a contiguous range of one input file) as blocks of whole lines, with each
-/// block in a single array. Successive tasks in the same worker slot reuse this object. Not
-/// thread-safe.
+/// block in a single array. Either call [#forEach] to get one line at a time, or call [#begin] and
+/// then [#next] for each block. A worker runs a fixed number of tasks at once, each in a *slot*,
+/// and successive tasks in the same slot reuse this object. Not thread-safe.
 ///
-/// Reads are 1 MiB long and end at a multiple of 1 MiB, which is fastest. An incomplete last line
-/// is moved to the beginning of the array before the next read.
+/// Reading is fastest in aligned steps of 1 MiB, so a read usually ends in the middle of a line.
+/// That incomplete line is moved to the beginning of the array before the next read.
 final class LineBuffer implements AutoCloseable {
   /// The maximum line length. A longer line would use other tasks' memory, because `grep` holds up
   /// to four copies of a line in each slot.
   static final int MAX_LINE_BYTES = (int) (8 * ByteUnits.MIB);
 
   private static final int READ_BYTES = (int) ByteUnits.MIB;
+
+  /// Leaves space for an incomplete line of up to 64 KiB in front of a full read.
   private static final int DEFAULT_BUFFER_BYTES = READ_BYTES + (int) (64 * ByteUnits.KIB);
 
   private byte[] bytes = new byte[DEFAULT_BUFFER_BYTES];
@@ -32,6 +35,7 @@ final class LineBuffer implements AutoCloseable {
   /// The number of bytes that have been read from the segment.
   private long position;
 
+  /// The byte that ends a line. It is a line feed, unless [#forEach] was given another byte.
   private byte terminator = '\n';
 
   /// The end of the current block in `bytes`.
@@ -44,7 +48,7 @@ final class LineBuffer implements AutoCloseable {
   interface LineUse {
     /// Processes one line. Lines are passed in order.
     ///
-    /// @param end the end of the line's text, excluding its line feed
+    /// @param end the end of the line's text, excluding its terminator
     /// @param position the offset of the line's first byte in the segment
     void line(byte[] bytes, int start, int end, long position) throws IOException;
   }
@@ -57,6 +61,7 @@ final class LineBuffer implements AutoCloseable {
     begin(input, segment);
     terminator = ending;
     while (next()) {
+      // The offset of `bytes[0]` in the segment.
       long blockPosition = position - filled;
       for (int start = 0; start < end; ) {
         int next = lineEnd(start);
@@ -84,6 +89,7 @@ final class LineBuffer implements AutoCloseable {
   /// @return false at the end of the segment
   /// @throws MillraceException BAD_INPUT for a line of more than [#MAX_LINE_BYTES]
   boolean next() {
+    // Drop the current block, and move the incomplete line that follows it to the front.
     filled -= end;
     System.arraycopy(bytes, end, bytes, 0, filled);
     end = 0;
@@ -142,7 +148,7 @@ final class LineBuffer implements AutoCloseable {
     return end;
   }
 
-  /// Returns the index just after the line feed of the line at `from`, or the end of the block if
+  /// Returns the index just after the terminator of the line at `from`, or the end of the block if
   /// there is none.
   int lineEnd(int from) {
     for (int i = from; i < end; i++) {
@@ -153,9 +159,10 @@ final class LineBuffer implements AutoCloseable {
     return end;
   }
 
-  /// The end of a line's text.
+  /// Returns the end of a line's text, excluding its terminator. The segment's last line may not
+  /// have a terminator.
   ///
-  /// @param after the index after its line feed, which may be missing in the last line
+  /// @param after the result of [#lineEnd] for the line
   int textEnd(int after) {
     return bytes[after - 1] == terminator ? after - 1 : after;
   }

@@ -14,14 +14,15 @@ import java.io.OutputStream;
 /// produces no files.
 ///
 /// @param count the number of lines or bytes per file
+/// @param names how the output files are named
 record SplitCall(Mode mode, long count, SplitNames.Form names) implements Call {
   /// Determines where each output file ends.
   enum Mode {
-    /// A part ends after `count` lines.
+    /// A file ends after `count` lines.
     LINES,
-    /// A part ends after `count` bytes.
+    /// A file ends after `count` bytes.
     BYTES,
-    /// A part ends after the last line that ends within `count` bytes. A longer line is cut.
+    /// A file ends after the last line that ends within `count` bytes. A longer line is cut.
     LINE_BYTES
   }
 
@@ -41,6 +42,7 @@ record SplitCall(Mode mode, long count, SplitNames.Form names) implements Call {
     SplitNames fileNames = new SplitNames(names);
     Window window = new Window(input, segment, context.buffer());
     for (long at = 0; at < window.size; ) {
+      // From here on, whatever is written to `output` goes into the new file.
       context.beginFile(fileNames.next());
       at =
           switch (mode) {
@@ -49,6 +51,7 @@ record SplitCall(Mode mode, long count, SplitNames.Form names) implements Call {
             case LINE_BYTES -> window.write(at, window.lineBytesEnd(at, count), output);
           };
     }
+    // The result consists of the files, so there is no state to pass to a combining step.
     return Bytes.EMPTY;
   }
 
@@ -62,6 +65,7 @@ record SplitCall(Mode mode, long count, SplitNames.Form names) implements Call {
     /// The input offset of `bytes[0]`.
     private long start;
 
+    /// How many bytes of the buffer hold input.
     private int filled;
 
     /// The input offset up to which reads have been counted as the task's progress.
@@ -74,11 +78,13 @@ record SplitCall(Mode mode, long count, SplitNames.Form names) implements Call {
       this.size = segment.lengthBytes();
     }
 
+    /// Returns `from + length`, or the input's size if that is less. The sum may not fit in a
+    /// `long`, so it isn't computed first.
     long end(long from, long length) {
       return length < size - from ? from + length : size;
     }
 
-    /// @return `to`
+    /// Copies the input between two positions to `output`, and returns `to`.
     long write(long from, long to, OutputStream output) throws IOException {
       for (long at = from; at < to; ) {
         ensureBuffered(at, at + 1);
@@ -89,7 +95,7 @@ record SplitCall(Mode mode, long count, SplitNames.Form names) implements Call {
       return to;
     }
 
-    /// @return the position just after the last line written
+    /// Copies up to `lines` lines to `output`, and returns the position just after the last one.
     long writeLines(long from, long lines, OutputStream output) throws IOException {
       long at = from;
       for (long left = lines; left > 0 && at < size; ) {
@@ -140,8 +146,9 @@ record SplitCall(Mode mode, long count, SplitNames.Form names) implements Call {
       }
     }
 
-    /// Reads into the buffer. `input.read` counts bytes as progress and `input.readInput` doesn't,
-    /// so bytes that were read before are read with `readInput`.
+    /// Reads into the buffer. The backward search in `lineBytesEnd` causes some bytes to be read
+    /// twice, but they must count as progress only once. `input.read` counts them, so the second
+    /// read uses `input.readInput`, which doesn't.
     private int read(long at, int offset, int length) {
       if (at < progressBytes) {
         int again = (int) Math.min(length, progressBytes - at);

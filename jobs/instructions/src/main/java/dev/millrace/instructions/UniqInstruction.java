@@ -52,7 +52,10 @@ public final class UniqInstruction implements Instruction {
     // printed for a run of duplicates. Only -D prints the rest of such a run.
     return new UniqCall(
         options.has("count"),
-        new Printed(!all && !options.has("repeated"), !options.has("unique"), all),
+        new Printed(
+            /* uniqueLines= */ !all && !options.has("repeated"),
+            /* onePerRun= */ !options.has("unique"),
+            /* restOfRun= */ all),
         new Key(
             number(options, "skip-fields", 0),
             number(options, "skip-chars", 0),
@@ -76,6 +79,7 @@ public final class UniqInstruction implements Instruction {
   /// The part of a line that is compared.
   private record Key(
       int skippedFields, int skippedBytes, int maxComparedBytes, boolean ignoreCase) {
+    /// Whether `previousLine` and the line in `bytes[start, end)` are equal in the compared part.
     boolean equal(byte[] previousLine, byte[] bytes, int start, int end) {
       int left = keyStart(previousLine, 0, previousLine.length);
       int right = keyStart(bytes, start, end);
@@ -129,6 +133,7 @@ public final class UniqInstruction implements Instruction {
     public Bytes run(PieceInput input, OutputStream output, TaskContext context)
         throws IOException {
       LineBuffer lines = context.cached(LineBuffer.class, LineBuffer::new);
+      // Each segment comes from one input file, so a run of equal lines never spans two files.
       for (Segment segment : input.segments()) {
         Run run = new Run(this, output);
         lines.forEach(
@@ -147,6 +152,7 @@ public final class UniqInstruction implements Instruction {
     /// The line that hasn't been printed yet: the run's first line, or with `-D` its latest.
     private byte[] text = {};
 
+    /// The number of lines in the run so far.
     private long lines;
 
     Run(UniqCall call, OutputStream output) {
@@ -154,6 +160,7 @@ public final class UniqInstruction implements Instruction {
       this.output = output;
     }
 
+    /// Adds the next input line. A line that differs ends the current run, and starts a new one.
     void line(byte[] bytes, int start, int end) throws IOException {
       if (lines == 0 || !call.key().equal(text, bytes, start, end)) {
         end();
@@ -166,6 +173,7 @@ public final class UniqInstruction implements Instruction {
       lines++;
     }
 
+    /// Ends the run, and prints `text` if the options select it.
     void end() throws IOException {
       if (lines > 0 && (lines == 1 ? call.printed().uniqueLines() : call.printed().onePerRun())) {
         print();

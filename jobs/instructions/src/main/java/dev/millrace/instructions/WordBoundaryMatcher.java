@@ -72,13 +72,14 @@ final class WordBoundaryMatcher implements LinePattern.Finder {
 
   // Working state for following empty transitions. `round` increases for each input position that
   // is examined, and `seen` holds the round in which each NFA state was last visited, so that it
-  // never has to be cleared. `pending` is the stack of states that are still to be followed.
+  // never has to be cleared. `pending` is the stack of NFA states that are still to be followed.
   private final int[] seen;
   private int round;
   private final int[] pending;
   private int pendingCount;
 
-  // Working state for locating matches within a line.
+  // Working state for locating matches within a line: the NFA states before and after the current
+  // byte, and the best match so far. `matchStart` is -1 while there is none.
   private Targets currentTargets = new Targets();
   private Targets nextTargets = new Targets();
   private int matchStart;
@@ -99,6 +100,8 @@ final class WordBoundaryMatcher implements LinePattern.Finder {
 
   @Override
   public boolean matches(byte[] bytes, int start, int end) {
+    // `set` is the id of the current DFA state (a set of NFA states), and `to` that of the next.
+    // `Side.NOTHING` stands for the start or the end of the line.
     int set = dfaStateId(new DfaState(new int[0], Side.NOTHING));
     for (int i = start; i < end; i++) {
       int to = transitions.get(set)[byteClasses[bytes[i] & 0xff] & 0xff];
@@ -133,6 +136,8 @@ final class WordBoundaryMatcher implements LinePattern.Finder {
     DfaState dfaState = new DfaState(targets.distinct(), after);
     if (dfaStates.size() >= MAX_DFA_STATES
         || members + dfaState.members.length > MAX_STORED_NFA_STATES) {
+      // The DFA is too large, so start again. `set` is no longer valid, so this transition isn't
+      // recorded.
       dfaStateIds.clear();
       dfaStates.clear();
       transitions.clear();
@@ -173,9 +178,12 @@ final class WordBoundaryMatcher implements LinePattern.Finder {
   }
 
   /// Follows all empty transitions from one NFA state, skipping states already visited in this
-  /// round. Whenever it reaches a state that can consume `targets.inputByte` (a `Step`), it adds
-  /// the state after that byte to `targets`.
+  /// round. A `Fork` has two such transitions, and a `Pass` has one that is taken only if its
+  /// assertion, such as `\<`, holds. Whenever it reaches a state that can consume
+  /// `targets.inputByte` (a `Step`), it adds the state after that byte to `targets`.
   ///
+  /// @param before the kind of byte before this position
+  /// @param after the kind of byte after this position
   /// @return whether a match ends at this position
   private boolean follow(int from, Side before, Side after, Targets targets) {
     boolean found = false;
@@ -240,6 +248,7 @@ final class WordBoundaryMatcher implements LinePattern.Finder {
       throws IOException {
     int from = start;
     while (from <= end && findFirst(bytes, start, end, from)) {
+      // An empty match isn't reported, and the search continues one byte later.
       if (matchEnd > matchStart) {
         use.part(matchStart, matchEnd);
         from = matchEnd;
@@ -250,7 +259,7 @@ final class WordBoundaryMatcher implements LinePattern.Finder {
   }
 
   /// Finds the leftmost match at or after `from`, choosing the longest if several start at the same
-  /// offset.
+  /// offset. The line is `bytes[start, end)`. The result is left in `matchStart` and `matchEnd`.
   private boolean findFirst(byte[] bytes, int start, int end, int from) {
     matchStart = -1;
     currentTargets.count = 0;

@@ -9,15 +9,30 @@ import java.util.List;
 /// Parses a regular expression that [BasicRegex] has translated from grep's syntax. Such an
 /// expression uses a small subset of RE2's syntax, plus the word boundaries `\<` and `\>`, which
 /// RE2 does not have.
+///
+/// This is a recursive descent parser. The translator's output is always well formed, so the syntax
+/// isn't checked again here. The grammar is:
+///
+/// ```text
+/// choice    = sequence ("|" sequence)*
+/// sequence  = (atom operator*)*
+/// atom      = "(?:" choice ")"  |  "[" set "]"  |  anchor or word boundary  |  character
+/// operator  = "*"  |  "+"  |  "?"  |  "{m,n}"  |  "{m,}"
+/// ```
 final class WordBoundaryParser {
+  /// The number of different byte values. Each character of the expression stands for one byte.
   private static final int BYTE_VALUES = 256;
+
   private static final int HEX = 16;
 
   /// The maximum nesting depth of groups, which also bounds the parser's recursion.
   private static final int MAX_DEPTH = 500;
 
   private final String regex;
+
+  /// The index of the next character to read.
   private int at;
+
   private int depth;
 
   private WordBoundaryParser(String regex) {
@@ -64,6 +79,7 @@ final class WordBoundaryParser {
     if (consume("[")) {
       return set();
     }
+    // Try each anchor and word boundary. These match a place between two bytes, and consume none.
     for (At place : At.values()) {
       if (consume(syntaxOf(place))) {
         return new RegexNode.Place(place);
@@ -85,15 +101,16 @@ final class WordBoundaryParser {
     };
   }
 
+  /// Applies one repetition operator to `part`, or returns `part` unchanged if none follows.
   private RegexNode repeated(RegexNode part) {
     if (consume("*")) {
-      return new RegexNode.Repeat(part, 0, RegexNode.Repeat.UNLIMITED);
+      return new RegexNode.Repeat(part, /* min= */ 0, RegexNode.Repeat.UNLIMITED);
     }
     if (consume("+")) {
-      return new RegexNode.Repeat(part, 1, RegexNode.Repeat.UNLIMITED);
+      return new RegexNode.Repeat(part, /* min= */ 1, RegexNode.Repeat.UNLIMITED);
     }
     if (consume("?")) {
-      return new RegexNode.Repeat(part, 0, 1);
+      return new RegexNode.Repeat(part, /* min= */ 0, /* max= */ 1);
     }
     if (consume("{")) {
       int close = regex.indexOf('}', at);
@@ -107,6 +124,7 @@ final class WordBoundaryParser {
     return part;
   }
 
+  /// Parses a character class such as `[^a-z_]`, whose `[` has already been consumed.
   private RegexNode set() {
     boolean complement = consume("^");
     BitSet set = new BitSet(BYTE_VALUES);
@@ -121,6 +139,7 @@ final class WordBoundaryParser {
     return new RegexNode.Bytes(set);
   }
 
+  /// Reads a literal character, an escape such as `\t`, or a hexadecimal code such as `\x{2b}`.
   private int character() {
     char c = regex.charAt(at++);
     if (c != '\\') {

@@ -10,17 +10,19 @@ import java.util.List;
 /// A regular expression that contains the word boundaries `\<` or `\>`, which RE2 can't express. A
 /// boundary depends on the bytes both before and after a position, and neither byte has to be part
 /// of the match. The expression is compiled to a nondeterministic finite automaton (NFA; Thompson
-/// 1968).
+/// 1968), which [WordBoundaryMatcher] runs.
 final class WordBoundaryPattern implements LinePattern {
   /// The maximum number of NFA states. Nested repetitions multiply the number.
   static final int MAX_STATES = 10_000;
 
-  /// A state of the automaton.
+  /// A state of the automaton. States refer to each other by their index in the list of states. An
+  /// *empty* transition is one that consumes no byte.
   sealed interface State {
     /// Consumes one byte that is in `set`.
     record Step(BitSet set, int next) implements State {}
 
-    /// An empty transition that is taken only if the assertion `at` holds at the current position.
+    /// An empty transition that is taken only if the assertion `at`, such as "a word begins here",
+    /// holds at the current position.
     record Pass(At at, int next) implements State {}
 
     /// Two empty transitions, both of which are followed.
@@ -69,11 +71,12 @@ final class WordBoundaryPattern implements LinePattern {
     }
     // Start with all bytes in class 0, and let each set split every class that it covers only in
     // part. For example, the word characters split class 0 in two, and the set [0-9] then splits
-    // the digits from the other word characters. `outside[c]` says whether class `c` has a byte
-    // outside the set. If so, its bytes inside the set move to the new class `inside[c]`.
+    // the digits from the other word characters.
     int[] classOfByte = new int[256];
     int count = 1;
     for (BitSet set : sets) {
+      // `outside[c]` says whether class `c` has a byte outside the set. If so, its bytes inside the
+      // set move to a new class, whose number is `inside[c]` (-1 until the first of them moves).
       int[] inside = new int[count];
       Arrays.fill(inside, -1);
       boolean[] outside = new boolean[count];
@@ -95,7 +98,8 @@ final class WordBoundaryPattern implements LinePattern {
     return packed;
   }
 
-  /// Creates the states, from the end of an expression to its beginning.
+  /// Creates the states. It works from the end of an expression to its beginning, so that a state's
+  /// successor already exists when the state is created.
   private static final class Compiler {
     private final List<State> states = new ArrayList<>();
 
@@ -107,8 +111,9 @@ final class WordBoundaryPattern implements LinePattern {
       return states.size() - 1;
     }
 
-    /// @param next the state after `node`
-    /// @return the first state
+    /// Adds the states that match `node`, and returns the index of the state to enter first.
+    ///
+    /// @param next the state to continue with once `node` has matched
     int compile(RegexNode node, int next) throws BadPatternException {
       return switch (node) {
         case RegexNode.Bytes bytes -> add(new State.Step(bytes.set(), next));
@@ -121,6 +126,7 @@ final class WordBoundaryPattern implements LinePattern {
           yield startState;
         }
         case RegexNode.Choice choice -> {
+          // Chain the alternatives with forks: `a|b|c` becomes `Fork(a, Fork(b, c))`.
           int startState = compile(choice.parts().getLast(), next);
           for (RegexNode part : choice.parts().reversed().subList(1, choice.parts().size())) {
             startState = add(new State.Fork(compile(part, next), startState));

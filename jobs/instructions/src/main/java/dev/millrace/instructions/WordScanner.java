@@ -32,12 +32,6 @@ final class WordScanner {
   //
   // The FROM_n constants test for b >= n. For a byte b below 128, `b + (128 - n)` has its top bit
   // set exactly when b >= n, and never carries into the next byte.
-  //
-  // A word begins at a visible byte if no word is open before that byte. Whether a word is open
-  // behaves like the carry in an addition: a visible byte generates a carry, white space stops it,
-  // and any other byte passes it on. One addition in `scan` therefore computes it for all eight
-  // bytes. The operand `a` has the low seven bits of each byte set, so that a carry into a byte
-  // travels up to that byte's top bit.
   private static final VarHandle LONGS =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
   private static final long ONES = 0x0101010101010101L;
@@ -90,9 +84,18 @@ final class WordScanner {
       long ascii = ~eight & HIGH_BITS;
       long low = eight & LOW_BITS;
       long from33 = low + FROM_33;
+      // White space is 9 <= b < 14 or b == 32. A visible byte has 33 <= b < 127.
       long space = (((low + FROM_9) & ~(low + FROM_14)) | ((low + FROM_32) & ~from33)) & ascii;
       long visible = from33 & ~(low + FROM_127) & ascii;
-      // Every byte except white space passes a carry on, which means that it keeps a word open.
+      // A word begins at a visible byte if no word is open before it. "A word is open" moves from
+      // byte to byte like a carry, so one addition computes it for all eight bytes. In
+      // `a + visible`, the top bits of each byte add up as follows:
+      //
+      //   visible byte   1 + 1   generates a carry (opens a word)
+      //   white space    0 + 0   stops a carry (ends the word)
+      //   other byte     1 + 0   passes a carry on (changes nothing)
+      //
+      // The low seven bits of `a` are all set, so a carry into a byte travels up to its top bit.
       long passes = HIGH_BITS & ~space;
       long a = passes | LOW_BITS;
       // XORing a sum with its operands leaves the carries. The top bit of each byte of `before`
@@ -104,6 +107,7 @@ final class WordScanner {
       // Count the line feeds in the way that is explained at `scanLines`.
       lineCount += Long.bitCount(~(((eight ^ LINE_FEEDS) & LOW_BITS) + LOW_BITS) & ascii);
     }
+    // Handle the last few bytes one at a time. `carry` is 1 while a word is open.
     for (; i < length; i++) {
       int b = bytes[i];
       if (b > ' ' && b < 127) {

@@ -17,12 +17,16 @@ import java.util.Optional;
 
 /// Parses the arguments of an instruction (a built-in or plug-in program) and validates them
 /// against its declared options. The syntax is that of the standard Unix tools: `-rk2`, `-k 2`,
-/// `--key=2`, `--rev`. Everything after `--` is a positional argument, which the code calls a
-/// "word". An instance is used once, by one thread.
+/// `--key=2`, `--rev`. Everything after `--` is a positional argument. An instance is used once, by
+/// one thread.
+///
+/// An instruction declares a positional argument as an option whose use is `Use.WORD`.
 final class Arguments {
   private final InstructionInfo instruction;
   private final KnownOptions knownOptions;
   private final List<KnownOptions.GivenOption> options = new ArrayList<>();
+
+  /// The positional arguments.
   private final List<String> words = new ArrayList<>();
 
   private Arguments(InstructionInfo instruction) {
@@ -30,6 +34,9 @@ final class Arguments {
     this.knownOptions = new KnownOptions(instruction);
   }
 
+  /// Parses and validates the arguments. Each `Given` in the result is one use of an option: its
+  /// declaration, its spelling as typed, and its value.
+  ///
   /// @throws MillraceException INVALID_ARGUMENT
   static Options read(InstructionInfo instruction, List<String> arguments) {
     Arguments read = new Arguments(instruction);
@@ -55,6 +62,8 @@ final class Arguments {
         words.add(argument);
         continue;
       }
+      // One argument may hold several options, as `-rk` does. The last of them may take the next
+      // argument as its value.
       switch (knownOptions.read(argument)) {
         case Word.Unknown unknown when unknown.why().equals(KnownOptions.NOT_KNOWN) ->
             throw unknown(argument);
@@ -73,12 +82,17 @@ final class Arguments {
         }
       }
     }
-    // Reject any option, or option value, that the standard tool has but this instruction lacks.
+    // Reject any option, or option value, that the standard tool (such as GNU grep) has but this
+    // instruction lacks. `knownOptions.lacking` builds the error message.
     Optional<KnownOptions.GivenOption> unsupportedOption =
         options.stream().filter(KnownOptions.GivenOption::lacking).findFirst();
     if (unsupportedOption.isPresent()) {
       throw MillraceException.invalid(
-          knownOptions.lacking(unsupportedOption.get().typed(), arguments, List.of(), false));
+          knownOptions.lacking(
+              unsupportedOption.get().typed(),
+              arguments,
+              /* rest= */ List.of(),
+              /* hasSeveralInputs= */ false));
     }
   }
 
@@ -97,6 +111,8 @@ final class Arguments {
             .toList();
   }
 
+  /// Assigns the positional arguments to their declarations in order, and adds them to `given`.
+  /// Fails if a declaration ends up with more than one value.
   private void addWords(List<Given> given) {
     List<Option> expected = missingPositionals(given);
     for (int i = 0; i < words.size(); i++) {
@@ -115,8 +131,9 @@ final class Arguments {
     }
   }
 
-  /// Returns the positional choice option that an extra argument was probably meant for, so that
-  /// the error message can name it.
+  /// Returns the declaration that a surplus positional argument was probably meant for: the first
+  /// one that takes a value from a fixed list. The error message can then name it. If there is no
+  /// such declaration, this rejects the argument as unknown.
   private Option likelyChoiceOption(String word) {
     return instruction.options().stream()
         .filter(option -> option.use() == Use.WORD && option.value() instanceof Value.Choice)
@@ -137,6 +154,7 @@ final class Arguments {
       }
       case Value.Choice choice -> {
         if (!choice.words().contains(value)) {
+          // A positional argument has no option name for the message to refer to.
           throw given.option().use() == Use.WORD
               ? unknown(value)
               : instruction.invalid(shown, "not " + withArticle(given.option().name()));
@@ -165,6 +183,7 @@ final class Arguments {
     for (Option option : instruction.options()) {
       boolean absent = given.stream().noneMatch(one -> one.option().equals(option));
       if (absent && option.use() == Use.REQUIRED) {
+        // The last spelling is the long one, such as `--lines`.
         throw instruction.invalid("option " + option.typed().getLast(), "missing");
       }
       if (absent && option.usual().isEmpty() && missingPositionals(given).contains(option)) {

@@ -33,12 +33,12 @@ public interface Call {
     return true;
   }
 
-  /// Returns this call with a way to start processes, for an instruction that needs one.
+  /// Returns a call that starts its processes with `runner`. A program that starts none ignores it.
   default Call with(Subprocess.Runner runner) {
     return this;
   }
 
-  /// Returns this call with the script of its job, for an instruction that runs one.
+  /// Returns a call that runs the job's script. A program that runs no script ignores it.
   default Call with(Script script) {
     return this;
   }
@@ -50,9 +50,9 @@ public interface Call {
   /// Returns empty if the piece can't be reused, which is the default. To find out whether the call
   /// supports reuse at all, the scheduler first calls this method with a state of zero bytes.
   ///
-  /// A call that returns a state promises that its output for whole inputs depends only on their
-  /// bytes, their labels, and whether the job has one input or several. The output must not depend
-  /// on the positions of the inputs, on other inputs, or on how they were split.
+  /// A call that supports reuse makes a promise: its output for an input file depends only on that
+  /// file's bytes and label, and on whether the job has one input or several. It must not depend on
+  /// the file's position in the list, on the other inputs, or on how the file was split.
   ///
   /// @param indexShift the difference between the new and the old position of each input
   default Optional<Bytes> stateForShiftedInputs(Bytes state, int indexShift) {
@@ -74,15 +74,17 @@ public interface Call {
   /// Whether the call reads each segment (a piece's part of one input file) until [PieceInput#read]
   /// returns 0, without needing the segment's length in advance.
   ///
-  /// This matters with `--unpack`, where the decompressed length is unknown. If this method returns
-  /// true, the call receives a placeholder length that is longer than any input. Otherwise, each
-  /// compressed input is decompressed one extra time to measure it.
+  /// This matters with `--unpack`, which decompresses the inputs as they are read, so that their
+  /// length is unknown. If this method returns true, the call receives a placeholder length that is
+  /// longer than any input. Otherwise, each compressed input is decompressed one extra time to
+  /// measure it.
   default boolean readsUntilEnd() {
     return false;
   }
 
   /// Whether the result is an archive of the inputs. If so, the labels are distinct relative paths,
-  /// folder markers count as inputs, and the result also depends on [PieceInput#attributes].
+  /// folder markers (empty objects that stand for folders) count as inputs, and the result also
+  /// depends on [PieceInput#attributes].
   default boolean createsArchive() {
     return false;
   }
@@ -98,9 +100,10 @@ public interface Call {
     return List.of();
   }
 
-  /// Returns the form of a piece that may be sent to a volunteer's PC, or empty if the piece must
-  /// stay in the cluster. The returned input produces the same output and has the same number of
-  /// segments.
+  /// Prepares a piece for a volunteer's PC, which is a computer outside the cluster that helps to
+  /// run tasks. A call may redact the input, for example, as long as the returned input produces
+  /// the same output and has the same number of segments. Returns empty if the piece must stay in
+  /// the cluster.
   default Optional<PieceInput> forVolunteer(PieceInput input, TaskContext context)
       throws IOException {
     return Optional.of(input);
@@ -117,12 +120,13 @@ public interface Call {
   /// block, process it, and write its output before reading more.
   ///
   /// @param output receives this piece's part of the result. Use it only on the task's thread, and
-  ///   only until the task ends. Do not write to it if results are aggregated. If the result
-  ///   consists of files, begin a file first. You need not flush or close it
+  ///   only until the task ends. Do not write to it if [#combine] is [Combine.Aggregate], which
+  ///   builds the result from the states. If the result consists of files, begin a file first. You
+  ///   need not flush or close it
   /// @return the state that the combining step needs from this piece, at most 1 MiB. [Bytes#EMPTY]
   ///   if that step needs nothing, or if the result consists of files
-  /// @throws dev.millrace.base.MillraceException BAD_INPUT if the instruction can't process the
-  ///   input. The job fails with this message, which names the input
+  /// @throws dev.millrace.base.MillraceException BAD_INPUT if the program can't process the input.
+  ///   The job fails with this message, which names the input
   /// @throws IOException if writing to `output` fails
   Bytes run(PieceInput input, OutputStream output, TaskContext context) throws IOException;
 }

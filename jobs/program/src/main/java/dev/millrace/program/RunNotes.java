@@ -16,12 +16,14 @@ import java.util.stream.Stream;
 /// the input.
 ///
 /// Tasks report the underlying facts as named counters, and this class defines the names. A counter
-/// holds only a number, so any text, such as a file name, is appended to the counter's name.
+/// holds only a number, so any text, such as a file name, is appended to the counter's name. For
+/// example, a task that discards `out.txt` reports the counter `discarded out.txt`. When the job
+/// has finished, [#fromTaskCounters] turns the counters into sentences.
 public final class RunNotes {
   /// Counts how many times the command was run on the input.
   public static final String RUNS = "runs";
 
-  /// Counts the VCF or SAM inputs whose output keeps its own header.
+  /// Counts the VCF or SAM inputs (genomics formats) whose output keeps its own header.
   public static final String OWN_HEADERS = "own headers";
 
   /// Counts the pieces of VCF or SAM that were not given the header.
@@ -37,14 +39,16 @@ public final class RunNotes {
   /// follows.
   public static final String STOPPED = "stopped ";
 
-  /// Counts the runs in which the sandbox's fixed paths in the command were replaced by real paths.
+  /// Counts the runs without the bubblewrap sandbox in which the command mentioned `/program` or
+  /// `/with`. Those folders exist only in that sandbox, so they were replaced by real paths.
   public static final String REAL_PATHS = "real paths";
 
   /// The prefix of a counter that reports a temporary folder which the job mentions and all runs on
   /// a machine share. The folder's path follows.
   public static final String SHARED_FOLDER = "shared folder ";
 
-  /// Counts the lines that a task has sorted.
+  /// Counts the lines that a task has sorted by key. This and the next two counters describe a job
+  /// that groups the command's output lines by key for `--reduce`, as in MapReduce.
   public static final String LINES = "lines";
 
   /// The prefix of the counter that holds the line count of a task's most frequent key. The key
@@ -82,6 +86,8 @@ public final class RunNotes {
     }
   }
 
+  /// Decodes the notes that [#report] encoded, in their original order. The limit leaves room for
+  /// the note that says how many were omitted.
   private static List<String> reported(List<TaskResult> tasks) {
     return tasks.stream()
         .flatMap(task -> task.counters().entrySet().stream())
@@ -112,6 +118,7 @@ public final class RunNotes {
     if (counter.startsWith(NOTE)) {
       return counters.stream().filter(name -> name.startsWith(NOTE)).count() <= MAX_NOTES;
     }
+    // A counter of any other kind passes, because `allMatch` is true for an empty stream.
     return Stream.of(DISCARDED, STOPPED)
         .filter(counter::startsWith)
         .allMatch(kind ->
@@ -127,8 +134,10 @@ public final class RunNotes {
     }
     List<String> notes = new ArrayList<>(ofTasks);
     String text = command.command();
-    // With `--each`, a `{}` passes the input as a path instead of on standard input. Mention that
-    // unless the user asked for a path, or the inputs are the rows of a parameter table.
+    // With `--each`, a command that contains `{}` gets its input as a path instead of on standard
+    // input. Mention that, unless the user asked for a path (`--as-file`) or the inputs are the
+    // rows of a parameter table (`--rows`). `Placeholder.replace` changes the text only if it
+    // contains a `{}` placeholder.
     if (program.settings().each()
         && !program.settings().rows()
         && !program.settings().asFile()
@@ -148,8 +157,9 @@ public final class RunNotes {
 
   /// Builds notes from the counters of a job's finished tasks.
   ///
-  /// @param pieces the results of the first stage
-  /// @param lastStage the results of the last stage, which may be the first
+  /// @param pieces the task results of the job's first stage, which processes the input's pieces
+  /// @param lastStage the task results of its last stage, such as `--reduce`. In a job with only
+  ///   one stage, these are the same as `pieces`
   public static List<String> fromTaskCounters(
       Program program, List<TaskResult> pieces, List<TaskResult> lastStage) {
     if (!(program instanceof Program.Executable command)) {
@@ -205,6 +215,7 @@ public final class RunNotes {
     return notes;
   }
 
+  /// Returns a note for each detected input format, such as "2 inputs: text, split at line breaks".
   private static List<String> inputKindNotes(Program.Executable command, List<TaskResult> pieces) {
     boolean passesHeader =
         command.cut().headerLines() > 0 || !command.settings().headerPrefix().isEmpty();
@@ -230,7 +241,7 @@ public final class RunNotes {
     boolean wasSplit =
         Stream.of(InputKind.values())
             .anyMatch(kind -> kind.isSplittable() && sum(pieces, kind.counterName()) > 0);
-    // A worker of release 0.2 does not count its runs.
+    // A worker of release 0.2 does not count its runs, so assume one run for each of its tasks.
     long runs = pieces.stream().mapToLong(piece -> piece.counters().getOrDefault(RUNS, 1L)).sum();
     return wasSplit && runs > 1 && command.reduce().isEmpty()
         ? Optional.of(
@@ -240,6 +251,8 @@ public final class RunNotes {
         : Optional.empty();
   }
 
+  /// Returns a note about the most frequent key, if it has at least [#FREQUENT_PERCENT] percent of
+  /// the job's `lines`.
   private static Optional<String> frequentKey(long lines, List<TaskResult> reductions) {
     return reductions.stream()
         .flatMap(task -> task.counters().entrySet().stream())

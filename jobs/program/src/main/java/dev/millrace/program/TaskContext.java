@@ -75,8 +75,8 @@ public interface TaskContext {
   /// The total number of inputs in the job, including those that this task does not read.
   int inputCount();
 
-  /// The factor by which this attempt may exceed the job's limits. It is 1 at first, and larger
-  /// after an attempt that reached a limit.
+  /// The factor by which the job's resource limits are multiplied for this attempt. It is 1 at
+  /// first, and larger if an earlier attempt reached a limit.
   int limitFactor();
 
   /// The upper bound on the memory limit of an external process, such as a shell command, that this
@@ -103,8 +103,8 @@ public interface TaskContext {
     return List.of();
   }
 
-  /// Opens a file that was passed to the job with `--with`. Any thread may call this, and the file
-  /// can be used until the job ends.
+  /// Opens a file that was passed to the job with `--with`, which makes it available to every task.
+  /// Any thread may call this, and the file can be used until the job ends.
   ///
   /// @throws dev.millrace.base.MillraceException NO_SUCH_VERSION if the version has been destroyed
   default StoredFile openWith(ObjectRef file) {
@@ -120,11 +120,12 @@ public interface TaskContext {
   /// Returns a 1 MiB read buffer, which is reused like the objects of [#cached].
   byte[] buffer();
 
-  /// Runs `work` while `externalWork` runs for this task in other threads or processes. The
-  /// external CPU time is charged to the task, and the external work is suspended while the task
-  /// waits for its slot. The task's thread must therefore call [#check] every 100 ms. A task can
-  /// have only one [ExternalWork] at a time. If tasks are not time-sliced, this method simply runs
-  /// `work`.
+  /// Runs `work` on the task's thread, while other threads or processes (`externalWork`) compute
+  /// for this task. Their CPU time is charged to the task, and they are suspended while the task
+  /// waits for its slot. That waiting happens in [#check], so `work` must call it every 100 ms.
+  ///
+  /// A task can have only one [ExternalWork] at a time. Where tasks don't take turns in slots, this
+  /// method simply runs `work`.
   default void runWithExternalWork(ExternalWork externalWork, Work work) throws IOException {
     work.run();
   }

@@ -20,12 +20,14 @@ import java.util.regex.Pattern;
 ///
 /// To keep the sandbox alive, the wrapper script around the command runs [#HOLD], a very long
 /// `sleep`. This class watches the other processes until they have exited or have all been idle for
-/// two seconds. It then kills any that remain, and finally kills the `sleep`, which lets the script
-/// finish. The command's time limit still applies.
+/// two seconds (ten if one of them reads a pipe). It then kills any that remain, and finally kills
+/// the `sleep`, which lets the script finish. The command's time limit still applies.
 public final class BackgroundProcesses {
+  /// Almost 25 days. The unusual number also identifies the `sleep` among the processes.
   private static final String HOLD_SECONDS = "2147483";
 
-  /// The shell command that keeps the sandbox alive until it is killed.
+  /// The shell command that keeps the sandbox alive until it is killed. It expands to `/bin/sleep`,
+  /// except in a container image, where the variable selects a copy of the host's `sleep`.
   public static final String HOLD =
       "${" + HostTools.PREFIX_VARIABLE + ":-/bin/}sleep " + HOLD_SECONDS;
 
@@ -35,16 +37,16 @@ public final class BackgroundProcesses {
   /// Activity is judged over a window of this many polls, which is two seconds.
   private static final int POLLS_PER_WINDOW = 40;
 
-  /// How many windows a process that reads a pipe may stay idle. It gets more time than others
-  /// because the command's output may still be waiting in the pipe, as in `>(sleep 5; gzip >
-  /// out.gz)`.
+  /// How many idle windows are allowed, instead of one, if any leftover process reads a pipe. The
+  /// command's output may still be waiting in that pipe, as in `>(sleep 5; gzip > out.gz)`.
   private static final int PIPE_READER_WINDOWS = 5;
 
-  /// The CPU time per window from which processes count as busy. The timers of an idle daemon use
-  /// less.
+  /// The processes count as busy if together they use this much CPU time in a window, which is a
+  /// tenth of one core. The timers of an idle daemon use less.
   private static final long BUSY_CPU_NANOS = POLLS_PER_WINDOW * PAUSE_NANOS / 10;
 
-  /// Parts of the names of the kernel functions in which a process waits for a stored file.
+  /// Matches `/proc/PID/wchan`, the kernel function in which a process sleeps, if the process is
+  /// waiting to read a stored file through FUSE.
   private static final Pattern FILE_WAIT =
       Pattern.compile("request_wait_answer|fuse|folio|page_bit|lock_page");
 
@@ -52,6 +54,8 @@ public final class BackgroundProcesses {
   private final BooleanSupplier ended;
   private final BooleanSupplier outputIsBlocked;
 
+  /// @param ended whether the sandboxed program has ended
+  /// @param outputIsBlocked whether the node is currently holding up the program's standard output
   BackgroundProcesses(
       SupervisedProcess supervised, BooleanSupplier ended, BooleanSupplier outputIsBlocked) {
     this.supervised = supervised;
@@ -65,12 +69,15 @@ public final class BackgroundProcesses {
   private record Progress(long cpuNanos, Map<Long, Long> writtenBytes) {
     static Progress of(List<ProcessStat> processes) {
       Map<Long, Long> written = new HashMap<>();
+      // `wchar` in `/proc/PID/io` is the number of bytes that the process has written.
       processes.forEach(process ->
           written.put(process.id(), process.readNumericFields("io").getOrDefault("wchar", 0L)));
       written.values().removeIf(bytes -> bytes == 0);
       return new Progress(processes.stream().mapToLong(ProcessStat::cpuNanos).sum(), written);
     }
 
+    /// Whether the processes have used much CPU time or written anything. The CPU total can also
+    /// fall, because it no longer includes a process that has exited.
     boolean hasAdvancedSince(Progress earlier) {
       return Math.abs(cpuNanos - earlier.cpuNanos) >= BUSY_CPU_NANOS
           || !writtenBytes.equals(earlier.writtenBytes);
@@ -80,6 +87,7 @@ public final class BackgroundProcesses {
   /// Implements [RunningProgram#awaitBackground]. Returns the names of the idle processes that were
   /// killed.
   List<String> await() {
+    // Poll, with growing pauses, until the wrapper script has started its `sleep`.
     for (long pause = FIRST_PAUSE_NANOS;
         !ended.getAsBoolean();
         pause = Math.min(2 * pause, PAUSE_NANOS)) {
@@ -113,7 +121,8 @@ public final class BackgroundProcesses {
       for (int i = 0; i < POLLS_PER_WINDOW && !left.isEmpty(); i++) {
         LockSupport.parkNanos(PAUSE_NANOS);
         left = leftovers(hold);
-        // A process that waits for a core, a disk or the node makes no progress, but isn't idle.
+        // A process that can't make progress isn't idle. It may be paused, or be waiting for the
+        // node to read its output, for a core or for a disk.
         if (supervised.isPaused()
             || outputIsBlocked.getAsBoolean()
             || left.stream().anyMatch(BackgroundProcesses::isActive)) {
@@ -174,7 +183,7 @@ public final class BackgroundProcesses {
     }
   }
 
-  /// Kills a process, unless its id now belongs to a process of another session.
+  /// Kills a process, unless its id has been reused by a process in another Unix session.
   private static void kill(ProcessStat process) {
     ProcessStat.of(process.id())
         .filter(now -> now.session() == process.session())

@@ -43,6 +43,7 @@ public final class BubblewrapSandbox implements Sandbox, AutoCloseable {
   private final SandboxPool pool = new SandboxPool();
   private final UnaryOperator<List<String>> optionsFilter;
 
+  /// What the sandbox has set up on the machine, or null before first use and after closing.
   @GuardedBy("this")
   private @Nullable SandboxResources resources;
 
@@ -99,8 +100,8 @@ public final class BubblewrapSandbox implements Sandbox, AutoCloseable {
   }
 
   /// Repeats the self-test, so that a fix to the machine takes effect without a restart. It is
-  /// skipped if the `FULL` level has already passed. A level that has passed is never replaced by a
-  /// lower one or by a failure.
+  /// skipped if the highest level (`FULL`) has already passed. A level that has passed is never
+  /// replaced by a lower one or by a failure.
   public synchronized SandboxReport retest() {
     SandboxReport previousReport = report;
     ProgramStarter previousStarter = starter;
@@ -148,8 +149,6 @@ public final class BubblewrapSandbox implements Sandbox, AutoCloseable {
   }
 
   /// Checks the machine's prerequisites, and then runs the self-test at the best available level.
-  /// An empty `exposedFiles()` means that the node runs as root and found no folder that the
-  /// programs' unprivileged user can enter.
   @GuardedBy("this")
   private SandboxReport test() {
 
@@ -166,6 +165,8 @@ public final class BubblewrapSandbox implements Sandbox, AutoCloseable {
           sharedFolderProblem.get(),
           "correct it, or change compute.sandbox-folders");
     }
+    // Programs can see system folders such as `/usr`, so the node's secrets must not be in one.
+    // This doesn't matter if the node runs as root, because programs then run as another user.
     Optional<Path> exposed = facts.runsAsRoot() ? Optional.empty() : shared.exposedSecret();
     if (exposed.isPresent()) {
       return failedReport(
@@ -174,6 +175,8 @@ public final class BubblewrapSandbox implements Sandbox, AutoCloseable {
           "move it out of /usr, for example to /var/lib/millrace");
     }
     SandboxResources open = resources();
+    // `exposedFiles()` is the folder of files that are prepared for programs. It is absent if the
+    // node runs as root and found no place for it that the programs' unprivileged user can enter.
     if (open.exposedFiles().isEmpty()) {
       return failedReport(
           IsolationProperty.HOST_FILES,
@@ -189,6 +192,10 @@ public final class BubblewrapSandbox implements Sandbox, AutoCloseable {
     }
   }
 
+  /// Tests bubblewrap, or the launcher if the machine lacks something that bubblewrap needs. If
+  /// bubblewrap fails to start for any other reason, the report is a failure.
+  ///
+  /// @param view the parts of the machine's file system that programs may see
   @GuardedBy("this")
   private SandboxReport testBestLevel(SandboxResources open, HostView view) throws IOException {
     Optional<Path> bubblewrap = facts.tool("bwrap");
@@ -318,6 +325,9 @@ public final class BubblewrapSandbox implements Sandbox, AutoCloseable {
     return refuseIfWrongPlatform(request).orElseGet(() -> start.start(request));
   }
 
+  /// Starts one of a job's many runs of a shell command. With bubblewrap, it may reuse the sandbox
+  /// of an earlier run. For a single-use sandbox, `run.wrapped` adds the steps that follow the
+  /// command, such as waiting for its background processes.
   @Override
   public RunningProgram start(SandboxRequest request, CommandRun run) {
     if (request.unsandboxed()
@@ -372,12 +382,13 @@ public final class BubblewrapSandbox implements Sandbox, AutoCloseable {
     return start;
   }
 
-  /// Returns an already-ended program if the command is a shipped binary built for another
-  /// platform.
+  /// Returns a program that has already failed if the command is a binary that the user shipped
+  /// with the job, and that was built for another platform. Otherwise returns empty.
   private Optional<RunningProgram> refuseIfWrongPlatform(SandboxRequest request) {
     String program = request.command().getFirst();
     Optional<Architecture> here = Architecture.fromJavaName(facts.architecture());
     for (ReadOnlyFile file : request.files()) {
+      // `inside()` is the file's path in the sandbox, and `host()` is its path on this machine.
       if (here.isPresent() && file.inside().equals(program)) {
         try {
           return ForeignBinary.platform(file.host(), here.get())

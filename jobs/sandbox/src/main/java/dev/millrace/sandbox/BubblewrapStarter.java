@@ -15,9 +15,11 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Starts programs in bubblewrap. To save time, each start uses a shell that is already waiting in
-/// a new cgroup (see `WarmShells`). The shell executes `bwrap`. If the node runs as root, the shell
-/// executes `setpriv` instead, which drops root's privileges and then executes `bwrap`.
+/// Starts programs in a sandbox with bubblewrap (`bwrap`), which isolates them in Linux namespaces.
+///
+/// To save time, each start uses a shell that is already waiting in a new cgroup (see
+/// `WarmShells`). The shell executes `bwrap`. If the node runs as root, the shell executes
+/// `setpriv` instead, which drops root's privileges and then executes `bwrap`.
 ///
 /// Each of these steps replaces the previous one in the same process. A sandbox therefore needs
 /// only bubblewrap's two processes in addition to the program.
@@ -37,8 +39,9 @@ final class BubblewrapStarter implements ProgramStarter {
   record Tools(Path bubblewrap, Optional<Path> setpriv) {}
 
   /// @param exposedFiles makes the host's files available to programs
-  /// @param optionsFilter changes bubblewrap's options, so that a test can see the self-test fail;
-  ///   otherwise returns them unchanged
+  /// @param view the host's system files that every program sees, such as `/usr`
+  /// @param optionsFilter returns bubblewrap's options unchanged, except in tests, which alter them
+  ///   to check that the sandbox's self-test notices
   BubblewrapStarter(
       SandboxResources resources,
       ExposedFiles exposedFiles,
@@ -54,6 +57,8 @@ final class BubblewrapStarter implements ProgramStarter {
     this.tools = tools;
     this.ids = new ProcessIds(resources, shells.shell());
     this.optionsFilter = optionsFilter;
+    // Find out which optional flags this version of bubblewrap lacks, from its help text. If there
+    // is no help text, assume that it has them all.
     Process help =
         resources
             .starter()
@@ -90,9 +95,11 @@ final class BubblewrapStarter implements ProgramStarter {
 
   @Override
   public SupervisedProcess start(SandboxRequest request) {
-    return startOnce(request, List.of(), List.of());
+    return startOnce(request, /* moreOptions= */ List.of(), /* inputs= */ List.of());
   }
 
+  /// Starts a sandbox that runs only this program, unlike the reusable one of `startInit`. The
+  /// command is wrapped in a start script, which differs for a container image.
   private SupervisedProcess startOnce(
       SandboxRequest request, List<String> moreOptions, List<Path> inputs) {
     if (request.image().isEmpty()) {
@@ -123,20 +130,23 @@ final class BubblewrapStarter implements ProgramStarter {
     return supervised;
   }
 
-  /// Sets the next process id in the sandbox that `firstProcess` belongs to. See
+  /// Sets the next process id in the sandbox whose first process is `firstProcess`. See
   /// [ProcessIds#setNextPid].
   void setNextPid(Path firstProcess) {
     ids.setNextPid(firstProcess);
   }
 
-  /// Starts a shell as the first process of a sandbox that is configured as in `request`. The shell
-  /// reads its commands from standard input.
+  /// Starts a reusable sandbox, which is configured as in `request` and can run several programs.
+  /// Its first process is a shell that reads commands from standard input.
   ///
   /// @param pipes three pipes, which the shell receives as descriptors 3 to 5
   SupervisedProcess startInit(SandboxRequest request, List<Path> pipes) throws IOException {
     for (Path pipe : pipes) {
       giveToSandboxUser(pipe);
     }
+    // Bubblewrap reads `program` from descriptor 6, and puts a copy in the sandbox at `INIT`. That
+    // is the shell itself, or in a container image, the host's dynamic linker, which then loads the
+    // host's shell.
     List<String> init = List.of(BwrapOptions.INIT, "-s");
     Path program = shell();
     if (request.image().isPresent()) {
@@ -186,6 +196,8 @@ final class BubblewrapStarter implements ProgramStarter {
                       unsupportedOptions));
           handOverStreams(shell.process());
           Cgroup cgroup = shell.cgroup();
+          // Enforce the limits by polling. If memory runs out between two polls, the kernel should
+          // kill this program rather than the node.
           if (level() == SandboxLevel.WATCHED) {
             PolledGroup.preferAsOomVictim(shell.process().pid());
             cgroup =
@@ -193,7 +205,7 @@ final class BubblewrapStarter implements ProgramStarter {
                     cgroup,
                     shell.process().toHandle(),
                     request.limits(),
-                    hasScratch && scratch.isEmpty());
+                    /* scratchInMemory= */ hasScratch && scratch.isEmpty());
           }
           shell.execute(request, nulSeparated(options), inputs, wrapped(command));
           return resources.watch(
@@ -201,8 +213,8 @@ final class BubblewrapStarter implements ProgramStarter {
                   shell.process(),
                   cgroup,
                   request.limits(),
-                  () -> ran(shell.files().status()),
-                  () -> {},
+                  /* programStarted= */ () -> ran(shell.files().status()),
+                  /* killGroup= */ () -> {},
                   shell.cleanup(),
                   scratch));
         });
@@ -216,6 +228,7 @@ final class BubblewrapStarter implements ProgramStarter {
     }
   }
 
+  /// Gives the pipes of the shell's standard input, output and error to the programs' user.
   private void handOverStreams(Process shell) {
     try {
       for (int stream = 0; stream <= 2; stream++) {
@@ -227,6 +240,8 @@ final class BubblewrapStarter implements ProgramStarter {
     }
   }
 
+  /// Returns the full command line: `setpriv` if needed, `bwrap`, and then `command`. `--args`
+  /// makes bubblewrap read its options from a file descriptor, separated by NUL bytes.
   private List<String> wrapped(List<String> command) {
     List<String> words = new ArrayList<>();
     tools

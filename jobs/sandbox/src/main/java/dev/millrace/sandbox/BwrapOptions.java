@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-/// Builds the bubblewrap options for one execution of a program, in the order in which bubblewrap
-/// applies them.
+/// Builds the options for bubblewrap (`bwrap`), the Linux tool that sandboxes one execution of a
+/// program. The options are in the order in which bubblewrap applies them.
 ///
 /// Each namespace is requested by name, because `--unshare-all` and the options ending in `-try`
 /// would silently omit namespaces that the machine doesn't allow.
@@ -21,9 +21,9 @@ import java.util.TreeMap;
 /// bubblewrap reads the options from a file, because everyone on the machine, including the
 /// program, could read them on a command line.
 final class BwrapOptions {
-  /// The file descriptors that bubblewrap reads from and writes to.
+  // The file descriptors to which bubblewrap writes its status, and from which it reads these
+  // options and the seccomp filter.
   static final int STATUS_DESCRIPTOR = 7;
-
   static final int OPTIONS_DESCRIPTOR = 8;
   static final int FILTER_DESCRIPTOR = 9;
 
@@ -32,22 +32,22 @@ final class BwrapOptions {
   static final String INIT = "/dev/sh";
 
   /// The extra options for a reusable sandbox, whose first process (PID 1) runs one command after
-  /// another. The commands can't stop that process, because it is the first of their namespace.
-  /// They can't access its memory or descriptors either, because its executable is unreadable: see
-  /// `PR_SET_DUMPABLE` in prctl(2).
+  /// another. The commands can't kill that process, because Linux protects a namespace's PID 1 from
+  /// their signals. They can't access its memory or descriptors either, because mode 0111 makes its
+  /// executable unreadable: see `PR_SET_DUMPABLE` in prctl(2).
   static final List<String> FOR_INIT =
       List.of("--as-pid-1", "--perms", "0111", "--file", "6", INIT, "--mqueue", "/dev/mqueue");
 
-  /// The extra options for a container image. They omit bubblewrap's own first process, which runs
-  /// briefly without the seccomp filter.
+  /// The extra options for a container image. Without `--as-pid-1`, bubblewrap would add a PID 1
+  /// process of its own, which runs briefly without the seccomp filter.
   static final List<String> FOR_IMAGE = List.of("--as-pid-1");
 
   /// Makes bubblewrap wait for one byte on descriptor 3 before it starts the program.
   static final List<String> WAIT_BEFORE_START = List.of("--block-fd", "3");
 
   /// The options that were added after bubblewrap 0.4, and are left out if the installed version
-  /// lacks them. The seccomp filter then replaces `--disable-userns`, polling replaces `--size`,
-  /// and starting with an empty environment replaces `--clearenv`.
+  /// lacks them. The seccomp filter then does the work of `--disable-userns`. Polling the space in
+  /// use replaces `--size`, and starting with an empty environment replaces `--clearenv`.
   static final Set<String> OPTIONAL = Set.of("--disable-userns", "--size", "--perms", "--clearenv");
 
   private BwrapOptions() {}
@@ -84,8 +84,8 @@ final class BwrapOptions {
     onDisk.ifPresentOrElse(
         folder -> options.addAll(List.of("--bind", folder.toString(), "/tmp")),
         () -> addTemporary(unsupportedOptions, options, "/tmp", scratch));
-    // Provide `/out`, and the hook that makes Python flush its log output. A container image that
-    // has its own mounts or working folder gets neither.
+    // Provide `/out` for output files, and the hook that makes Python flush its log output. A
+    // container image that has its own mounts or working folder gets neither.
     if (request.image().map(ImageRoot::usesDefaultLayout).orElse(true)) {
       add(options, "--dir /tmp/out --symlink tmp/out /out");
       options.addAll(
@@ -94,6 +94,7 @@ final class BwrapOptions {
     }
     request.software().ifPresent(software -> addEnvironmentMounts(options, software));
     if (image.isPresent()) {
+      // Millrace's own scripts need a few host programs, such as `sh`, that the image may lack.
       options.addAll(
           List.of("--ro-bind", HostTools.folder(exposedFiles).toString(), HostTools.MOUNT_POINT));
       options.addAll(image.get().bindOptions());
@@ -124,6 +125,8 @@ final class BwrapOptions {
     return options;
   }
 
+  /// Returns the options that build the root file system from the host's system files, for a
+  /// program without a container image.
   private static List<String> hostFiles(HostView view, ExposedFiles exposedFiles) {
     List<String> options = new ArrayList<>(view.options());
     view.installed().exposedPaths().forEach(file -> options.addAll(file.options()));
@@ -160,6 +163,7 @@ final class BwrapOptions {
     add(options, "--tmpfs " + path);
   }
 
+  /// Adds an option with its arguments, unless the installed bubblewrap doesn't support it.
   private static void addUnless(
       Set<String> unsupportedOptions, List<String> options, String... option) {
     if (!unsupportedOptions.contains(option[0])) {

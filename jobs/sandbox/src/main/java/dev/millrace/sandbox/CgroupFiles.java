@@ -14,7 +14,10 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
-/// Reads and writes the kernel's cgroup files.
+/// Reads and writes the files through which Linux exposes cgroups, which limit the resources of
+/// sandboxed programs. Each cgroup (a *group*) is a folder. "Version 1" is the older of the
+/// kernel's two cgroup interfaces, in which controllers such as the freezer have separate folder
+/// trees (*hierarchies*).
 final class CgroupFiles {
   static final String PROCESSES = "cgroup.procs";
 
@@ -24,7 +27,7 @@ final class CgroupFiles {
   private static final int MAX_POLLS = 1_000;
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
-  /// Below this usage, the page cache isn't worth the cost of reading the statistics.
+  /// Below this memory usage, the page cache isn't subtracted, which saves reading `memory.stat`.
   private static final long SMALL_USAGE_BYTES = 16L << 20;
 
   private CgroupFiles() {}
@@ -61,6 +64,7 @@ final class CgroupFiles {
     return parse(read(file), name);
   }
 
+  /// The number after `name` in a text of lines `name number`, or 0.
   static long parse(String lines, String name) {
     for (String line : lines.split("\n", -1)) {
       if (line.startsWith(name + " ")) {
@@ -70,13 +74,17 @@ final class CgroupFiles {
     return 0;
   }
 
-  /// The memory usage in a file, less the group's current page cache. The kernel reclaims the cache
-  /// before it enforces a limit, so a program that only reads a large file needs little memory.
+  /// Returns a group's memory usage without its page cache. The kernel reclaims the cache before it
+  /// enforces a limit, so a program that only reads a large file needs little memory.
+  ///
+  /// @param counters a reader that keeps frequently read files open
+  /// @param usage the group's file that reports its total memory usage in bytes
   static long withoutPageCache(KernelFiles counters, Path usage) {
     long bytes = counters.number(usage);
     if (bytes < SMALL_USAGE_BYTES) {
       return bytes;
     }
+    // `active_file` and `inactive_file` together are the page cache.
     Path stat = usage.resolveSibling("memory.stat");
     return Math.max(0, bytes - number(stat, "active_file") - number(stat, "inactive_file"));
   }

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// 1. The current cgroup, if it was delegated. Systemd 251 and later mark such a folder with the
 ///    attribute `user.delegate`.
-/// 2. A new scope, requested from systemd.
+/// 2. A new *scope* (a systemd unit with its own cgroup), requested from systemd.
 /// 3. The current cgroup after all, provided that it contains only this process, as in a dedicated
 ///    unit.
 final class CgroupFinder {
@@ -38,7 +38,10 @@ final class CgroupFinder {
       """;
 
   private static final Logger LOG = LoggerFactory.getLogger(CgroupFinder.class);
+
+  /// Java's name for the extended attribute `user.delegate`.
   private static final String DELEGATED = "user:delegate";
+
   private static final Set<Controller> LIMITS =
       EnumSet.of(Controller.MEMORY, Controller.PIDS, Controller.CPU);
 
@@ -59,6 +62,8 @@ final class CgroupFinder {
     this.name = name;
   }
 
+  /// Sets up the cgroups. If none can be used, this returns a `NoCgroups`, a stand-in without
+  /// limits that gives the reason and advice for the administrator.
   CgroupFactory open() throws IOException {
     CgroupMounts mounts = CgroupMounts.parse(facts.mounts(), facts.cgroupMembership());
     if (mounts.v1().keySet().stream().anyMatch(LIMITS::contains)) {
@@ -84,6 +89,8 @@ final class CgroupFinder {
   private CgroupFactory v2(CgroupMounts.Place place) throws IOException {
     Path currentCgroup = place.processCgroup();
     Path parent = currentCgroup.getParent();
+    // When a cgroup is subdivided, the node's processes move to its child `supervisor`. If this
+    // process is already there, the cgroup to use is the parent.
     boolean inSupervisorLeaf = currentCgroup.endsWith(CgroupsV2.SUPERVISOR);
     Path cgroup = inSupervisorLeaf && parent != null ? parent : currentCgroup;
     Optional<String> rejection = rejection(cgroup, inSupervisorLeaf);
@@ -107,8 +114,8 @@ final class CgroupFinder {
 
   /// Returns the reason why child cgroups can't be created in `cgroup`, if there is one.
   ///
-  /// @param inSupervisorLeaf whether this process is already in the `supervisor` child of `cgroup`,
-  ///   where `CgroupsV2` moves the node's processes. The cgroup has then been subdivided before
+  /// @param inSupervisorLeaf whether this process is already in the `supervisor` child of `cgroup`.
+  ///   The cgroup has then been subdivided before, so its delegation isn't checked again
   private Optional<String> rejection(Path cgroup, boolean inSupervisorLeaf) {
     if (CgroupsV2.available(cgroup).isEmpty()) {
       return Optional.of("the cgroup " + cgroup + " has no controllers");
@@ -161,7 +168,7 @@ final class CgroupFinder {
     Files.write(folderListFile, folders);
   }
 
-  /// Removes the groups that a killed process left.
+  /// Removes the cgroups that a killed process left behind.
   void removeLeftovers() throws IOException {
     List<String> folders = new ArrayList<>();
     if (Files.exists(folderListFile)) {
@@ -172,7 +179,7 @@ final class CgroupFinder {
     Files.deleteIfExists(folderListFile);
   }
 
-  /// Closes the groups, and deletes the list of their folders.
+  /// Closes the cgroups, and deletes the list of their folders.
   void close(CgroupFactory cgroupFactory) throws IOException {
     cgroupFactory.close();
     Files.deleteIfExists(folderListFile);

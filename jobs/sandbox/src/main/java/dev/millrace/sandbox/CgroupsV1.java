@@ -11,13 +11,16 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// Manages cgroups version 1, in which each controller has its own hierarchy: `memory`, `pids`,
-/// `cpu`, `cpuacct` and `freezer`. Some may be missing. (Linux,
-/// Documentation/admin-guide/cgroup-v1)
+/// Limits and measures the resources of sandboxed programs with Linux cgroups version 1. In that
+/// version, the controllers (`memory`, `pids`, `cpu`, `cpuacct` and `freezer`) have separate
+/// hierarchies, so one program's cgroup consists of a folder in each. A machine may lack some of
+/// the controllers. See `Documentation/admin-guide/cgroup-v1` in the Linux source.
 final class CgroupsV1 implements CgroupFactory {
   /// The folder that an administrator creates at the root of a hierarchy for an unprivileged user.
   private static final String DELEGATED_FOLDER = "millrace";
 
+  /// For each usable controller, the parent folder of the programs' cgroups. Controllers that are
+  /// mounted together share a folder.
   private final Map<Controller, Path> bases;
 
   private CgroupsV1(Map<Controller, Path> bases) {
@@ -26,7 +29,8 @@ final class CgroupsV1 implements CgroupFactory {
 
   /// Creates the folder `name` in each hierarchy, as the parent of the programs' cgroups. If
   /// permitted, it goes inside this process's cgroup, whose limits then apply to all programs
-  /// together. Otherwise it goes in the `millrace` folder at the root.
+  /// together. Otherwise it goes in the `millrace` folder at the root. If neither works, that
+  /// controller isn't used.
   static CgroupsV1 open(Map<Controller, CgroupMounts.Place> places, String name) {
     Map<Controller, Path> bases = new EnumMap<>(Controller.class);
     places.forEach((controller, place) ->
@@ -54,7 +58,7 @@ final class CgroupsV1 implements CgroupFactory {
     }
   }
 
-  /// Every folder that was created.
+  /// Returns the parent folders that `open` set up, without duplicates.
   Set<Path> folders() {
     return new LinkedHashSet<>(bases.values());
   }
@@ -101,6 +105,7 @@ final class CgroupsV1 implements CgroupFactory {
     CgroupFiles.removeLeftovers(List.copyOf(folders()));
   }
 
+  /// One program's cgroup, with a folder in each hierarchy.
   private final class Group implements Cgroup {
     private final KernelFiles counters = new KernelFiles();
     private static final long NO_OWN_QUOTA = -1;
@@ -118,11 +123,14 @@ final class CgroupsV1 implements CgroupFactory {
     public void limit(SandboxLimits limits) throws IOException {
       if (has(Controller.MEMORY)) {
         CgroupFiles.write(file(Controller.MEMORY, MEMORY_LIMIT), limits.memoryBytes());
+        // `memsw` limits memory plus swap, so setting it to the same value keeps the program from
+        // exceeding its limit by swapping.
         CgroupFiles.writeIfExists(
             file(Controller.MEMORY, "memory.memsw.limit_in_bytes"), limits.memoryBytes());
         CgroupFiles.writeIfExists(file(Controller.MEMORY, "memory.swappiness"), 0);
       }
       if (has(Controller.PIDS)) {
+        // The sandbox's own helper processes are in the cgroup too, so add them to the limit.
         CgroupFiles.write(
             file(Controller.PIDS, "pids.max"), limits.processes() + SANDBOX_PROCESSES);
       }

@@ -28,7 +28,9 @@ final class CgroupsV2 implements CgroupFactory {
   private static final Set<Controller> NEEDED_CONTROLLERS =
       EnumSet.of(Controller.MEMORY, Controller.PIDS, Controller.CPU);
 
+  /// The parent of the attempts' cgroups, which is `millrace-TAG` in the diagram.
   private final Path base;
+
   private final Set<Controller> controllers;
 
   private CgroupsV2(Path base, Set<Controller> controllers) {
@@ -48,7 +50,8 @@ final class CgroupsV2 implements CgroupFactory {
     return available;
   }
 
-  /// Moves this process into the leaf, and creates the folder `name` beside it.
+  /// Moves this process into the leaf `supervisor`, along with all other processes that are
+  /// directly in the delegated cgroup. Then creates the cgroup `name` beside the leaf.
   ///
   /// @param delegated the cgroup that was delegated to this process
   /// @param self the id of this process
@@ -135,10 +138,12 @@ final class CgroupsV2 implements CgroupFactory {
     public void limit(SandboxLimits limits) throws IOException {
       if (controllers.contains(Controller.MEMORY)) {
         CgroupFiles.write(file("memory.max"), limits.memoryBytes());
+        // Allow no swap, and kill all of the cgroup's processes together if it runs out of memory.
         CgroupFiles.writeIfExists(file("memory.swap.max"), 0);
         CgroupFiles.writeIfExists(file("memory.oom.group"), 1);
       }
       if (controllers.contains(Controller.PIDS)) {
+        // The sandbox's own processes don't count against the program's limit.
         CgroupFiles.write(file("pids.max"), limits.processes() + SANDBOX_PROCESSES);
       }
       if (controllers.contains(Controller.CPU)) {

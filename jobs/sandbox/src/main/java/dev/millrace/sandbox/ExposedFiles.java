@@ -22,10 +22,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Makes host files available to programs, at paths that the programs' user can open. If the node
-/// runs as an ordinary user, these are the files themselves. If it runs as root, programs run as an
-/// unprivileged user who can't enter root's folders. A file that this user can't open is then
-/// copied once, into a folder that only the user's group may enter.
+/// Makes files on the host, such as a script that was shipped with a job, readable by sandboxed
+/// programs. If the node runs as an ordinary user, programs run as that user too, and use the
+/// original files. If it runs as root, programs run as an unprivileged user who can't enter root's
+/// folders. A file that this user can't open is then copied once, into a folder that only root and
+/// that user's group may enter.
 ///
 /// A copy is named after the file's identity, size and times, so a file that has changed is copied
 /// again. When there are too many unused copies, some are removed. All copies are removed on close.
@@ -42,9 +43,11 @@ final class ExposedFiles {
   private final Path folder;
   private final boolean runsAsRoot;
 
+  /// The copies, keyed by their own paths.
   @GuardedBy("this")
   private final Map<Path, Copy> copied = new HashMap<>();
 
+  /// Numbers the uses of the copies, so that the least recently used copy can be found.
   @GuardedBy("this")
   private long uses;
 
@@ -85,8 +88,8 @@ final class ExposedFiles {
     return PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(text));
   }
 
-  /// Opens up a file to sandboxed programs by setting its mode; it doesn't open a stream. If this
-  /// process runs as root, it also gives the file to the programs' group.
+  /// Grants sandboxed programs access to a file by setting its mode, like `chmod`. If this process
+  /// runs as root, it also assigns the file to the programs' group.
   void open(Path file, String mode) throws IOException {
     if (runsAsRoot) {
       Files.setAttribute(file, "unix:gid", RunAs.UNPRIVILEGED_HOST_ID, LinkOption.NOFOLLOW_LINKS);
@@ -141,7 +144,7 @@ final class ExposedFiles {
       if (existing == null && isFolder) {
         copyFolder(host, copy);
       } else if (existing == null) {
-        copy(host, copy, (mode & 0100) != 0);
+        copy(host, copy, /* executable= */ (mode & 0100) != 0);
       }
       copied.put(copy, new Copy(host, existing == null ? 1 : existing.users() + 1, ++uses));
       return copy;
@@ -152,8 +155,8 @@ final class ExposedFiles {
     }
   }
 
-  /// Checks that a file can be exposed, and returns its attributes. Links are rejected, because a
-  /// link would expose its target with this process's permissions.
+  /// Checks that a file can be exposed, and returns its Unix attributes. Symbolic links are
+  /// rejected, because following one could give programs a file that only this process may read.
   ///
   /// @throws MillraceException NO_SUCH_FILE, ACCESS_DENIED, INVALID_ARGUMENT, IO_ERROR
   static Map<String, Object> requireFileIdentity(Path host, boolean isFolder) {
@@ -201,6 +204,7 @@ final class ExposedFiles {
   /// Whether all users can read the file and enter all its folders. If the owner can execute the
   /// file, all users must be able to.
   private static boolean isOpenToAll(Path host, int mode) throws IOException {
+    // 0004 means that others may read, 0001 that others may execute, and 0100 that the owner may.
     if ((mode & 0004) == 0 || ((mode & 0100) != 0 && (mode & 0001) == 0)) {
       return false;
     }
@@ -218,13 +222,14 @@ final class ExposedFiles {
     return true;
   }
 
-  /// Copies a regular file so that the programs can read it.
+  /// Copies a regular file so that the programs can read it. The copy appears atomically.
   synchronized void copy(Path host, Path copy, boolean executable) throws IOException {
     Path temporary = folder.resolve("fresh");
     Files.deleteIfExists(temporary);
     Files.copy(host, temporary, LinkOption.NOFOLLOW_LINKS);
+    // The original may have been replaced, for example by a link, since it was checked.
     if (!Files.isRegularFile(temporary, LinkOption.NOFOLLOW_LINKS)) {
-      throw new NoSuchFileException(host.toString()); // it has just been replaced by something else
+      throw new NoSuchFileException(host.toString());
     }
     open(temporary, executable ? "r-xr-x---" : "r--r-----");
     Files.move(temporary, copy, StandardCopyOption.ATOMIC_MOVE);
@@ -263,7 +268,7 @@ final class ExposedFiles {
     }
   }
 
-  /// Removes the unused copies of files that are gone.
+  /// Removes the unused copies whose originals no longer exist.
   synchronized void removeOrphans() {
     Map.copyOf(copied)
         .forEach((path, copy) -> {

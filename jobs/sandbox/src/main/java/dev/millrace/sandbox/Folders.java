@@ -49,6 +49,8 @@ public final class Folders {
     private static final Pattern MOVED = Pattern.compile(PREFIX + "(0|[1-9]\\d{0,17})");
 
     private final Path top;
+
+    /// The next unused number. The folders `moved-N` with a lower number are the queue.
     private long moved;
 
     Removal(Path top) {
@@ -68,6 +70,8 @@ public final class Folders {
       attempt(top, () -> Files.delete(top));
     }
 
+    /// Deletes the files in a folder, and moves its subfolders to the end of the queue. Subfolders
+    /// of `top` that are already in the queue stay where they are.
     private void clearFolder(Path folder) {
       try (DirectoryStream<Path> entries = Files.newDirectoryStream(folder)) {
         for (Path entry : entries) {
@@ -82,13 +86,15 @@ public final class Folders {
       }
     }
 
-    /// Whether a top-level folder is already queued for [#run] to empty. A program may have created
-    /// a folder with such a name too.
+    /// Whether a top-level folder is already queued for [#run] to empty. The name alone doesn't
+    /// show that, because the program may have created a `moved-N` with a number beyond the queue.
     private boolean isQueued(Path entry) {
       Matcher name = MOVED.matcher(String.valueOf(entry.getFileName()));
       return name.matches() && Long.parseLong(name.group(1)) < moved;
     }
 
+    /// Returns a free path at the end of the queue. If the program has created a folder with the
+    /// next name, its number is skipped, and that folder thereby joins the queue.
     private Path nextQueuePath() {
       Path place;
       do {
@@ -129,8 +135,8 @@ public final class Folders {
     return Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS);
   }
 
-  /// Moves a folder to `target`. A surviving process could have replaced the folder with a link, so
-  /// it is checked again at `target`, where no program can write.
+  /// Moves a folder to `target`. A process that the program left running could have just replaced
+  /// the folder with a link, so it is checked again at `target`, where no program can write.
   private static void move(Path folder, Path target) throws IOException {
     try {
       Files.move(folder, target, StandardCopyOption.ATOMIC_MOVE);

@@ -59,8 +59,9 @@ public record ImageFiles(Path root) {
     write(etc.resolve("passwd"), users);
     write(etc.resolve("group"), groups);
     write(etc.resolve("hosts"), ExposedFiles.HOSTS);
-    // Create the mount point for `PythonSite` now. Otherwise, every sandbox would have to rebuild
-    // the read-only /etc entry by entry in order to add it.
+    // The sandbox mounts a folder of Python settings (`PythonSite`) in /etc. Create its mount point
+    // now, because /etc will be read-only. Otherwise, every sandbox would have to rebuild /etc
+    // entry by entry in order to add the mount point.
     Files.createDirectory(
         deleteAndReturn(etc.resolve(Path.of(PythonSite.SANDBOX_PATH).getFileName())));
     Path temporary = deleteAndReturn(writableFolder(ROOT_PATH.resolve("var")).resolve("tmp"));
@@ -110,6 +111,8 @@ public record ImageFiles(Path root) {
     return resolve(pathInImage).filter(real -> Files.isDirectory(onHost(real), NOFOLLOW_LINKS));
   }
 
+  /// Returns the path on this machine that corresponds to a path in the image.
+  ///
   /// @param pathInImage a normalized path in the image. Only its last name may be a link
   Path onHost(Path pathInImage) {
     return root.resolve(ROOT_PATH.relativize(pathInImage));
@@ -121,6 +124,7 @@ public record ImageFiles(Path root) {
         .filter(file -> Files.isRegularFile(file, NOFOLLOW_LINKS));
   }
 
+  /// Reads a text file in the image. Returns an empty string if there is no such file.
   private String text(Path pathInImage) throws IOException {
     Optional<Path> file = file(pathInImage);
     if (file.isEmpty()) {
@@ -131,7 +135,8 @@ public record ImageFiles(Path root) {
     }
   }
 
-  /// Appends `entry` to `passwd` or `group`, unless the image already uses the sandbox's id.
+  /// Appends `entry` to the text of `/etc/passwd` or `/etc/group`, unless a line there already has
+  /// the sandbox's user or group id. The id is the third field, as in `name:x:ID:…`.
   private static String withEntry(String table, String entry) {
     if (table.lines().anyMatch(line -> line.matches("[^:]*:[^:]*:" + RunAs.SANDBOX_ID + ":.*"))) {
       return table;
@@ -157,6 +162,7 @@ public record ImageFiles(Path root) {
     Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
   }
 
+  /// Deletes whatever is at `path`, without following links, so that it can be created anew.
   private static Path deleteAndReturn(Path path) throws IOException {
     Folders.remove(path);
     Files.deleteIfExists(path);

@@ -50,14 +50,21 @@ final class ImageMounts {
   }
 
   private final ImageRoot image;
+
+  /// Resolves paths within the image, and maps them to paths on the host.
   private final ImageFiles files;
+
   private final Map<Path, Need> mountPoints = new TreeMap<>();
   private final boolean createsWorkingFolder;
+
+  /// The number of entries in all the folders rebuilt so far, which `MAX_ENTRIES` limits.
   private int entries;
 
   ImageMounts(ImageRoot image, SandboxRequest request) {
     this.image = image;
     this.files = new ImageFiles(image.host());
+    // Collect all mount points: the sandbox's own folders (`SCRATCH` is `/tmp`), the folders for
+    // the request's read-only files, the binds, and the working folder if it must be created.
     List<String> folders = new ArrayList<>(List.of("/proc", "/dev", ImageRoot.SCRATCH));
     request.folders().forEach(folder -> folders.add(folder.inside()));
     if (!request.files().isEmpty()) {
@@ -130,6 +137,7 @@ final class ImageMounts {
     mountPointsBelow(folder)
         .forEach(point ->
             leadingToMountPoints.add(folder.resolve(point.getName(folder.getNameCount()))));
+    // Where `folder` leads in the image after following links, or empty if the image lacks it.
     Optional<Path> real = files.resolveFolder(folder);
     if (real.isPresent()) {
       for (Path name : names(real.get())) {
@@ -138,8 +146,9 @@ final class ImageMounts {
         }
       }
     }
-    // A child that is itself a mount point is left out. Any other child is mounted as a whole if
-    // the image already has all the mount points below it, and is rebuilt otherwise.
+    // Now handle those children. One that is itself a mount point needs no options here. Any other
+    // is mounted as a whole if the image already has all the mount points below it, and is rebuilt
+    // otherwise.
     for (Path next : leadingToMountPoints) {
       if (mountPoints.containsKey(next)) {
         continue;
@@ -174,6 +183,7 @@ final class ImageMounts {
     };
   }
 
+  /// Lists a folder of the image, and counts its entries toward [#MAX_ENTRIES].
   private List<Path> names(Path folder) throws IOException {
     try (Stream<Path> all = Files.list(files.onHost(folder))) {
       List<Path> names = all.limit(MAX_ENTRIES + 1).map(Path::getFileName).sorted().toList();
@@ -190,6 +200,8 @@ final class ImageMounts {
   /// Rejects a name that wouldn't survive being passed to bubblewrap as UTF-8. An altered name
   /// could refer to a link in the image, which bubblewrap would follow to the host's files.
   private static void requireExactName(String name) {
+    // `sun.jnu.encoding` is the encoding in which Java reads file names. With UTF-8, invalid bytes
+    // show up as the replacement character. With any other encoding, only ASCII is safe.
     boolean exact =
         "UTF-8".equals(System.getProperty("sun.jnu.encoding"))
             ? name.indexOf(REPLACEMENT_CHARACTER) < 0

@@ -14,8 +14,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the files outside `/usr` that installed programs need: their configuration, and files that
-/// their packages generate. Thread-safe.
+/// Finds the files outside `/usr` that a sandbox must expose for the machine's installed programs
+/// to work: their configuration, and files that their packages generate. Thread-safe.
 ///
 /// `/etc` also contains passwords and tokens, some of them world-readable. So only an allowlist of
 /// locations is exposed, and within those only world-readable files.
@@ -45,7 +45,7 @@ final class InstalledFiles {
   /// A file, a link, or a whole folder that is exposed to sandboxes.
   ///
   /// @param inside its absolute path in a sandbox
-  /// @param options the bubblewrap options that expose it
+  /// @param options the options that make bubblewrap, the sandboxing tool, expose it
   record ExposedPath(String inside, List<String> options) {}
 
   private final Path root;
@@ -73,8 +73,9 @@ final class InstalledFiles {
     return all;
   }
 
-  /// Returns the files that programs can do without, but that cause warnings if they exist and
-  /// can't be read, as happens under Landlock.
+  /// Returns additional files to expose in a sandbox that uses Landlock instead of bubblewrap.
+  /// Landlock doesn't hide other files, but only denies access to them. Programs can do without
+  /// these start-up files, but print warnings if the files exist and can't be read.
   List<ExposedPath> startUpFiles() {
     List<ExposedPath> all = new ArrayList<>();
     add(root.resolve("etc/ssl/openssl.cnf"), all);
@@ -102,21 +103,24 @@ final class InstalledFiles {
     return List.copyOf(all);
   }
 
-  /// Adds the parts of `path` that may be exposed, and returns whether that is all of it. A folder
-  /// is added as a single entry where possible, because each entry slows down every start.
+  /// Adds to `all` the parts of `path` that may be exposed. Returns true if nothing had to be left
+  /// out. A folder is added as a single entry where possible, because each entry makes sandboxes
+  /// start more slowly.
   private boolean add(Path path, List<ExposedPath> all) {
     String inside = "/" + root.relativize(path);
     try {
       if (SECRET.matcher(String.valueOf(path.getFileName())).matches()) {
         return false;
       }
-      if (Files.isSymbolicLink(path)) { // A bind would expose the link's target.
+      // Recreate a link inside the sandbox, because a bind mount would expose the link's target.
+      if (Files.isSymbolicLink(path)) {
         all.add(
             new ExposedPath(
                 inside, List.of("--symlink", Files.readSymbolicLink(path).toString(), inside)));
         return true;
       }
       boolean folder = Files.isDirectory(path);
+      // Expose only regular files and folders, and only if their mode lets every user read them.
       int needed = folder ? OTHERS_READ | OTHERS_ENTER : OTHERS_READ;
       if (((int) Files.getAttribute(path, "unix:mode") & needed) != needed
           || !(folder || Files.isRegularFile(path))) {
@@ -128,8 +132,8 @@ final class InstalledFiles {
         all.addAll(parts);
         return false;
       }
-      // Use `--ro-bind-try`, because the file may be uninstalled before the cached list is
-      // refreshed.
+      // `--ro-bind-try` is a read-only bind mount that is skipped if the file is missing. The file
+      // may be uninstalled before the cached list is refreshed.
       all.add(new ExposedPath(inside, List.of("--ro-bind-try", path.toString(), inside)));
       return true;
     } catch (IOException | UncheckedIOException _) {

@@ -14,9 +14,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /// Starts sandboxed programs on a machine where namespaces, and therefore bubblewrap, aren't
-/// available. A helper process (a [Launcher]) runs each program under Landlock and a
-/// [SeccompAllowList], or without isolation if the kernel lacks Landlock. `landlockAbi` is the
-/// Landlock version in use, and is 0 in that case.
+/// available. A helper process (a [Launcher]) runs each program under Landlock, the Linux feature
+/// that restricts file access, and under a system call filter ([SeccompAllowList]). If the kernel
+/// lacks Landlock, the program runs without isolation.
 ///
 /// The launcher starts a shell with an empty environment, which waits for a line on its standard
 /// input. This class sends that line once the limits are in place. The shell then runs the start
@@ -42,9 +42,16 @@ final class LandlockStarter implements ProgramStarter {
           "/etc/nsswitch.conf");
 
   private final SandboxResources resources;
+
+  /// Makes host files, such as a job's script, readable by the user that programs run as.
   private final ExposedFiles exposedFiles;
+
+  /// The system folders that programs may read, such as `/usr`.
   private final HostView view;
+
   private final Path shell;
+
+  /// The Landlock version in use, or 0 if the kernel lacks Landlock.
   private final int landlockAbi;
 
   LandlockStarter(SandboxResources resources, HostView view, Path shell) {
@@ -52,6 +59,7 @@ final class LandlockStarter implements ProgramStarter {
     this.exposedFiles = resources.exposedFiles().orElseThrow();
     this.view = view;
     this.shell = shell;
+    // Borrow a launcher just to ask which Landlock version the kernel offers.
     CleanupSteps cleanup = new CleanupSteps();
     int offered = cleanup.runOrCleanUp(() -> resources.launchers().take(cleanup).landlockAbi());
     cleanup.run();
@@ -80,6 +88,8 @@ final class LandlockStarter implements ProgramStarter {
   private SupervisedProcess start(
       SandboxRequest request, String name, Cgroup cgroup, CleanupSteps cleanup) throws IOException {
     RunFolder folder = new RunFolder(exposedFiles, request, level(), name, cleanup);
+    // Nothing can be mounted at the sandbox's usual paths, such as `/program`. `RealPaths` and
+    // `PythonSite` replace them with host paths in the command and its environment variables.
     RealPaths paths = new RealPaths(request, folder.path(), folder.scratch(), cleanup);
     Map<String, String> environment = paths.environment();
     PythonSite.relocate(environment, exposedFiles);
@@ -100,12 +110,18 @@ final class LandlockStarter implements ProgramStarter {
     PolledGroup.preferAsOomVictim(process.pid());
     cgroup.limit(request.limits());
     joinCgroup(cgroup, process);
+    // The limits are in place, so let the waiting shell run the program.
     process.getOutputStream().write(StartScript.GO.getBytes(UTF_8));
-    // Here the program always counts as started, there are no processes outside `group` to kill,
-    // and no `DiskScratch` folder is used.
+    // `killGroup` has nothing to do, because `group` already covers all of the processes.
     return resources.watch(
         new SupervisedProcess.Parts(
-            process, group, request.limits(), () -> true, () -> {}, cleanup, Optional.empty()));
+            process,
+            group,
+            request.limits(),
+            /* programStarted= */ () -> true,
+            /* killGroup= */ () -> {},
+            cleanup,
+            /* scratch= */ Optional.empty()));
   }
 
   /// Sets variables that keep common programs away from paths which Landlock denies. Git fails if
@@ -155,7 +171,8 @@ final class LandlockStarter implements ProgramStarter {
         .software()
         .ifPresent(software ->
             (software.writable() ? writable : readable).add(software.host().toString()));
-    // `tar` may also set the modification times of open files while it unpacks an environment.
+    // While `tar` unpacks an environment, the system call filter also lets it set the modification
+    // times of open files.
     boolean unpacks =
         request.software().filter(it -> it.access() == EnvironmentFolder.Access.UNPACK).isPresent();
     if (relaxed) {
@@ -175,7 +192,7 @@ final class LandlockStarter implements ProgramStarter {
       List<ReusablePipe> pipes = List.of(pipe(spareEnds), pipe(spareEnds), pipe(spareEnds));
       Launch launch =
           new Launch(
-              StartScript.waitingCommand(shell, List.of(), startScript),
+              StartScript.waitingCommand(shell, /* cgroupJoinFiles= */ List.of(), startScript),
               pipes.stream().map(pipe -> pipe.path().toString()).toList(),
               resources.facts().runsAsRoot() ? RunAs.UNPRIVILEGED_HOST_ID : Launch.SAME_USER,
               landlockAbi,

@@ -19,17 +19,30 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /// The node's connection to one launcher process ([LauncherMain]). A launcher is a small helper JVM
-/// that starts sandboxed programs, one at a time, on machines without namespaces.
+/// that starts sandboxed programs, one at a time, on machines without Linux namespaces. It confines
+/// them with Landlock, the Linux feature with which a process restricts its own file access.
+///
+/// The two communicate over the launcher's standard input and output. At startup, the launcher
+/// sends the kernel's Landlock version. Then, for each program, the node sends a `Launch`. The
+/// launcher responds with the process id (or `FAILED` and a message), and later the exit status.
 final class Launcher implements AutoCloseable {
+  /// Keeps the JVM small, and keeps its own messages off standard output, which carries responses.
   private static final String JVM_OPTIONS =
       "-Xms8m -Xmx32m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData -XX:+DisableAttachMechanism -XX:+DisplayVMOutputToStderr -Xlog:disable --enable-native-access=ALL-UNNAMED";
+
+  /// The exit status for SIGKILL (128 + 9). A program has it if its launcher died before reporting.
   private static final int KILLED_STATUS = 137;
+
+  /// How long `close` waits for the launcher to exit.
   private static final long EXIT_SECONDS = 10;
 
   private final Process jvm;
   private final DataOutputStream requests;
   private final DataInputStream responses;
   private final int landlockAbi;
+
+  /// Set from `start` until the program's exit status arrives. It stays set after a failure, so
+  /// that the launcher isn't used again.
   private volatile boolean busy;
 
   Launcher(ProcessStarter starter) throws IOException {
@@ -80,7 +93,7 @@ final class Launcher implements AutoCloseable {
     return child;
   }
 
-  /// Stops the launcher, which first kills its program.
+  /// Stops the launcher by closing its standard input. It kills its program before it exits.
   @Override
   public void close() {
     CleanupSteps.closeQuietly(requests);

@@ -44,11 +44,14 @@ final class PolledGroup implements Cgroup {
   private final Cgroup cgroup;
   private final ProcessHandle root;
   private final SandboxLimits limits;
+
+  /// The sandbox's in-memory file systems, whose files count towards the memory limit.
   private final List<String> inMemoryMounts;
+
   private final Optional<Path> onDisk;
 
-  /// The CPU time of the root's children that had ended before this group was created. It is
-  /// subtracted, because a launcher is reused for many programs.
+  /// The CPU time of the root's children that had ended before this group was created. A launcher
+  /// is reused for many programs, so this time belongs to earlier ones, and isn't counted.
   private final long earlierCpuNanos;
 
   /// The processes seen so far. They are remembered because they can't be found through the root
@@ -130,6 +133,7 @@ final class PolledGroup implements Cgroup {
     members.forEach(member ->
         seenProcesses.computeIfAbsent(member.id(), id -> ProcessHandle.of(id).orElse(null)));
     long usedNanos = reaped + members.stream().mapToLong(ProcessStat::cpuNanos).sum();
+    // The program is busy if it has used CPU time, or if a process is runnable (state `R`).
     if (usedNanos > cpuNanos || members.stream().anyMatch(member -> member.state() == 'R')) {
       lastBusyPoll = polls.get();
     }
@@ -164,6 +168,7 @@ final class PolledGroup implements Cgroup {
     if (memoryBytes > limits.memoryBytes()) {
       return Cause.OUT_OF_MEMORY;
     }
+    // Measure the scratch folder at the second poll, and every `POLLS_PER_WALK` polls after that.
     if (polls.getAndIncrement() % POLLS_PER_WALK == 1
         && onDisk.isPresent()
         && Folders.exceeds(onDisk.get(), limits.scratchBytes())) {
@@ -179,20 +184,21 @@ final class PolledGroup implements Cgroup {
   /// size of the largest process and that sum. If the two are far apart, the true figure is
   /// measured from time to time. It is always measured if the sum exceeds the memory limit.
   private long sampleMemory(List<ProcessStat> members, long fileBytes) {
-    Memory resident = memory(members, fileBytes, false);
+    Memory resident = memory(members, fileBytes, /* proportional= */ false);
     if (resident.totalBytes() <= limits.memoryBytes()) {
       if (resident.totalBytes() - resident.largestBytes() <= NEGLIGIBLE_BYTES) {
         return resident.totalBytes();
       }
       if (polls.get() < nextProportionalPoll) {
+        // Between measurements, reuse the previous figure, limited to the possible range.
         return Math.clamp(polledMemoryBytes, resident.largestBytes(), resident.totalBytes());
       }
     }
     nextProportionalPoll = polls.get() + resident.totalBytes() / WALKED_BYTES_PER_POLL;
     // Measured twice, because a child of vfork(2) briefly reports all the memory of its parent.
     return Math.min(
-        memory(members, fileBytes, true).totalBytes(),
-        memory(members, fileBytes, true).totalBytes());
+        memory(members, fileBytes, /* proportional= */ true).totalBytes(),
+        memory(members, fileBytes, /* proportional= */ true).totalBytes());
   }
 
   /// Adds up the processes' private memory (anonymous pages and swap) and their shared memory.
@@ -212,6 +218,7 @@ final class PolledGroup implements Cgroup {
     for (ProcessStat member : members) {
       Map<String, Long> shares = proportional ? member.readNumericFields("smaps_rollup") : Map.of();
       Map<String, Long> status = member.readNumericFields("status");
+      // The fallback for a kernel without `Pss_Anon`. Both figures are at least the true value.
       long residentKib =
           Math.min(status.getOrDefault("RssAnon", 0L), shares.getOrDefault("Pss", Long.MAX_VALUE));
       long processKib =
@@ -270,7 +277,7 @@ final class PolledGroup implements Cgroup {
     seenProcesses.values().forEach(ProcessHandle::destroyForcibly);
     if (onDisk.isPresent() && root.isAlive()) {
       // If /proc is mounted with hidepid, it hides a program that isn't dumpable. The program still
-      // appears in the launcher's list of children.
+      // appears in the launcher's list of children, so kill those too.
       ProcessTree.children(root.pid()).forEach(child -> Libc.signal(child, Libc.SIGKILL));
     }
     cgroup.killAll();

@@ -13,9 +13,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Rewrites the fixed paths that a sandbox normally provides, such as `/program` and `/out`, to
-/// real paths on the machine. This is needed for a program that runs without namespaces, where
-/// nothing can be mounted at those paths. The request's `software`, a stored environment such as
-/// Python and its packages, has a fixed path too.
+/// real paths on the machine. This is needed for a program that runs without Linux namespaces,
+/// where nothing can be mounted at those paths. The request's `software`, a stored environment such
+/// as Python and its packages, has the fixed path `/env`, which is rewritten too.
 ///
 /// Inside a longer text, such as a shell command, only paths to the program's own files are
 /// replaced. If `count.py` is shipped with the job, then `python3 /program/count.py` changes, but
@@ -28,10 +28,13 @@ public final class RealPaths {
   /// `-I/program/lib`. It doesn't follow an expansion, as in `"$dir"/program/lib`.
   ///
   /// The first group requires either that the previous character can't be part of a path, or that a
-  /// short option precedes. The other two rule out `$name"`, and `}"` or `)"`.
+  /// short option precedes. The two lookbehinds after that group rule out the end of a quoted
+  /// expansion: one covers `"$dir"`, and the other `"${dir}"` and `"$(pwd)"`.
   private static final String PATH_START =
       "(?:(?<![\\p{L}\\p{N}_/.~})*-])|(?<=\\s-[A-Za-z]))(?<!\\$\\w{1,64}\")(?<![})]\")";
 
+  /// A lookahead for the end of a file name, so that `/program/a.py` isn't found in
+  /// `/program/a.pyc`.
   private static final String PATH_END = "(?![\\p{L}\\p{N}_.-])";
 
   /// Matches the two uses of the folder `/program` itself that can't be mistaken for a search
@@ -53,6 +56,7 @@ public final class RealPaths {
   /// `<root>/program/a.py`.
   private final Path root;
 
+  /// The program's writable folder. It stands in for `/tmp`, and its subfolder `out` for `/out`.
   private final Path scratch;
 
   /// Matches the paths that are replaced even in the middle of a text.
@@ -70,6 +74,7 @@ public final class RealPaths {
             ? scratch
             : root.resolve(folder.relativize(scratch));
     this.ownFile = compileProgramFilePattern(request);
+    // `inside()` is the path that the program expects, and `host()` is the real one.
     for (ReadOnlyFolder view : request.folders()) {
       Files.createSymbolicLink(Path.of(folder + view.inside()), view.host());
     }
@@ -91,9 +96,13 @@ public final class RealPaths {
     return alias;
   }
 
-  /// Builds `ownFile`. It matches the request's files, the uses of `/program` in `PROGRAM_FOLDER`,
-  /// the top-level entries of each read-only folder that the request mentions, and the standard
-  /// subfolders of `/env`. If there are none of these, the pattern is `(?!)`, which never matches.
+  /// Builds the pattern for `ownFile`, which matches:
+  ///
+  /// - the files shipped with the request, and if there are any, `PROGRAM_FOLDER`;
+  /// - the top-level entries of each read-only folder that the command or a variable mentions;
+  /// - the standard subfolders of `/env`, if the request has `software`.
+  ///
+  /// If there are none of these, the pattern is `(?!)`, which never matches.
   private static Pattern compileProgramFilePattern(SandboxRequest request) {
     StringJoiner paths =
         new StringJoiner("|", PATH_START + "(?:", ")" + PATH_END).setEmptyValue("(?!)");
@@ -118,6 +127,7 @@ public final class RealPaths {
   /// Whether the command, or an environment variable that the user set, mentions `/program` or a
   /// read-only folder such as `/input`. Such a request may behave differently without namespaces.
   public static boolean mentionsFixedFolder(SandboxRequest request) {
+    // `/program` counts only if the request ships at least one file.
     List<Pattern> folders =
         Stream.concat(
                 request.files().stream().limit(1).map(_ -> "/program"),
@@ -151,6 +161,9 @@ public final class RealPaths {
     return environment;
   }
 
+  /// Rewrites the value of an environment variable. A search path, such as `PATH` or `PYTHONPATH`,
+  /// is rewritten entry by entry. A `MILLRACE_` variable that points into a read-only folder gets
+  /// the real path. Any other value is treated as free text.
   private String rewriteVariable(String name, String value) {
     if (name.equals(INPUT_LABEL)) {
       return value;
@@ -186,6 +199,7 @@ public final class RealPaths {
         : replaced;
   }
 
+  /// Puts `root` in front of every match of `ownFile` in a text.
   private String rewriteText(String text) {
     return ownFile.matcher(text).replaceAll(root + "$0");
   }

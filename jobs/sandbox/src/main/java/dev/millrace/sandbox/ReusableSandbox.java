@@ -33,8 +33,8 @@ final class ReusableSandbox implements AutoCloseable {
   /// A sandbox ends when it has no run for this long.
   static final long IDLE_MILLIS = 2_000;
 
-  /// The maximum number of runs per sandbox. The first process has the same CPU time limit as a
-  /// run, and must not reach it.
+  /// The maximum number of runs per sandbox. The first process uses a little CPU time for each run,
+  /// and its total must stay below the CPU time limit of a single run, which applies to it too.
   private static final int MAX_RUNS = 1_000;
 
   /// The size of the input and output pipes. Fewer, larger writes save CPU time.
@@ -57,6 +57,7 @@ final class ReusableSandbox implements AutoCloseable {
   private static final String INIT =
       CommandWrapper.INIT_SCRIPT_DEFINITIONS + StartScript.resource("init.sh");
 
+  /// The sandbox as a whole, which is set up by the tool bubblewrap.
   private final SupervisedProcess supervised;
 
   /// The standard input, output and error of the runs, in that order.
@@ -65,7 +66,9 @@ final class ReusableSandbox implements AutoCloseable {
   /// The output of `init.sh`: the line `ready`, and then the exit status of each run.
   private final BufferedReader statuses;
 
+  /// The first process's folder in `/proc`.
   private final Path firstProcess;
+
   private final KernelFiles proc;
 
   /// The state before the first run. The sandbox is reused only if a run leaves it in this state.
@@ -132,8 +135,8 @@ final class ReusableSandbox implements AutoCloseable {
     return start(request, Optional.empty());
   }
 
-  /// Starts a command. When it exits, the first process does the follow-up work that `wrapper`
-  /// describes.
+  /// Like [#start(SandboxRequest)], but when the command exits, the first process does the
+  /// follow-up work that `wrapper` describes, such as reporting the names of files to the worker.
   synchronized Optional<RunningProgram> start(
       SandboxRequest request, Optional<CommandWrapper> wrapper) {
     if (ended || current != null || !supervised.restartTimeLimit(request.limits().timeMillis())) {
@@ -188,6 +191,7 @@ final class ReusableSandbox implements AutoCloseable {
     }
   }
 
+  /// Whether the last run hit no limit, and left the sandbox as it was before the first run.
   private boolean isClean() {
     try {
       return !supervised.hasReachedLimit()
@@ -197,6 +201,8 @@ final class ReusableSandbox implements AutoCloseable {
     }
   }
 
+  /// Handles the end of the first process. If there is a run, it ends together with the sandbox,
+  /// and the cleanup waits until the caller closes that run.
   private synchronized void endRuns() {
     ended = true;
     if (current == null) {
@@ -217,12 +223,14 @@ final class ReusableSandbox implements AutoCloseable {
     if (ended || !run.leftSandboxReusable()) {
       close();
     }
+    // Close the run's streams.
     run.streams.run();
     if (!ended) {
       try {
         for (ReusablePipe pipe : pipes) {
           pipe.drain();
         }
+        // The caller may have left the sandbox paused.
         supervised.resume();
       } catch (IOException _) {
         close();
@@ -250,9 +258,9 @@ final class ReusableSandbox implements AutoCloseable {
   private final class Run implements RunningProgram {
     private final CleanupSteps streams;
 
-    /// Closes the pipes' write ends that this process holds. Holding the write ends of standard
-    /// output and standard error keeps a reader from seeing end of file before the program has
-    /// opened those pipes.
+    /// Closes the pipes' write ends that this JVM holds. A pipe's reader sees end of file whenever
+    /// the pipe has no writer. So the JVM holds a write end of standard output and standard error
+    /// until the run finishes, because the program may not have opened those pipes yet.
     private final CleanupSteps writers = new CleanupSteps();
 
     private final OutputStream stdin;

@@ -19,12 +19,14 @@ import java.util.stream.Stream;
 /// The folder for one run of a program on a machine without namespaces: `program/` has the files
 /// shipped with the job, and `tmp/` is the scratch space.
 ///
-/// At the sandbox level `restricted`, the folder has a random name, because Landlock doesn't hide
-/// whether a path exists. At the level `none`, programs can create sockets in their scratch space,
-/// so its path must be short instead.
+/// The folder's name depends on the sandbox level:
+///
+/// - At `restricted`, it is random. Landlock (the kernel feature that confines the program) doesn't
+///   hide whether a path exists, so other programs must not be able to guess it.
+/// - At `none`, it is short. Programs can then create Unix sockets in their scratch space, and the
+///   length of a socket's path is limited.
 final class RunFolder {
-  /// The suffix of the parent folder of all run folders, which is next to the folder of the
-  /// [ExposedFiles].
+  /// If the [ExposedFiles] are in the folder `X`, all run folders are in `X-runs`.
   static final String PARENT_SUFFIX = "-runs";
 
   /// The path of a socket has at most 107 bytes, and Python's `multiprocessing` adds 32 to
@@ -46,6 +48,7 @@ final class RunFolder {
 
   /// Creates the folder, and links the request's files into it.
   ///
+  /// @param exposedFiles makes files accessible to the user that sandboxed programs run as
   /// @param cleanup collects the action that removes the folder, which must run only after all the
   ///   program's processes have ended
   /// @param name distinguishes the run from the others of this sandbox
@@ -71,11 +74,15 @@ final class RunFolder {
       Path source = exposedFiles.expose(file.host(), file.folder());
       cleanup.add(() -> exposedFiles.release(source));
       readable.add(source);
+      // A file that a sandbox would show as `/program/x` goes to `program/x` in this folder.
       link(source, path.resolve(file.inside().substring(1)));
     }
     request.folders().forEach(folder -> readable.add(folder.host()));
   }
 
+  /// Creates the scratch folder, and returns its real path. At the level `none`, if `defaultPath`
+  /// is too long for sockets, the folder goes into `/var/tmp` if possible, and is linked from
+  /// `defaultPath`.
   private static Path createScratch(Path defaultPath, SandboxLevel level) throws IOException {
     if (level != SandboxLevel.NONE
         || defaultPath.toString().getBytes(UTF_8).length <= MAX_SCRATCH_PATH_BYTES
@@ -98,6 +105,7 @@ final class RunFolder {
     Folders.remove(parent);
   }
 
+  /// Removes a run's folder, and its scratch folder if that is in `/var/tmp`.
   private static void remove(Path run) {
     Path link = run.resolve(SCRATCH);
     try {
@@ -127,7 +135,7 @@ final class RunFolder {
     return scratch;
   }
 
-  /// The files and folders that belong to the run.
+  /// The files and folders that the program must be allowed to read.
   List<Path> readable() {
     return readable;
   }
@@ -135,12 +143,14 @@ final class RunFolder {
   /// Adds a file that the program can read.
   Path write(String name, byte[] content) throws IOException {
     Path file = Files.write(path.resolve(name), content);
+    // `open` sets the permissions, like `chmod`.
     exposedFiles.open(file, "r--r-----");
     return file;
   }
 
-  /// Makes the file or folder `source` appear at `target`. Hard links are preferred, because Python
-  /// looks for modules beside the target of a symbolic link, and `find` doesn't follow one.
+  /// Makes the file or folder `source` appear at `target`. Hard links are preferred to symbolic
+  /// links, for two reasons: Python would look for a script's modules beside the original file, and
+  /// `find` doesn't follow symbolic links.
   private void link(Path source, Path target) throws IOException {
     createFolder(Objects.requireNonNull(target.getParent()));
     try (Stream<Path> files = Files.walk(source)) {

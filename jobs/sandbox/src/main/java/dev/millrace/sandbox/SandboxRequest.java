@@ -14,20 +14,22 @@ import java.util.regex.Pattern;
 
 /// A request to run one program in the sandbox.
 ///
+/// The command and the variables may use sandbox paths such as `/program/run.sh`. On a machine
+/// without Linux namespaces, those paths don't exist, so [RealPaths] replaces them with real ones.
+///
 /// @param command the program and its arguments. The program is a path inside the sandbox, or a
 ///   name that is found in `/usr/local/bin` or `/usr/bin`. Other users of this machine can see the
 ///   arguments
 /// @param environment environment variables in addition to [#standardEnvironment]; no one else can
 ///   read them
 /// @param files files that the program can read but not change
-/// @param trust how strictly the program is confined. On a machine without namespaces, paths such
-///   as `/program/run.sh` don't exist, so [RealPaths] replaces them in the command and its
-///   variables
+/// @param trust how strictly the program is confined
 /// @param folders folders that the program can read but not change
 /// @param software an unpacked software environment, such as Python and its packages. It requires a
-///   sandbox. `withEnvironment` sets this or `image`, not the variables
+///   sandbox
 /// @param image a container image that replaces the machine's files. The program is then looked up
-///   in the `PATH` of `environment`, and gets no standard variables
+///   in the `PATH` of `environment`, and gets no standard variables. If the image has *binds* (host
+///   paths that are mounted into it), `files` and `folders` must be empty
 public record SandboxRequest(
     List<String> command,
     Map<String, String> environment,
@@ -44,8 +46,8 @@ public record SandboxRequest(
   private static final int MAX_FILES = 256;
   private static final long UNLIMITED_BYTES = 1L << 56;
 
-  /// The most characters in command, environment and paths together. This is well below the
-  /// kernel's limit.
+  /// The maximum number of characters in the command and the variables together. This is well below
+  /// the kernel's limit.
   private static final int MAX_TOTAL_CHARACTERS = 512 * 1024;
 
   private static final String TOO_LONG =
@@ -73,6 +75,7 @@ public record SandboxRequest(
     if (command.isEmpty() || command.getFirst().isEmpty()) {
       throw refused("command", "it names no program", "give a program");
     }
+    // Each message describes the combination that isn't allowed.
     Check.that(
         software.isEmpty() || trust != Trust.UNSANDBOXED, "an environment without a sandbox");
     Check.that(
@@ -95,6 +98,7 @@ public record SandboxRequest(
             "use letters, digits and _");
       }
       characters += name.length() + checkedLength("variable '" + name + "'", variable.getValue());
+      // The kernel's limit applies to the whole of `NAME=VALUE`.
       if (name.length() + 1 + variable.getValue().getBytes(UTF_8).length > MAX_WORD_BYTES) {
         throw refused("variable '" + name + "'", TOO_LONG, "shorten it");
       }
@@ -165,11 +169,13 @@ public record SandboxRequest(
         otherCommand, Map.of(), files, limits, trust, folders, software, image);
   }
 
+  /// Returns this request with `software` set. The environment variables are unchanged.
   public SandboxRequest withEnvironment(EnvironmentFolder other) {
     return new SandboxRequest(
         command, environment, files, limits, trust, folders, Optional.of(other), image);
   }
 
+  /// Returns this request with `image` set. The environment variables are unchanged.
   public SandboxRequest withEnvironment(ImageRoot other) {
     return new SandboxRequest(
         command, environment, files, limits, trust, folders, software, Optional.of(other));
@@ -180,9 +186,12 @@ public record SandboxRequest(
     return VARIABLE.matcher(name).matches();
   }
 
-  /// Returns the size of the largest file that the program has space for, whether in its scratch
-  /// folder, in shared memory, or in the software environment that it unpacks. The size is
-  /// unlimited if the image has a writable bind mount, because that mount enforces its own limit.
+  /// Returns the limit on the size of any one file that the program writes:
+  ///
+  /// - With a writable bind mount, there is none, because that mount enforces its own limit.
+  /// - A program that unpacks a software environment may write as much as an environment can hold.
+  /// - Any other program can write to its scratch folder or to shared memory, so the larger of its
+  ///   scratch and memory limits applies.
   long maxFileBytes() {
     if (image.stream().flatMap(root -> root.binds().stream()).anyMatch(Bind::writable)) {
       return UNLIMITED_BYTES;
@@ -205,6 +214,7 @@ public record SandboxRequest(
         "MILLRACE_OUT", "/out");
   }
 
+  /// Checks that `text` can be passed to a program, and returns its length in characters.
   private static int checkedLength(String what, String text) {
     if (text.indexOf('\0') >= 0) {
       throw refused(what, "it contains a NUL character", "remove it");

@@ -28,18 +28,18 @@ import org.slf4j.LoggerFactory;
 /// <folder>/filter             the seccomp program
 /// <folder>/groups             the list of cgroups that were created
 /// <folder>/attempts/…         the files of running attempts
-/// <shown>                     files prepared for programs (ExposedFiles)
+/// <shown>                     files that are made visible to programs (ExposedFiles)
 /// <shown>-views               stored files that programs see
 /// <shown>-environments        unpacked environments
 /// <shown>-runs                the folders of runs without namespaces
 /// <shown>-scratch             the mount for on-disk scratch space
 /// ```
 ///
-/// Normally, `<shown>` is `<folder>/shown`. If the node runs as root, programs run as another user,
-/// so `<shown>` is placed in a public folder that this user can enter, and is named by a hash of
-/// `<folder>`.
+/// `<folder>` is the folder passed to [#open], and `<shown>` is normally `<folder>/shown`. If the
+/// node runs as root, programs run as another user, so `<shown>` is placed in a public folder that
+/// this user can enter, and is named by a hash of `<folder>`.
 ///
-/// If the process is killed, the next start removes what it left behind.
+/// If the node's process is killed, the constructor removes the leftovers at the next start.
 final class SandboxResources implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SandboxResources.class);
   private static final int TAG_BYTES = 6;
@@ -48,7 +48,10 @@ final class SandboxResources implements AutoCloseable {
   private final Clock clock;
   private final MachineFacts facts;
   private final CgroupFinder finder;
+
+  /// Asks systemd for scopes, which are cgroups that this process may subdivide.
   private final Scopes scopes;
+
   private final Optional<ExposedFiles> shown;
   private final Optional<ScratchLocation> scratch;
   private final Optional<EnvironmentsDirectory> environments;
@@ -92,6 +95,7 @@ final class SandboxResources implements AutoCloseable {
 
   /// @param folder the folder for the sandbox's own files. It is created when it is missing. Only
   ///   one sandbox may use it at a time
+  /// @param disk provides an on-disk `/tmp` for programs whose scratch limit exceeds their memory
   /// @throws MillraceException IO_ERROR when the folder cannot be written
   static SandboxResources open(Path folder, Clock clock, MachineFacts facts, DiskScratch disk) {
     try {
@@ -116,9 +120,11 @@ final class SandboxResources implements AutoCloseable {
     return Text.hex(Arrays.copyOf(digest, TAG_BYTES));
   }
 
+  /// Sets up `<shown>`. As root, it uses the first public folder that other users can enter, and
+  /// returns empty if there is none.
   private Optional<ExposedFiles> openExposedFiles() throws IOException {
     if (!facts.runsAsRoot()) {
-      return Optional.of(ExposedFiles.open(folder.resolve("shown"), false));
+      return Optional.of(ExposedFiles.open(folder.resolve("shown"), /* runsAsRoot= */ false));
     }
     for (Path publicFolder : facts.publicFolders()) {
       try {
@@ -127,7 +133,8 @@ final class SandboxResources implements AutoCloseable {
           Files.setPosixFilePermissions(publicFolder, PosixFilePermissions.fromString("rwxr-xr-x"));
         }
         if (ExposedFiles.othersMayEnter(publicFolder)) {
-          return Optional.of(ExposedFiles.open(publicFolder.resolve(tag(folder)), true));
+          return Optional.of(
+              ExposedFiles.open(publicFolder.resolve(tag(folder)), /* runsAsRoot= */ true));
         }
       } catch (IOException e) {
         LOG.warn(
@@ -137,6 +144,7 @@ final class SandboxResources implements AutoCloseable {
     return Optional.empty();
   }
 
+  /// Returns the pool of idle helper processes that start sandboxed programs.
   LauncherPool launchers() {
     return launchers;
   }
@@ -149,8 +157,8 @@ final class SandboxResources implements AutoCloseable {
     return clock;
   }
 
-  /// Returns the cgroups. They are opened on the first call, because that may require a request to
-  /// systemd.
+  /// Returns the factory that creates each attempt's cgroup. It isn't set up until the first call,
+  /// because doing so may require a request to systemd.
   ///
   /// @throws MillraceException IO_ERROR
   synchronized CgroupFactory cgroupFactory() {
@@ -192,7 +200,8 @@ final class SandboxResources implements AutoCloseable {
     return scratch;
   }
 
-  /// Implements [Sandbox#readOnlyFolderParent].
+  /// Implements [Sandbox#readOnlyFolderParent]. Returns the parent of all views, which are the
+  /// read-only folders in which programs see stored files.
   Path viewFolder() {
     try {
       return shown.isPresent()
@@ -204,7 +213,7 @@ final class SandboxResources implements AutoCloseable {
     }
   }
 
-  /// Implements [Sandbox#newEnvironmentFolder].
+  /// Implements [Sandbox#newEnvironmentFolder]. Creates an empty folder in `<shown>-environments`.
   Path newEnvironmentFolder() {
     try {
       return environments.orElseThrow().newFolder();
@@ -214,6 +223,7 @@ final class SandboxResources implements AutoCloseable {
     }
   }
 
+  /// Returns the machine's CPU architecture, or empty if there is no seccomp filter for it.
   Optional<Architecture> architecture() {
     return Architecture.fromJavaName(facts.architecture());
   }
@@ -239,8 +249,8 @@ final class SandboxResources implements AutoCloseable {
     T make(String name, Cgroup cgroup, CleanupSteps cleanup) throws IOException;
   }
 
-  /// Gives an attempt its name and its cgroup, and runs `preparation`. If that fails, everything is
-  /// removed.
+  /// Gives an attempt its name and its cgroup, and runs `preparation`. If that fails, everything
+  /// created for the attempt is removed.
   ///
   /// @throws MillraceException IO_ERROR, and any error from `preparation`
   <T> T prepare(Preparation<T> preparation) {
@@ -265,7 +275,8 @@ final class SandboxResources implements AutoCloseable {
     return made;
   }
 
-  /// Copies the [HostTools], unless an earlier call has.
+  /// Copies the host programs, such as `sh` and `tar`, that Millrace's scripts need inside a
+  /// container image (see [HostTools]). Does nothing if they have already been copied.
   ///
   /// @throws MillraceException SANDBOX_INCOMPLETE
   synchronized void copyHostTools() {

@@ -17,9 +17,10 @@ import java.util.List;
 /// namespaces. Only the system calls in `allowed-calls.txt` are allowed. Each line of that file
 /// gives a call's name, its numbers on x86-64 and AArch64, and its `Rule`.
 ///
-/// A program at that level usually runs with the node's user id. Landlock keeps it from opening the
-/// node's files and memory. This filter blocks the other things that a user may do to their own
-/// files and processes, and all networking.
+/// A program at that level usually runs with the node's user id. Landlock, a Linux access control
+/// feature, keeps it from opening the node's files and memory. This filter blocks the other things
+/// that a user may do to their own files and processes, and all networking. A *relaxed* filter, for
+/// an administrator's own commands, also allows signals and changes to file metadata.
 ///
 /// The filter is a BPF program with one block of instructions for each call. In `filter.jump(test,
 /// operand, ifTrue, ifFalse)`, the last two numbers are how many instructions to skip. Each block
@@ -48,15 +49,16 @@ final class SeccompAllowList {
     PRIORITY,
     /// Allowed for process 0, which means the caller.
     SELF,
-    /// Allowed if the request is `relaxed`, or if Landlock is new enough to keep signals inside the
+    /// Allowed if the filter is relaxed, or if Landlock is new enough to keep signals inside the
     /// sandbox. A signal to all of the user's processes is always denied.
     SIGNAL,
-    /// A call that changes file metadata. Unless the request is `relaxed`, it succeeds without
+    /// A call that changes file metadata. A relaxed filter allows it. Otherwise it succeeds without
     /// effect, so that `tar`, `cp` and `gzip` work.
     METADATA,
-    /// A call that sets file times. It works like [#METADATA], with one exception: unless the
-    /// request is `relaxed`, a call that sets a path's times to the current time fails. Pretending
-    /// to succeed would make callers such as `touch` believe that the file exists.
+    /// A call that sets file times. Like [#METADATA], it is allowed by a relaxed filter, and
+    /// otherwise normally ignored. However, setting a path's times to the current time fails
+    /// instead. Pretending to succeed would make callers such as `touch` believe that the file
+    /// exists.
     TOUCH
   }
 
@@ -91,9 +93,9 @@ final class SeccompAllowList {
   private static final int SOCK_STREAM = 1;
   private static final int SOCK_SEQPACKET = 5;
 
-  /// The allowed `fcntl` commands, which cover duplicating descriptors, flags, locks, pipe sizes
-  /// and file seals. Owners, leases and notifications are left out, because they signal or block
-  /// other processes.
+  /// The allowed `fcntl` commands: duplicating descriptors (0 and 1030), flags (1 to 4), locks (5
+  /// to 7 and 36 to 38), pipe sizes (1031 and 1032) and file seals (1033 and 1034). Owners, leases
+  /// and notifications are left out, because they signal or block other processes.
   private static final int[] FCNTL_COMMANDS = {
     0, 1, 2, 3, 4, 5, 6, 7, 36, 37, 38, 1030, 1031, 1032, 1033, 1034
   };
@@ -112,10 +114,11 @@ final class SeccompAllowList {
 
   /// Returns the compiled filter.
   ///
+  /// @param landlockAbi the version of Landlock that the kernel supports
   /// @param relaxed whether to allow signals and metadata changes, for
   ///   [SandboxRequest.Trust#RELAXED]
-  /// @param keepsTimes whether the program may set the times of open files, for
-  ///   [EnvironmentFolder.Access#UNPACK]
+  /// @param keepsTimes whether the program may set the times of open files. `tar` needs this when
+  ///   it unpacks a software environment ([EnvironmentFolder.Access#UNPACK])
   static byte[] compile(
       Architecture architecture, int landlockAbi, boolean relaxed, boolean keepsTimes) {
     SeccompAllowList list = new SeccompAllowList(architecture, keepsTimes);
@@ -125,14 +128,18 @@ final class SeccompAllowList {
             case X86_64 -> call[1];
             case AARCH64 -> call[2];
           };
+      // `-` means that this architecture doesn't have the call.
       if (!number.equals("-")) {
         list.add(Integer.parseInt(number), Rule.valueOf(call[3]), landlockAbi, relaxed);
       }
     }
+    // Any call that isn't listed fails as if the kernel didn't have it.
     list.filter.add(RETURN, ERRNO | ENOSYS);
     return list.filter.toBytes();
   }
 
+  /// Adds the block for one call. The last two arguments of `addArgumentCheck` are the result if
+  /// the call's argument has one of the listed values, and the result if it doesn't.
   private void add(int call, Rule rule, int landlockAbi, boolean relaxed) {
     switch (rule) {
       case ALLOW -> always(call, ALLOW);
@@ -167,12 +174,16 @@ final class SeccompAllowList {
     filter.add(RETURN, result);
   }
 
-  /// Denies opening a file with access mode 3, which Landlock doesn't check. Also denies `O_TRUNC`
-  /// with read-only access, because early Landlock versions let a reader truncate a file.
+  /// Denies opening a file with the nonstandard access mode 3 (both `O_ACCMODE` bits set), which
+  /// Landlock doesn't check. Also denies `O_TRUNC` with read-only access (mode 0), because early
+  /// Landlock versions let a reader truncate a file.
+  ///
+  /// @param flags which of the call's arguments holds its flags
   private void open(int call, int flags) {
     filter.jump(JUMP_EQUAL, call, 0, 7);
     filter.add(LOAD_WORD, flags);
     filter.add(AND, O_ACCMODE | O_TRUNC);
+    // Each of these three matches jumps to the "deny" instruction.
     filter.jump(JUMP_EQUAL, O_TRUNC, 3, 0);
     filter.jump(JUMP_EQUAL, O_ACCMODE, 2, 0);
     filter.jump(JUMP_EQUAL, O_ACCMODE | O_TRUNC, 1, 0);
@@ -184,6 +195,7 @@ final class SeccompAllowList {
   private void socketPair(int call) {
     filter.jump(JUMP_EQUAL, call, 0, 8);
     filter.add(LOAD_WORD, ARGUMENT_0);
+    // Deny any family but `AF_UNIX`, and then any type but the two allowed ones.
     filter.jump(JUMP_EQUAL, AF_UNIX, 0, 5);
     filter.add(LOAD_WORD, ARGUMENT_1);
     filter.add(AND, SOCK_TYPE_MASK);
@@ -215,6 +227,8 @@ final class SeccompAllowList {
     allowOrDeny();
   }
 
+  /// Ends a block with its two results. Falling through allows the call, and jumping one
+  /// instruction further denies it.
   private void allowOrDeny() {
     filter.add(RETURN, ALLOW);
     filter.add(RETURN, DENIED);

@@ -59,14 +59,19 @@ final class SelfTest {
   /// start a sandbox, so that it reflects the machine's current speed.
   private static final int FORK_STARTS = 5;
 
+  /// The number of processes that the process limit test tries to start.
   private static final int FORKS = 48;
+
   private static final int OUTPUT_BYTES = 256 * 1024;
 
   /// How many times the test checks for a killed process, at intervals of a millisecond.
   private static final int MAX_POLLS = 1_000;
 
+  /// A script that needs 256 MiB, because `tail` keeps that one long line in memory. Here and in
+  /// the next script, `sleep` leaves time for a limit that is enforced by polling to take effect.
   private static final String EAT_MEMORY =
       "{ head -c 256M /dev/zero; sleep 20; } | tail -n 1 > /dev/null";
+
   private static final String FILL_SCRATCH = "head -c 2M /dev/zero > fill; sleep 20";
   private static final String FORK =
       "i=0; while [ $i -lt " + FORKS + " ]; do sleep 9 & i=$((i + 1)); echo forked; done";
@@ -77,9 +82,11 @@ final class SelfTest {
   private static final String BURN_CPU =
       "burn() { i=0; while [ $i -lt 5000 ]; do i=$((i + 1)); done; }; burn & burn; wait";
 
+  /// A script whose child and grandchild move into sessions of their own, to try to survive a kill.
   private static final String ESCAPE_SESSION =
       "setsid sh -c 'setsid sh -c \"echo ready; sleep 60\" & sleep 60' & sleep 60";
 
+  /// A script that leaves empty files behind, which a sandbox must remove before it is reused.
   private static final String LEAVE_FILES = ": > /tmp/.left; : > /out/left; : > /dev/shm/left";
 
   private static final String EXACT_LIMITS = "exact limits";
@@ -114,6 +121,7 @@ final class SelfTest {
   /// @param lacking the missing properties that keep this machine from using namespaces
   SandboxReport run(List<Property> lacking) {
     long startMillis = startMillis();
+    // The CPU test's program starts first, and runs alongside the other tests.
     try (RunningProgram cpuTestProgram = start.start(request(CPU_TEST_LIMITS, BURN_CPU))) {
       List<Property> found = new ArrayList<>(lacking);
       found.addAll(
@@ -172,7 +180,7 @@ final class SelfTest {
               SandboxAdvice.LANDLOCK));
     } else {
       found.add(Property.held(LANDLOCK, describeLandlock(launched.landlockAbi())));
-      found.addAll(probeIsolation(start::start, ""));
+      found.addAll(probeIsolation(start::start, /* firstProcess= */ ""));
     }
     found.add(testPolledScratchLimit());
     return found;
@@ -219,8 +227,8 @@ final class SelfTest {
     return Property.held(IsolationProperty.BUBBLEWRAP.title(), detail);
   }
 
-  /// Measures the time to start and finish a program that does nothing, after a first run has
-  /// loaded everything that it needs.
+  /// Measures the time to start and finish a program that does nothing. It assumes that an earlier
+  /// run, such as that of [#startProblem], has loaded everything that is needed.
   private long startMillis() {
     long begin = resources.clock().nanoTime();
     var _ = run(PROBE_LIMITS, "", "");
@@ -235,7 +243,6 @@ final class SelfTest {
       return Property.missingOptional(
           title, "bubblewrap is older than 0.5", SandboxAdvice.NO_REUSE);
     }
-    // On success, the two flags say that the property holds, and that it is optional.
     return CompletableFuture.supplyAsync(
             () -> reuseProblem(bubblewrap), Thread.ofPlatform().daemon()::start)
         .join()
@@ -243,10 +250,10 @@ final class SelfTest {
         .orElse(
             new Property(
                 title,
-                true,
-                false,
+                /* holds= */ true,
+                /* needed= */ false,
                 "repeat these tests after another run in the same sandbox, and look for its files",
-                ""));
+                /* remedy= */ ""));
   }
 
   private Optional<String> reuseProblem(BubblewrapStarter bubblewrap) {
@@ -292,6 +299,7 @@ final class SelfTest {
             "millrace-host",
             ".txt",
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-r--r--")));
+    // This stands for a file sent along with a job, which a program may see but not change.
     Path shipped = resources.attemptFile("self-test", "");
     // The outside process waits for input forever, and has this unique word on its command line.
     // With namespaces, the script searches for the word. Without them, it gets the process id.
@@ -314,13 +322,14 @@ final class SelfTest {
               Map.of(),
               List.of(new ReadOnlyFile(shipped, ReadOnlyFile.FOLDER + "shipped", false)),
               PROBE_LIMITS,
-              false,
+              /* unsandboxed= */ false,
               List.of(),
               Optional.empty());
       Outcome outcome = finish(starter.apply(request), probeInput);
       SelfTestOutput testOutput = SelfTestOutput.parse(outcome.output());
-      // The script also tests every property that has a self-test key. The exception is a scratch
-      // limit that is enforced by polling, which `testPolledScratchLimit` tests instead.
+      // Read the script's verdict on the environment variables, and on each property that has a
+      // `selfTestKey()`, which is its name in the script's output. The exception is a scratch limit
+      // that is enforced by polling, which `testPolledScratchLimit` tests instead.
       for (IsolationProperty isolationProperty : IsolationProperty.values()) {
         if (isolationProperty == IsolationProperty.ENVIRONMENT) {
           found.add(testOutput.environment(outcome.end()));
@@ -344,6 +353,8 @@ final class SelfTest {
     if (!(start instanceof BubblewrapStarter bubblewrap)) {
       return List.of("sh", "-c", functions + StartScript.resource("look-restricted.sh"));
     }
+    // `look` is the script's name (`$0`). Its arguments are the scratch size (0 if bubblewrap can't
+    // limit it), the memory size, and the extra paths that are meant to be visible.
     return Stream.concat(
             Stream.of(
                 "sh",
@@ -368,9 +379,11 @@ final class SelfTest {
             outcome.end());
   }
 
-  /// Tests that a program can't exceed its process limit. With namespaces, bubblewrap's own
-  /// processes use up the extra `SANDBOX_PROCESSES` that each cgroup allows. Without namespaces,
-  /// the program can use those too.
+  /// Tests that a program can't exceed its process limit.
+  ///
+  /// A cgroup's limit is `SANDBOX_PROCESSES` higher than the program's, to leave room for
+  /// bubblewrap's own processes. Without namespaces there is no bubblewrap, so the program may
+  /// start that many more.
   ///
   /// @param startMillis how long it currently takes to set up a sandbox
   private Property testProcessLimit(long startMillis) {
@@ -468,7 +481,13 @@ final class SelfTest {
   private static SandboxRequest request(SandboxLimits limits, String script) {
     List<String> command = List.of("sh", "-c", "exec 2>&1\n" + script);
     return new SandboxRequest(
-        command, Map.of(), List.of(), limits, false, List.of(), Optional.empty());
+        command,
+        Map.of(),
+        List.of(),
+        limits,
+        /* unsandboxed= */ false,
+        List.of(),
+        Optional.empty());
   }
 
   private Outcome run(SandboxLimits limits, String script, String input) {

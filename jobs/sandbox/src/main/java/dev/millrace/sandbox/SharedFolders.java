@@ -13,8 +13,8 @@ import java.util.stream.Stream;
 public final class SharedFolders {
   public static final SharedFolders NONE = new SharedFolders(List.of(), List.of());
 
-  /// Folders that can't be shared, because the sandbox has its own or because they lead to the
-  /// machine's processes and services.
+  /// A shared folder must neither contain nor be inside one of these. Some of them give access to
+  /// the host's processes and services, and the sandbox uses the others for a job's own files.
   private static final List<Path> FORBIDDEN_FOLDERS =
       Stream.of("/proc", "/sys", "/dev", "/run", "/program", "/input", "/with", "/out", "/tmp/out")
           .map(Path::of)
@@ -61,7 +61,7 @@ public final class SharedFolders {
       }
       Path real = folder.toRealPath();
       // Refuse `/` and `/etc`, which contain `/etc/passwd`, and any folder that contains or is
-      // inside one of `NEVER_WITHIN`, before or after following links.
+      // inside one of `FORBIDDEN_FOLDERS`, before or after following links.
       if (ACCOUNTS.startsWith(real)
           || FORBIDDEN_FOLDERS.stream()
               .anyMatch(protectedPath ->
@@ -82,15 +82,15 @@ public final class SharedFolders {
     }
   }
 
-  /// Returns one of the node's secret paths if it lies inside a system folder such as `/usr`, which
-  /// every program can read.
+  /// Returns a secret path that programs could read even if no folders were shared, because it lies
+  /// inside a system folder such as `/usr`. Returns empty if there is none.
   Optional<Path> exposedSecret() {
     return secretPaths.stream()
         .filter(protectedPath -> {
           try {
-            return HostView.isVisible(protectedPath.toRealPath(), List.of());
+            return HostView.isVisible(protectedPath.toRealPath(), /* shared= */ List.of());
           } catch (IOException _) {
-            return HostView.isVisible(protectedPath, List.of());
+            return HostView.isVisible(protectedPath, /* shared= */ List.of());
           }
         })
         .findFirst();
@@ -100,7 +100,8 @@ public final class SharedFolders {
     return one.startsWith(other) || other.startsWith(one);
   }
 
-  /// Returns the path of a tool that is installed on this machine but hidden from programs.
+  /// Returns the path of a tool that is installed on this machine but hidden from programs, for a
+  /// hint to the user. If the tool is a visible link to a hidden file, that file is returned.
   ///
   /// @param tool a name, or an absolute path
   Optional<Path> findHiddenTool(String tool) {

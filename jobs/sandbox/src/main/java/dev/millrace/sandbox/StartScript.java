@@ -23,9 +23,9 @@ import java.util.stream.Stream;
 ///
 /// If the program is to run in a sandbox, the shell waits for a line on its standard input after
 /// joining the cgroups. The node writes a second script, the *orders* file, and then sends that
-/// line. The shell runs the orders, which set the kernel's per-process limits, open bubblewrap's
-/// files on their descriptors, and execute the command. An existing limit that is tighter stays in
-/// force. If the node dies first, the line never arrives and the shell exits.
+/// line. The shell runs the orders, which open the files that bubblewrap (the sandboxing tool)
+/// needs, set the kernel's per-process limits, and execute the command. An existing limit that is
+/// tighter stays in force. If the node dies before sending the line, the shell exits.
 final class StartScript {
   /// Turns off core dumps and joins the cgroups. The first argument is the number of cgroups, and
   /// their process files follow. Writing 0 to such a file moves the writer into that cgroup. In all
@@ -51,9 +51,12 @@ final class StartScript {
 
   /// A script that waits until the seccomp filter applies to the sandbox's first process.
   /// bubblewrap starts the program first, and only then closes its setup files and applies the
-  /// filter to itself. Until then, a program could take control of that unfiltered process. If a
-  /// test omits the filter or the namespace, there is nothing to wait for: the shell itself is then
-  /// unfiltered, or its parent isn't process 1. `Seccomp: 2` means that a process has a filter.
+  /// filter to itself. Until then, a program could take control of that unfiltered process.
+  ///
+  /// `filtered PID` succeeds if the process has a filter, which its status shows as `Seccomp: 2`.
+  /// The loop normally ends with `filtered 1`. Its other two conditions are for tests: without a
+  /// PID namespace, the shell's parent isn't process 1, and without a filter, the shell itself is
+  /// unfiltered. There is then nothing to wait for.
   private static final String GATE =
       """
       filtered() {
@@ -91,6 +94,7 @@ final class StartScript {
   /// fallback for a sandbox that is no longer being watched.
   private static final long SPARE_SECONDS = 60;
 
+  /// The file descriptor of the first extra input, which follows the three standard streams.
   private static final int FIRST_INPUT = 3;
 
   private StartScript() {}
@@ -152,18 +156,20 @@ final class StartScript {
         "");
   }
 
-  /// Returns the `ulimit` commands for open files, file size and CPU time. A request whose
-  /// container image doesn't use the default layout is a workflow step.
+  /// Returns the `ulimit` commands for open files, file size and CPU time.
   private static String processLimits(SandboxRequest request) {
     SandboxLimits limits = request.limits();
     long blocks = (request.maxFileBytes() + FILE_SPARE_BYTES) / BLOCK_BYTES;
     double cpuMillis = limits.timeMillis() * Math.max(1, limits.cores());
     long seconds = TimeUnit.MILLISECONDS.toSeconds((long) cpuMillis) + SPARE_SECONDS;
+    // A workflow step (a container that an engine such as Nextflow starts) is recognized by having
+    // its own mounts or working folder instead of the default layout.
     boolean step = request.image().filter(image -> !image.usesDefaultLayout()).isPresent();
     return "{ %s; ulimit -f %s; ulimit -t %s; } 2> /dev/null"
         .formatted(step ? OPEN_FILES_OF_STEPS : OPEN_FILES, blocks, seconds);
   }
 
+  /// Returns an `export` command for the variables, or the no-op `:` if there are none.
   private static String export(Map<String, String> environment) {
     return (environment.isEmpty() ? ":" : "export ")
         + quoted(
@@ -171,13 +177,17 @@ final class StartScript {
   }
 
   /// Returns the line that tells `init.sh`, the first process of a reusable sandbox, to run one
-  /// program. It calls the functions `begin`, `run` and `finish`, which `init.sh` defines.
+  /// program. It has the form `begin; (PROLOGUE; run COMMAND); finish $? WRAPPER_ARGUMENTS`, where
+  /// the prologue sets the program's variables. `init.sh` defines the three functions: `begin`
+  /// opens the run's standard error, `run` executes the program, and `finish` removes the run's
+  /// files and prints its status.
   static String reusableRunCommand(SandboxRequest request, Optional<CommandWrapper> wrapper) {
     String prologue = export(BwrapOptions.environment(request));
     List<String> command = request.command();
-    // In a container image, the default prologue exports the program's variables under neutral
-    // names (see `ImageStart`). That is needed only if a supervisor, a host tool, runs the program.
-    // Without one, the program is executed directly, so its variables get their real names.
+    // A program in a container image may be started by a *supervisor*, a tool from the host that
+    // must not see the program's variables. For an image, the prologue above therefore exports them
+    // under substitute names (see `ImageStart`). Without a supervisor, the program is executed
+    // directly, so the prologue is replaced by one that uses the real names.
     if (request.image().filter(image -> image.supervisor().isEmpty()).isPresent()) {
       prologue = ImageStart.RESET_ENVIRONMENT_SCRIPT + "; " + export(request.environment());
     } else if (request.image().isPresent()) {
@@ -216,6 +226,8 @@ final class StartScript {
     return words;
   }
 
+  /// Returns the command line `SHELL -c SCRIPT NAME COUNT FILES...`, which is what [#JOIN] expects.
+  /// `name` becomes the script's `$0`. The caller appends any further arguments.
   private static List<String> joinCommand(
       Path shell, String script, String name, List<Path> cgroupJoinFiles) {
     List<String> words = new ArrayList<>(List.of(shell.toString(), "-c", script, name));

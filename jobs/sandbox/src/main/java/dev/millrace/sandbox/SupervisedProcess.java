@@ -38,11 +38,12 @@ final class SupervisedProcess implements RunningProgram {
   /// The shortest time between two checks of the limits.
   private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
-  /// How many times to check for killed processes. A process that is in a system call finishes the
-  /// call before it dies.
+  /// How many times to check whether killed processes are gone, or to try to remove their cgroup.
+  /// One check isn't enough, because a process that is in a system call finishes it before dying.
   private static final int MAX_KILL_CHECKS = 2_000;
 
-  /// The first pause when polling for processes to die or appear. It doubles up to the next value.
+  /// The first sleep when polling for processes to die or appear. It doubles up to
+  /// `MAX_PAUSE_NANOS`.
   private static final long MIN_PAUSE_NANOS = TimeUnit.MICROSECONDS.toNanos(100);
 
   private static final long MAX_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
@@ -85,10 +86,12 @@ final class SupervisedProcess implements RunningProgram {
   @GuardedBy("this")
   private long resumedNanos;
 
-  /// The running time that had counted against the time limit when the program was last paused.
+  /// The running time before `resumedNanos` that counts against the time limit. While the program
+  /// is paused, this includes all its running time up to the pause.
   @GuardedBy("this")
   private long usedNanos;
 
+  /// The time limit in force, which is the configured one unless `restartTimeLimit` replaced it.
   @GuardedBy("this")
   private long limitMillis;
 
@@ -100,6 +103,7 @@ final class SupervisedProcess implements RunningProgram {
   @GuardedBy("this")
   private long memoryPeakBytes;
 
+  /// The number of scheduling periods in which the kernel held the program to its CPU limit.
   @GuardedBy("this")
   private long throttledPeriods;
 
@@ -181,6 +185,7 @@ final class SupervisedProcess implements RunningProgram {
 
   private SandboxEnd collectOutcome() {
     boolean ran = parts.programStarted().getAsBoolean();
+    // If the program never ran, anything on stderr comes from the failed attempt to start it.
     String startupError = ran ? "" : stderr.head();
     boolean outOfMemory = parts.cgroup().ranOutOfMemory();
     reachedProcessLimit = parts.cgroup().reachedProcessLimit();
@@ -229,6 +234,8 @@ final class SupervisedProcess implements RunningProgram {
   @Override
   public SandboxEnd await() {
     SandboxEnd how = await(end);
+    // If the machine failed to read or write the program's `/tmp`, report that failure instead of
+    // how the program ended.
     Optional<MillraceException> failure = parts.scratch().flatMap(folder -> folder.failure().get());
     if (failure.isPresent()) {
       throw failure.get();
@@ -278,8 +285,9 @@ final class SupervisedProcess implements RunningProgram {
     Thread.ofVirtual().name("sandbox-grace").start(() -> killAfter(signalled));
   }
 
-  /// Kills the program after the grace period that follows SIGTERM. The period is measured by
-  /// counting sleeps, so that it ends regardless of clock changes.
+  /// Kills what is left of the program once the signalled processes have exited, or the grace
+  /// period after SIGTERM is over. The period is measured by counting sleeps, so that it ends
+  /// regardless of clock changes.
   private void killAfter(Termination signalled) {
     try {
       for (long left = Termination.GRACE.toNanos();
@@ -360,8 +368,8 @@ final class SupervisedProcess implements RunningProgram {
     return hasEnded ? throttledPeriods : parts.cgroup().throttledPeriods();
   }
 
-  /// The program's processes as the host sees them, limited to those that are still its
-  /// descendants.
+  /// Returns the outermost process and its descendants, as the host sees them. Unlike [#members],
+  /// this misses orphans that have left the process tree.
   Set<ProcessHandle> processes() {
     Set<ProcessHandle> all = new HashSet<>(parts.process().descendants().toList());
     all.add(parts.process().toHandle());
@@ -378,8 +386,9 @@ final class SupervisedProcess implements RunningProgram {
         .orElseThrow(() -> new IOException("its first process is gone"));
   }
 
-  /// Waits until bubblewrap has created the namespaces and mapped the user, and returns the `/proc`
-  /// folder of the first process inside the sandbox. Returns empty if the sandbox ends first.
+  /// Waits until bubblewrap (the tool that builds the sandbox) has created the namespaces and
+  /// mapped the user, and returns the `/proc` folder of the first process inside the sandbox.
+  /// Returns empty if the sandbox ends first.
   Optional<Path> awaitNamespaces() {
     for (long pause = MIN_PAUSE_NANOS;
         !end.isDone();
@@ -394,13 +403,18 @@ final class SupervisedProcess implements RunningProgram {
     return Optional.empty();
   }
 
+  /// Waits until a shell command's background processes have exited or are idle, and returns the
+  /// names of the idle ones, which are killed.
+  ///
+  /// @param outputWaits whether the caller is currently holding up the program's standard output
   @Override
   public List<String> awaitBackground(BooleanSupplier outputWaits) {
     return new BackgroundProcesses(this, end::isDone, outputWaits).await();
   }
 
   /// Returns all of the program's processes, including orphans. For an unsandboxed program without
-  /// a cgroup, they can only be identified by their session.
+  /// a cgroup, they are identified by having the outermost process as their parent or as the leader
+  /// of their Unix session.
   synchronized List<ProcessStat> members() {
     if (hasEnded) {
       return List.of();
@@ -446,6 +460,7 @@ final class SupervisedProcess implements RunningProgram {
       closed = true;
     }
     kill();
+    // Wait for the watching thread to finish, and ignore whether it failed.
     end.handle((_, _) -> null).join();
     List.<Closeable>of(stdin(), stdout(), stderr()).forEach(CleanupSteps::closeQuietly);
     parts.cleanUp().run();

@@ -36,8 +36,9 @@ final class WarmShells implements AutoCloseable {
   @GuardedBy("this")
   private boolean closed;
 
-  /// @param maxWaiting the number of shells that may wait at the same time; one for every two slots
-  ///   is enough
+  /// @param shell the shell's executable
+  /// @param maxWaiting the number of shells that may wait at the same time. One shell is enough for
+  ///   every two programs that the worker can run at once
   WarmShells(SandboxResources resources, Path shell, int maxWaiting) {
     this.resources = resources;
     this.shell = shell;
@@ -48,7 +49,11 @@ final class WarmShells implements AutoCloseable {
   ///
   /// @param cleanup stops the shell, and releases everything that belongs to it
   record Shell(Process process, Cgroup cgroup, StartScript.Files files, CleanupSteps cleanup) {
-    /// Makes the shell execute `command` with the limits of `request`.
+    /// Makes the shell execute `command` with the limits of `request`. It writes the script that
+    /// the shell is to run (its *orders*), and then sends the line for which the shell is waiting.
+    ///
+    /// @param options the options for bubblewrap, the sandboxing tool that `command` starts
+    /// @param inputs further files, which the command receives as open file descriptors
     void execute(SandboxRequest request, byte[] options, List<Path> inputs, List<String> command)
         throws IOException {
       cgroup.limit(request.limits());
@@ -63,7 +68,8 @@ final class WarmShells implements AutoCloseable {
     return shell;
   }
 
-  /// Returns a shell, and starts another one for the next attempt.
+  /// Returns a waiting shell, or starts one if none is ready. The pool is refilled in the
+  /// background.
   Shell take() {
     Shell taken = poll();
     startRefill();
@@ -121,7 +127,7 @@ final class WarmShells implements AutoCloseable {
         add(startShell());
       }
     } catch (RuntimeException e) {
-      // The next attempt starts its own shell, and reports what is wrong.
+      // The next call to `take` starts its own shell, and reports what is wrong.
       LOG.warn("event=no-warm-shell reason=\"{}\"", e.getMessage());
       stopFilling();
     }
@@ -142,6 +148,7 @@ final class WarmShells implements AutoCloseable {
     ready.add(shell);
   }
 
+  /// Waits until the background thread has stopped refilling the pool.
   private synchronized void awaitRefillEnd() throws InterruptedException {
     while (filling) {
       wait();

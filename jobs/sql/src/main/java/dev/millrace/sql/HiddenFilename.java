@@ -9,8 +9,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
 
-/// Rewrites a statement so that `*` leaves out the `filename` column of stored tables. DuckDB's
-/// readers hide that column, but a view can't. Each instance rewrites one statement.
+/// Rewrites an SQL statement so that `*` leaves out the `filename` column of stored tables, which
+/// gives each row's source file. DuckDB's own file readers hide that column from `*`, but a stored
+/// table is a view, and a view can't hide a column. Each instance rewrites one statement.
 ///
 /// For example, if `visits` is a stored table, the first statement becomes the second:
 ///
@@ -112,12 +113,14 @@ final class HiddenFilename {
   }
 
   /// Whether the `*` at a token index selects columns, rather than being a multiplication or part
-  /// of `count(*)`. In `*columns(…)`, it only unpacks the columns that follow.
+  /// of `count(*)`. The star in `columns(*)` does select columns. The one in `*columns(…)` doesn't:
+  /// it is DuckDB's operator that unpacks a list of columns.
   private boolean isStar(int at) {
     return switch (keyword(at - 1)) {
       case "select", "distinct", "all", ",", "." -> !keyword(at + 1).equals("columns");
       case "(" -> keyword(at - 2).equals("columns");
-      // A star can follow DISTINCT ON (…), but after other brackets it is a multiplication.
+      // Compare `DISTINCT ON (a) * FROM t` with `(a + b) * c`. It is a multiplication unless the
+      // next token can't be an operand.
       case ")" -> at + 1 == tokens.size() || keyword(at + 1).matches("from|,|exclude|rename|\\)");
       default -> false;
     };
@@ -137,6 +140,7 @@ final class HiddenFilename {
     return tokens.get(hasAlias ? next : table).value();
   }
 
+  /// Records the insertions for one SELECT, once all of it has been scanned.
   private void rewriteBlock(Block block) {
     if (block.aliases.isEmpty() || block.fromTokenIndex < 0) {
       return;
@@ -198,6 +202,8 @@ final class HiddenFilename {
         .collect(joining(", "));
   }
 
+  /// Returns the word or symbol at a token index. It is empty for a quoted token, and for an index
+  /// outside the statement.
   private String keyword(int at) {
     return at >= 0 && at < tokens.size() ? tokens.get(at).keyword() : "";
   }

@@ -16,7 +16,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// A SQL query together with all the options that affect its result.
+/// A SQL query together with all the options that affect its result. A query runs as a job whose
+/// program is the built-in program (*instruction*) `sql`. This record converts between a query and
+/// that program's arguments, and builds the job request.
 ///
 /// @param answers the user's `--answer` options, which say how to read files that can be read in
 ///   more than one way, such as `decimal=comma`
@@ -35,14 +37,14 @@ public record Query(
   /// program.
   public static final String SPREADSHEET = "spreadsheet";
 
-  /// The default limits of a query. They are the same as for a shell command, plus scratch space on
-  /// disk for sorts, joins and large results.
+  /// The default limits of a query. They are the same as for a shell command, except for 8 GiB of
+  /// scratch space on disk for sorts, joins and large results.
   public static final TaskLimits DEFAULT_LIMITS =
       new TaskLimits(
           TaskLimits.USUAL.memoryBytes(),
           TaskLimits.USUAL.processes(),
           TaskLimits.USUAL.milliCores(),
-          8 * ByteUnits.GIB,
+          /* scratchBytes= */ 8 * ByteUnits.GIB,
           TaskLimits.USUAL.outputBytes(),
           TaskLimits.USUAL.timeMillis());
 
@@ -83,6 +85,7 @@ public record Query(
         .filter(query -> query.program().equals(program));
   }
 
+  /// Returns the value of each occurrence of `option`, which includes its `=`, as in `--answer=`.
   private static List<String> values(List<String> arguments, String option) {
     return arguments.stream()
         .filter(word -> word.startsWith(option))
@@ -90,6 +93,7 @@ public record Query(
         .toList();
   }
 
+  /// Encodes this query as the arguments of the `sql` program. [#of] is the inverse.
   public Program program() {
     List<String> arguments =
         new ArrayList<>(List.of("--query=" + sql, "--format=" + format.word()));
@@ -102,6 +106,8 @@ public record Query(
   /// Builds the job request for this query. Its inputs are the stored files that the query refers
   /// to.
   ///
+  /// @param output where to store the result, if the user chose a destination
+  /// @param reuse whether the result of an identical earlier job may be returned
   /// @throws MillraceException INVALID_ARGUMENT
   public JobRequest request(
       Optional<ObjectRef> output, JobOptions options, JobRequest.Reuse reuse) {
@@ -119,9 +125,12 @@ public record Query(
       JobOptions options,
       JobRequest.Reuse reuse) {
     List<ObjectRef> inputs = new ArrayList<>(uploads.values());
+    // Each input has a label, which is the name under which the query finds it.
     List<String> labels = new ArrayList<>(uploads.keySet());
     List<PrefixInput> prefixes = new ArrayList<>();
     for (StoredName name : text().fileNames().stream().filter(it -> !it.local()).toList()) {
+      // The name `{}` stands for inputs that are given separately from the query. Here, the query
+      // itself must name all of its inputs.
       if (name.isInputsPlaceholder()) {
         throw QueryText.invalid(
             "'{}' stands for the files of a rule or of 'millrace run'",
@@ -136,18 +145,19 @@ public record Query(
             "choose another output");
       }
       // A single file is listed as an input. A folder or a pattern is sent as a key prefix, which
-      // is expanded into files when the job is accepted.
+      // is expanded into files when the job is accepted. Those files are inserted after the inputs
+      // listed so far. For a pattern, only the keys that match its wildcards are kept.
       if (keys.single()) {
         inputs.add(ObjectRef.current(name.bucket(), new ObjectKey(keys.name())));
         labels.add(name.text());
       } else {
         prefixes.add(
             new PrefixInput(
-                inputs.size(),
+                /* before= */ inputs.size(),
                 name.bucket(),
                 keys.prefix(),
                 name.labelPrefix(),
-                Optional.of(keys).filter(KeySelection::wildcards)));
+                /* only= */ Optional.of(keys).filter(KeySelection::wildcards)));
       }
     }
     return new JobRequest(

@@ -15,8 +15,14 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// Analyses the text of a query without running the engine. It finds the query's statements, the
-/// files that it refers to, and whether its result can be reused. Immutable.
+/// Analyses the text of an SQL query without running the engine (DuckDB). It finds the query's
+/// statements, the files that it refers to, and whether its result can be reused. Immutable.
+///
+/// A query runs as a job, whose inputs are the files that are found here. It can refer to a stored
+/// file as `'mr://lab/a.csv'`, or to a file on the client by a *local path* such as `'data/a.csv'`,
+/// which the client uploads. The placeholder `'{}'` stands for all inputs of the job. A name is
+/// used either in place of a table ([#tables]), or as a *raw file* that is passed to one of
+/// DuckDB's own reader functions, as in `read_parquet('mr://lab/a.parquet')` ([#rawFiles]).
 ///
 /// Permission checks do not rely on this analysis. A file that it misses does not become an input
 /// of the job, so the engine can't access it.
@@ -24,19 +30,28 @@ public final class QueryText {
   /// The maximum length of a query, in characters.
   public static final int MAX_CHARS = 1 << 18;
 
+  /// The tokens with which the last statement, which produces the result, may begin.
   private static final Set<String> RESULT_KEYWORDS =
       words("select from with values table describe desc show summarize pivot unpivot explain (");
+
+  /// The keywords with which any earlier statement may begin.
   private static final Set<String> SETUP_KEYWORDS =
       words("create insert update delete alter drop set");
+
+  /// The keywords that a table can directly follow.
   private static final Set<String> BEFORE_TABLE =
       words("from join table describe desc show summarize pivot unpivot");
+
+  /// The keywords that end the list of tables in a FROM clause.
   private static final Set<String> AFTER_TABLES =
       words("select where group having order limit qualify window values");
 
   /// Functions in which FROM isn't followed by a table, as in `extract(year FROM day)`.
   private static final Set<String> CALLS_WITH_FROM = words("extract trim substring overlay");
 
+  /// The names of DuckDB's reader functions, whose first argument is a file name or a list of them.
   private static final Pattern READER = Pattern.compile("read_\\w+|parquet_\\w+|sniff_csv|glob");
+
   private static final Set<String> CSV_READERS = words("read_csv read_csv_auto");
   private static final Set<String> PARQUET_READERS = words("read_parquet parquet_scan");
 
@@ -47,6 +62,7 @@ public final class QueryText {
           "random|setseed|uuid(?:v\\d)?|gen_random_uuid|now|today|age|ago|transaction_timestamp|txid_current|nextval|currval|reservoir_quantile"
               + "|setval|sleep_ms|stats|vector_type|write_log|get_block_size|query|json_execute_serialized_sql|(?:get_)?current_\\w+|(?:duckdb|pragma|pg)_\\w+");
 
+  /// Words that make a result unrepeatable even when no bracket follows, such as `current_date`.
   private static final Pattern VOLATILE_WORD =
       Pattern.compile(
           "current_(?:date|time|timestamp)|localtime(?:stamp)?|tablesample|(?:duckdb|pragma)_\\w+|pg_settings");
@@ -70,8 +86,10 @@ public final class QueryText {
       this.listsTables = listsTables;
     }
 
+    /// Returns the scope for a `[` in this scope. It keeps the function and the argument position,
+    /// so that both names in `read_csv(['a.csv', 'b.csv'])` count as the reader's first argument.
     Scope innerList() {
-      var inner = new Scope(function, false);
+      var inner = new Scope(function, /* listsTables= */ false);
       inner.firstArgument = firstArgument;
       inner.list = true;
       return inner;
@@ -109,7 +127,7 @@ public final class QueryText {
     List<List<Token>> all = splitStatements(query);
     for (int i = 0; i < all.size(); i++) {
       List<Token> tokens = all.get(i);
-      requireKind(tokens.getFirst(), i == all.size() - 1);
+      requireKind(tokens.getFirst(), /* last= */ i == all.size() - 1);
       tableTokens.add(new HashSet<>());
       statements.add(scan(withoutPlainReaders(sql, tokens)));
       explains = tokens.getFirst().is("explain");
@@ -127,8 +145,8 @@ public final class QueryText {
     return List.copyOf(statements);
   }
 
-  /// Returns the statements, rewritten so that `*` excludes the `filename` column of the given
-  /// tables.
+  /// Returns the statements, rewritten so that `*` excludes the `filename` column of the tables in
+  /// `names`. Millrace adds that column, which gives each row's source file, if a query uses it.
   public List<String> statementsHidingFilename(Set<String> names) {
     return IntStream.range(0, statements.size())
         .mapToObj(i -> HiddenFilename.rewrite(statements.get(i), tableTokens.get(i), names))
@@ -156,7 +174,8 @@ public final class QueryText {
   }
 
   /// Returns the query with the local path `name` replaced wherever it refers to files. Ordinary
-  /// string literals with the same text are left unchanged.
+  /// string literals with the same text are left unchanged: in `FROM 'a.csv' WHERE x = 'a.csv'`,
+  /// only the first is replaced.
   ///
   /// To test one occurrence, this method replaces it with a made-up probe path and analyses the
   /// resulting query. If the probe appears among that query's file names, the occurrence refers to
@@ -184,11 +203,13 @@ public final class QueryText {
     return repeatable;
   }
 
+  /// Whether the query has the name `filename` anywhere outside a string literal.
   public boolean mentionsFilename() {
     return mentionsFilename;
   }
 
-  /// Whether the query calls DuckDB's CSV reader with options.
+  /// Whether the query passes a file to DuckDB's own CSV reader, because it calls `read_csv` with
+  /// options or a list. Other calls are removed by [#withoutPlainReaders].
   public boolean readsRawCsv() {
     return readsRawCsv;
   }
@@ -208,6 +229,10 @@ public final class QueryText {
     return all;
   }
 
+  /// Checks that a statement is of a kind that is allowed at its position in the query.
+  ///
+  /// @param first the statement's first token
+  /// @param last whether this is the query's last statement
   private static void requireKind(Token first, boolean last) {
     if (!(last ? RESULT_KEYWORDS : SETUP_KEYWORDS).contains(first.keyword())) {
       String start = "begins with '" + Text.printable(first.value()) + "'";
@@ -219,11 +244,17 @@ public final class QueryText {
     }
   }
 
-  /// Replaces a `read_csv('mr://…')` call that has no options with the file name alone, so that
-  /// Millrace determines the CSV dialect instead of letting DuckDB guess it.
+  /// Returns the text of one statement, in which each `read_csv('a.csv')` call without options is
+  /// replaced by just `'a.csv'`. Millrace then determines the CSV dialect, instead of letting
+  /// DuckDB guess it.
+  ///
+  /// @param sql the whole query
+  /// @param tokens the statement's tokens
   private String withoutPlainReaders(String sql, List<Token> tokens) {
     var text = new StringBuilder();
+    // The offset in `sql` up to which the statement has been written to `text`.
     int copied = tokens.getFirst().start();
+    // Look for four consecutive tokens: the function, `(`, a file name and `)`.
     for (int i = 0; i + 3 < tokens.size(); i++) {
       Token name = tokens.get(i + 2);
       if (CSV_READERS.contains(tokens.get(i).name())
@@ -245,14 +276,16 @@ public final class QueryText {
   private String scan(String sql) {
     Map<Token, String> copies = new LinkedHashMap<>();
     List<Token> tokens = Token.split(sql);
-    Deque<Scope> scopes = new ArrayDeque<>(List.of(new Scope("", false)));
+    Deque<Scope> scopes =
+        new ArrayDeque<>(List.of(new Scope(/* function= */ "", /* listsTables= */ false)));
+    // Whether the previous token put the current one in a table's place.
     boolean tableFollows = false;
     String previousName = "";
     for (int i = 0; i < tokens.size() && !scopes.isEmpty(); i++) {
       Token token = tokens.get(i);
       Scope scope = scopes.element();
-      // An `mr://` name is recognized anywhere. A local path is recognized only in place of a
-      // table, or in the first argument of a reader function, and `'{}'` only in place of a table.
+      // The first branch takes any `mr://` name, and also a local path or `'{}'` in a table's
+      // place. The second takes a local path in the first argument of a reader function.
       if (token.value().startsWith(StoredName.SCHEME)
           || (tableFollows && localPaths.isLocalPath(token))
           || (tableFollows && sql.startsWith("'" + StoredName.INPUTS + "'", token.start()))) {
@@ -264,7 +297,7 @@ public final class QueryText {
           && READER.matcher(scope.function).matches()
           && isWholeArgument(tokens, i)
           && localPaths.isLocalPath(token)) {
-        addName(token.value(), false, scope);
+        addName(token.value(), /* asTable= */ false, scope);
         copies.put(token, SqlQuotes.string(StoredName.enginePath(token.value())));
       }
       inspectToken(previousName, token);
@@ -273,6 +306,8 @@ public final class QueryText {
           BEFORE_TABLE.contains(token.keyword())
               && !previousName.equals("distinct")
               && !CALLS_WITH_FROM.contains(scope.function);
+      // Update the scopes. A comma ends the first argument, unless it is inside a list. A FROM
+      // starts a list of tables, and a keyword such as WHERE ends it.
       switch (token.keyword()) {
         case "(" -> scopes.push(new Scope(previousName, tableFollows));
         case "[" -> scopes.push(scope.innerList());
@@ -281,8 +316,8 @@ public final class QueryText {
         case "from" -> scope.listsTables |= beforeTable;
         default -> scope.listsTables &= !AFTER_TABLES.contains(token.keyword());
       }
-      // The next token is in a table's place after a word such as FROM or JOIN, after an opening
-      // bracket in such a place, and after the comma or alias in `FROM a, b` or `FROM v: b`.
+      // Decide whether the next token is in a table's place. That is true of `t` in `FROM t` or
+      // `JOIN t`, in `FROM (t JOIN u)`, in `FROM a, t`, and in DuckDB's `FROM alias: t`.
       tableFollows =
           beforeTable
               || (token.is("(") && tableFollows)
@@ -295,12 +330,16 @@ public final class QueryText {
     return Token.replace(sql, copies);
   }
 
+  /// Whether the token at index `at` is an entire argument or list element, with a bracket or comma
+  /// on each side. It isn't if it is part of an expression, such as `'data/' || name`.
   private static boolean isWholeArgument(List<Token> tokens, int at) {
     return tokens.get(at - 1).keyword().matches("[(\\[,]")
         && at + 1 < tokens.size()
         && tokens.get(at + 1).keyword().matches("[)\\],]");
   }
 
+  /// Records a file name as a table if `asTable` is true, or else as a raw file if it is inside a
+  /// call to a reader function. Anywhere else, it is an ordinary string and is ignored.
   private void addName(String name, boolean asTable, Scope scope) {
     if (asTable) {
       tables.add(StoredName.parse(name));

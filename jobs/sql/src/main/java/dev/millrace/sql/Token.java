@@ -8,20 +8,26 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// A token of DuckDB's SQL.
+/// A token of DuckDB's SQL, and the tokenizer that splits a query into tokens ([#split]).
 ///
 /// @param value a word in lower case, a quoted text without its quotes, or one other character
 /// @param end the offset just after the token
 record Token(Kind kind, String value, int start, int end) {
   enum Kind {
+    /// An unquoted keyword or name, or a run of digits.
     WORD,
+    /// A string literal, such as `'text'`.
     STRING,
+    /// A name in double quotes.
     IDENTIFIER,
+    /// Any other single character.
     SYMBOL
   }
 
   private static final Pattern WORD = Pattern.compile("[\\p{L}\\p{N}_][\\p{L}\\p{N}_$]*");
   private static final Pattern DOLLAR_QUOTE = Pattern.compile("\\$(?:[A-Za-z_]\\w*)?\\$");
+
+  /// Matches white space or a `--` comment.
   private static final Pattern SPACE = Pattern.compile("[\\s\\p{Z}\\uFEFF]+|--[^\\r\\n]*");
 
   /// Whether the token is this keyword or symbol.
@@ -64,6 +70,7 @@ record Token(Kind kind, String value, int start, int end) {
   /// @param replacements the new text for each token, which must iterate in the order in which the
   ///   tokens appear
   static String replace(String sql, Map<Token, String> replacements) {
+    // Work backwards, so that a replacement doesn't shift the offsets of the remaining tokens.
     var text = new StringBuilder(sql);
     List.copyOf(replacements.entrySet())
         .reversed()
@@ -75,7 +82,8 @@ record Token(Kind kind, String value, int start, int end) {
   /// which allows backslash escapes, or between dollar quotes, as in `$tag$text$tag$`.
   private static Token readToken(String sql, int start) {
     char first = sql.charAt(start);
-    boolean escapes = sql.regionMatches(true, start, "e'", 0, 2);
+    // Test for the prefix `e'` or `E'`.
+    boolean escapes = sql.regionMatches(/* ignoreCase= */ true, start, "e'", 0, 2);
     if (escapes || first == '\'' || first == '"') {
       return quoted(sql, start, escapes);
     }
@@ -86,6 +94,7 @@ record Token(Kind kind, String value, int start, int end) {
     if (first != '$') {
       return new Token(Kind.WORD, match.group().toLowerCase(Locale.ROOT), start, match.end());
     }
+    // The match is an opening dollar quote. The string ends where the same tag appears again.
     int close = sql.indexOf(match.group(), match.end());
     if (close < 0) {
       throw unclosed("quote", sql, start);
@@ -100,8 +109,8 @@ record Token(Kind kind, String value, int start, int end) {
     var value = new StringBuilder();
     while (at < sql.length()) {
       char next = sql.charAt(at++);
-      // A doubled quote stands for one quote. In `e'…'`, a backslash keeps the next character as
-      // it is.
+      // The first branch handles a two-character escape, and keeps only its second character. An
+      // escape is a doubled quote or, in `e'…'`, a backslash followed by any character.
       if (at < sql.length()
           && (next == quote ? sql.charAt(at) == quote : escapes && next == '\\')) {
         value.append(sql.charAt(at++));

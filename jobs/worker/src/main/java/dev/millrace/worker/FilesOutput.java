@@ -32,8 +32,9 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/// The output of a task whose job produces files. Each file is a version with its own chunks,
-/// manifest and MD5, so `catalog rebuild` can restore it separately.
+/// The output of a task whose job produces files instead of a single stream. Each file is a version
+/// with its own chunks, manifest (list of chunks) and MD5, so `catalog rebuild` can restore it
+/// separately. Error messages call the task a *piece*.
 ///
 /// Finishing a file requires waiting for disks. To avoid waiting for many small files in sequence,
 /// several files are finished concurrently while the next one is written.
@@ -58,7 +59,8 @@ final class FilesOutput extends TaskOutput {
   private final List<Manifest> manifests = new ArrayList<>();
   private @Nullable OpenFile currentFile;
 
-  /// The encoded size of the list of finished files, which becomes the task's state.
+  /// The encoded size of the list of finished files (a `FileTable`). The task returns that list as
+  /// its *state*, a value of limited size that accompanies its result.
   private long tableBytes = FileTable.HEAD_BYTES;
 
   FilesOutput(TaskData data, TaskOrder order, LocalAttempt attempt) {
@@ -86,13 +88,22 @@ final class FilesOutput extends TaskOutput {
               .formatted(Text.printable(name), order.task()));
     }
     startFinishingOpenFile(FINISH_EXECUTOR);
+    // The id is derived from the numbers of the job, the task, the attempt and the file.
     VersionId version =
         JobVersions.ofFile(
             order.job().job(), order.task().task(), order.tried().number(), names.size() - 1);
-    // The file is a single piece (number 0), is never stored inline, gets an MD5, and may be stored
-    // with fewer copies than the policy requires.
+    // The file is written in one part, always as chunks and never inline in the catalog. It may be
+    // stored with fewer copies than the policy requires.
     VersionWriteSpec file =
-        new VersionWriteSpec(job.bucket(), key, version, job.dataKey(), 0, false, true, false);
+        new VersionWriteSpec(
+            job.bucket(),
+            key,
+            version,
+            job.dataKey(),
+            /* piece= */ 0,
+            /* allowInline= */ false,
+            /* md5= */ true,
+            /* requireFull= */ false);
     currentFile = new OpenFile(name, version, data.write(file));
   }
 
@@ -113,7 +124,10 @@ final class FilesOutput extends TaskOutput {
     currentFile = null;
     finishingFiles.add(
         new FinishingFile(
-            file, CompletableFuture.supplyAsync(() -> file.writer().finish(true), executor)));
+            file,
+            CompletableFuture.supplyAsync(
+                () -> file.writer().finish(/* lastPiece= */ true), executor)));
+    // While waiting, release the worker's task slot so that another task can use the CPU.
     while (finishingFiles.size() > MAX_FINISHING_FILES) {
       attempt.runWithoutSlot(this::awaitOldestFile);
     }

@@ -51,8 +51,8 @@ import org.slf4j.LoggerFactory;
 ///
 /// 3. It waits for its output to become durable, without holding a slot.
 ///
-/// Short `--each` tasks are grouped by [TaskPacks] into *packs*. The tasks of a pack run one after
-/// another on the same thread, under one reservation of memory and cores.
+/// A job with `--each` runs its command once per input file. [TaskPacks] groups its short tasks
+/// into *packs*, whose tasks run one after another on one thread, under one reservation.
 ///
 /// Cancellation sets a flag, which is tested by every read and write and by [TaskContext#check].
 /// The thread is not interrupted. If the thread is stuck in a plug-in, `giveUp` fails the attempt
@@ -67,8 +67,8 @@ final class LocalAttempt implements Runnable {
   /// The components that all attempts of a worker share.
   ///
   /// @param node the node id to put in results
-  /// @param diskWaitPermits permits for tasks that have finished computing and are waiting for
-  ///   disks
+  /// @param tools a pool of the buffers and cached resources that tasks reuse
+  /// @param diskWaitPermits limits how many tasks may be in phase 3, waiting for disks
   /// @param smallFileDiskWaitPermits additional permits for `--each` tasks that wrote one small
   ///   file
   record Parts(
@@ -217,8 +217,7 @@ final class LocalAttempt implements Runnable {
       return Optional.empty();
     }
     // The output must still become durable. For a short `--each` task, another thread waits for
-    // that, so that this one can run the pack's next task. Otherwise this thread waits itself. It
-    // first reports that its slot is free, unless there is nothing to wait for.
+    // that, so that this thread can run the pack's next task.
     if (canBePacked(computed) && parts.smallFileDiskWaitPermits().tryAcquire()) {
       return pack.leaveSlotAndTakeNext(this, () -> endInBackground(computed));
     }
@@ -227,6 +226,7 @@ final class LocalAttempt implements Runnable {
       end(computed);
       return Optional.empty();
     }
+    // Otherwise this thread waits for the disks itself, after reporting that its slot is free.
     parts.diskWaitPermits().acquireUninterruptibly();
     try {
       report(new TaskReport.LeftSlot(order.attempt()));
@@ -264,6 +264,7 @@ final class LocalAttempt implements Runnable {
     }
   }
 
+  /// Waits for the output to become durable, and reports the result or the failure.
   private void end(Computed computed) {
     runOrReportFailure(() -> result(computed))
         .ifPresent(result -> {
@@ -303,7 +304,7 @@ final class LocalAttempt implements Runnable {
   }
 
   private void fail(MillraceException why) {
-    job.forgetStage();
+    job.forgetStage(); // A retry must reread the previous stage's results, which may be replaced.
     keepLog();
     String message = String.valueOf(why.getMessage());
     report(
@@ -366,6 +367,7 @@ final class LocalAttempt implements Runnable {
       log.input(RunningTask.describe(order.parts().stream().map(InputPart::label).toList()));
       meter.start();
       TaskTools tools = parts.tools().take();
+      // Keep the files that were sent with the job (`--ship`) on this machine while the task runs.
       try (var _ = job.holdShipped(data)) {
         return compute(tools);
       } finally {
@@ -378,7 +380,7 @@ final class LocalAttempt implements Runnable {
 
   private Computed compute(TaskTools tools) throws IOException {
     Call call = job.call(data);
-    // The time spent waiting for a slot is subtracted at both ends, so that it doesn't count.
+    // `waitedNanos` is the total wait for slots so far. Leave it out of the elapsed time.
     long begin = nanoTime() - handle.waitedNanos();
     TaskOutput output =
         call instanceof StepCall step
@@ -479,7 +481,8 @@ final class LocalAttempt implements Runnable {
 
     @Override
     public Optional<Runnable> fileDiscarder() {
-      // `digest` is present if the job uses volunteers, whose results are verified by it.
+      // A job that uses volunteer PCs verifies results by a `digest` of all that was written, so
+      // a file can't be taken back.
       return output instanceof FilesOutput files && output.digest.isEmpty()
           ? Optional.of(files::discardCurrentFile)
           : Optional.empty();
@@ -561,8 +564,8 @@ final class LocalAttempt implements Runnable {
     }
 
     /// Fails the attempt without waiting for its thread, which is stuck in a plug-in. The thread's
-    /// `TaskTools` (its buffer and cached resources) are not returned to the pool, because the
-    /// plug-in may still be using them.
+    /// `TaskTools` (its buffer and cached resources) stay out of the pool until the plug-in
+    /// returns, because it may still be using them.
     @Override
     public void giveUp(MillraceException why) {
       givenUp = true;

@@ -37,6 +37,11 @@ import java.util.function.Supplier;
 /// The worker has a fixed number of *slots*, usually one per core, and [SliceGate] lets only one
 /// task compute in each slot at a time. While one task's output becomes durable, the next task is
 /// already computing in its slot.
+///
+/// The balancer (job scheduler) calls [#start] for each *attempt*, which is one execution of a
+/// task, and the worker reports how the attempt ended. The worker keeps a finished attempt's result
+/// until the balancer either releases it (it is recorded, so its stored chunks stay) or discards it
+/// (its chunks are freed).
 public final class LocalWorker implements Worker {
   /// How many tasks per slot the worker accepts at once. They share the slots by time slicing, and
   /// each holds memory for its input and output.
@@ -46,8 +51,9 @@ public final class LocalWorker implements Worker {
   /// for its output.
   static final int DISK_WAITERS_PER_SLOT = 1;
 
-  /// How many additional `--each` tasks per slot may be waiting for disks with one small file each.
-  /// They share syncs, so that a slow disk doesn't limit the job to a few inputs per sync.
+  /// A separate, higher limit of the same kind for `--each` tasks (one output per input) that wrote
+  /// only one small file. Tasks that wait together share a disk sync. With the lower limit, a job
+  /// on a slow disk would finish only a few inputs per sync.
   static final int SMALL_FILE_DISK_WAITERS_PER_SLOT = 8;
 
   private final int slots;
@@ -62,7 +68,11 @@ public final class LocalWorker implements Worker {
   private final TaskThreads threads;
   private final Attempts attempts = new Attempts();
   private volatile Consumer<TaskReport> balancer = _ -> {};
+
+  /// The programs and sandbox capabilities of this machine.
   private volatile Supplier<Equipment> equipment = () -> Equipment.UNKNOWN;
+
+  /// The free disk space for tasks' temporary files.
   private volatile LongSupplier scratchBytes = () -> Long.MAX_VALUE;
 
   /// Present only if this worker is a proxy for another machine. An *offer* describes a worker's
@@ -71,6 +81,7 @@ public final class LocalWorker implements Worker {
 
   /// @param node the node id to put in task results
   /// @param slots usually the number of cores
+  /// @param reservations tracks the resources that commands reserve on this machine
   public LocalWorker(
       TaskData.Source data,
       LocalPrograms programs,
@@ -119,14 +130,14 @@ public final class LocalWorker implements Worker {
     return fixedOffer.orElseGet(() ->
         new WorkerOffer(
             node,
-            node,
+            /* host= */ node,
             slots,
-            slots * ACCEPTED_TASKS_PER_SLOT,
+            /* maxStartedTasks= */ slots * ACCEPTED_TASKS_PER_SLOT,
             equipment.get(),
             scratchBytes.getAsLong(),
-            Optional.empty(),
+            /* volunteer= */ Optional.empty(),
             parts.reservations().capacity(),
-            0));
+            /* firstEpoch= */ 0));
   }
 
   @Override
@@ -164,8 +175,8 @@ public final class LocalWorker implements Worker {
     }
     try {
       // The attempt gets its own thread unless it can join a *pack*, a series of short tasks of one
-      // job that share a thread. It must not join one if the worker is closing, because the worker
-      // may already have cancelled its attempts. `execute` then rejects it.
+      // job that share a thread. If the worker is closing, `close` may already have cancelled the
+      // other attempts and would miss this one, so it goes to `execute`, which rejects it.
       if (threads.isShutDown() || !parts.packs().add(attempt)) {
         threads.execute(attempt);
       }
@@ -226,7 +237,8 @@ public final class LocalWorker implements Worker {
   public List<RunningTask> running(JobId job, LogRequest logs) {
     return attempts.inFlight().stream()
         .filter(attempt -> attempt.order().job().job().equals(job))
-        .flatMap(attempt -> attempt.describeIfRunning(logs, fixedOffer.isEmpty()).stream())
+        .flatMap(attempt ->
+            attempt.describeIfRunning(logs, /* computesHere= */ fixedOffer.isEmpty()).stream())
         .toList();
   }
 

@@ -21,17 +21,26 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Reads one task's piece of a job's stored inputs. The piece has a segment for each input file
-/// that it covers. Each file is opened on first read, and only the most recent one is kept open.
+/// Reads one task's *piece*, its share of a job's stored input files. The piece has a *segment*, a
+/// byte range, for each input file that it covers. Each file is opened on first read, and only the
+/// most recent one is kept open.
 final class StoredPieceInput implements PieceInput {
   /// A read that takes longer than this waited for a disk or a network.
   private static final long SLOW_NANOS = 5_000_000;
 
   private final List<InputPart> inputs;
+
+  /// Gives the task access to the store.
   private final TaskData data;
+
+  /// This execution of the task. It receives the progress, and says if the task is cancelled.
   private final LocalAttempt attempt;
+
   private List<Segment> segments;
+
+  /// The index in `inputs` of the file that `reader` and `openedFile` belong to, or -1 if none.
   private int openInputIndex = -1;
+
   private @Nullable ContentReader reader;
   private FileAttributes openedFile = FileAttributes.NONE;
   private long pieceBytes;
@@ -120,6 +129,7 @@ final class StoredPieceInput implements PieceInput {
     // Opening the reader sets `openedFile`. If the file has no modification time of its own, use
     // the time at which it was stored, which is encoded in its version id.
     reader(index);
+    // The first `version()` is the reference to the input, and the second is the id in it.
     Optional<Instant> stored =
         inputs
             .get(index)
@@ -139,7 +149,8 @@ final class StoredPieceInput implements PieceInput {
     return new WholeInput(data, input.stored().orElseGet(() -> data.input(input)));
   }
 
-  /// A whole input file. The job keeps its chunks alive, and each transfer opens its own reader.
+  /// A whole input file. Its chunks can't be deleted while the job runs. Each transfer opens its
+  /// own reader, so any thread may use it.
   private record WholeInput(TaskData data, Stored stored) implements StoredFile {
     @Override
     public long sizeBytes() {
@@ -158,9 +169,12 @@ final class StoredPieceInput implements PieceInput {
       return length;
     }
     ContentReader current = reader(index(segment));
-    // Reads end at multiples of the reader's step size, so that they cover whole encrypted frames.
+    // Data is decrypted in blocks called frames, and the reader's step size is a whole number of
+    // them. Stop at the next multiple of the step, so that later reads cover whole frames.
     int step = current.stepBytes(at);
     int n = (int) Math.min(length, step - at % step);
+    // After a slow read, the next one will probably be slow too. So give up the task's slot (its
+    // turn on a core) during this read, to let another task compute in the meantime.
     if (lastReadWasSlow) {
       attempt.runWithoutSlot(() -> readTimed(current, at, target, offset, n));
     } else {
@@ -169,16 +183,15 @@ final class StoredPieceInput implements PieceInput {
     return n;
   }
 
-  // The inputs of a piece have consecutive numbers.
+  /// Returns a segment's index in `segments` and `inputs`. `Segment.input()` numbers the inputs of
+  /// the whole job, and those of one piece are consecutive.
   private int index(Segment segment) {
     int index = segment.input() - segments.getFirst().input();
     Check.that(index >= 0 && index < segments.size(), "not a segment of this piece: %s", segment);
     return index;
   }
 
-  /// Reads, and records whether that was slow. If it was, the next read probably will be too. The
-  /// task then gives up its slot (its turn on a core) during that read, so that another task can
-  /// compute in the meantime.
+  /// Reads, and records whether that was slow.
   private void readTimed(ContentReader from, long at, byte[] target, int offset, int length) {
     long begin = attempt.nanoTime();
     from.read(at, target, offset, length);

@@ -27,12 +27,15 @@ import javax.net.ssl.SSLContext;
 /// Gives a gateway access to its cluster's jobs. Calls go to the primary balancer (the active job
 /// scheduler), and are retried at its successor after a failover. The gateway reads job results
 /// directly from the storage nodes. Thread-safe.
+///
+/// To find the primary, the client asks the *leader*, which is the node that the cluster's master
+/// nodes have elected. The primary's id is cached until a call finds the primary unavailable.
 public final class BalancerClient implements AutoCloseable {
   /// How long to wait for the leader to say which balancer is the primary. This is long enough for
   /// several elections.
   private static final Duration PRIMARY_LOOKUP_TIMEOUT = Duration.ofSeconds(9);
 
-  /// How long a call is retried after its first failure, as long as the masters respond.
+  /// How long a call is retried after its first failure, provided that the leader can be reached.
   private static final Duration FAILOVER_RETRY_TIME = Duration.ofSeconds(30);
 
   /// How long a caller that is waiting for a job keeps retrying, even while there is no leader.
@@ -70,14 +73,15 @@ public final class BalancerClient implements AutoCloseable {
         new ResultStream(this::result, content::open)::write);
   }
 
+  /// Asks the primary for the next part of a job's result, starting at the given task.
   private ResultUpdate result(JobId job, int task) {
     var position = new BalancerCalls.ResultPosition(job, task);
     return withLongTimeout(
         primary -> peers.call(primary.id(), BalancerCalls.RESULT, position, RESULT_TIMEOUT));
   }
 
-  /// Aborts calls to suspect and lost nodes. Connections to a suspended process stay open, so their
-  /// callers would otherwise keep waiting.
+  /// Aborts calls to nodes that have gone silent, whether briefly (suspect) or for long (lost).
+  /// Connections to a suspended process stay open, so their callers would otherwise keep waiting.
   private void abortCallsToUnresponsiveNodes() {
     view.map().members().stream().filter(BalancerClient::isUnresponsive).forEach(members::breakOff);
   }
@@ -86,8 +90,9 @@ public final class BalancerClient implements AutoCloseable {
     return member.liveness() == Liveness.SUSPECT || member.liveness() == Liveness.LOST;
   }
 
-  /// Like [#atPrimary], but starts over after an outage until [#OUTAGE_RETRY_TIME] has passed, even
-  /// if there is no leader to say which balancer is the primary.
+  /// Calls [#atPrimary] repeatedly while it fails with an outage (a temporary, retryable error),
+  /// until [#OUTAGE_RETRY_TIME] has passed. This also covers a period without a leader, in which
+  /// `atPrimary` alone would give up.
   private <T> T withLongTimeout(Function<Member, T> call) {
     long endNanos = clock.nanoTime() + OUTAGE_RETRY_TIME.toNanos();
     while (true) {
@@ -127,6 +132,7 @@ public final class BalancerClient implements AutoCloseable {
     }
   }
 
+  /// Returns the primary balancer, or empty if there is none or it is unresponsive.
   private Optional<Member> findPrimary() {
     Optional<NodeId> primary = cachedPrimary;
     if (primary.isEmpty()) {

@@ -73,7 +73,10 @@ public final class ClusterKeys {
   private static final Procedure<Done, Done> REFRESH =
       new Procedure<>(Service.BULK_ORDERS, "refresh-keys", Codec.NOTHING, Codec.NOTHING);
 
+  /// Sent with `FETCH` by a node that has no key yet. Keys are numbered from 1, and each rotation
+  /// adds one, so `keys.current()`, the number of the key in use, shows which node is ahead.
   private static final KeyFingerprint NO_KEY = new KeyFingerprint(0, Bytes.EMPTY);
+
   private static final Duration TIMEOUT = Duration.ofSeconds(15);
 
   /// How long each holder may take to share its key ring with a new leader, for which the cluster
@@ -149,6 +152,8 @@ public final class ClusterKeys {
     onKeysChanged.run();
   }
 
+  /// Starts encrypting with the prepared key if it is the key that the catalog has recorded. This
+  /// is step 3 of a rotation.
   private void activateIfPrepared(KeyFingerprint recorded) {
     if (keys.usePrepared(recorded)) {
       onKeysChanged.run();
@@ -168,9 +173,9 @@ public final class ClusterKeys {
         (holder, holderKey) -> {
           activateIfPrepared(register.keyInUse());
           if (holderKey.number() > keys.current() && term.lineage() > 1) {
-            // A lineage above 1 means that the catalog has been restored or recovered. The holder
-            // has a newer key than the leader because that recovery used a master that had missed a
-            // rotation. Adopt the holder's keys.
+            // A lineage above 1 means that the catalog has been restored or recovered. If it was
+            // recovered from a master that had missed a rotation, a holder can have a newer key
+            // than the leader. Adopt the holder's keys, and record the newest one in the catalog.
             changeExclusively(() -> {
               keys.adoptSuccessors(peers.call(holder, SHARE, holderKey, TIMEOUT));
               onKeysChanged.run();
@@ -216,12 +221,14 @@ public final class ClusterKeys {
     changeExclusively(() -> {
       KeyFingerprint key = prepare(register);
       Set<NodeId> reached = distribute();
+      // Step 1 is complete only if more than half of the masters have the key.
       List<Member> masters = view.map().with(Role.MASTER);
       if (2 * masters.stream().map(Member::id).filter(reached::contains).count()
           <= masters.size()) {
         throw refusal(
             "the new key didn't reach a quorum of masters: start the masters that are down");
       }
+      // Steps 2 and 3: record the key, and tell the holders, which then start encrypting with it.
       register.useKey(key);
       activateIfPrepared(key);
       for (NodeId holder : reached) {
@@ -247,6 +254,8 @@ public final class ClusterKeys {
     Set<NodeId> reached = new HashSet<>(Set.of(view.self()));
     long endNanos = clock.nanoTime() + UNRESPONSIVE_HOLDER_TIMEOUT.toNanos();
     while (true) {
+      // Find a holder that still needs the key. Holders that are lost or still joining are skipped.
+      // A `SUSPECT` holder has been silent only briefly, so the rotation waits for it.
       Optional<NodeId> next =
           holders()
               .filter(holder ->

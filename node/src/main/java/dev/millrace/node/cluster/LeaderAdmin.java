@@ -58,7 +58,8 @@ public final class LeaderAdmin implements ClusterAdmin {
   private final Supplier<List<Problem>> moreProblems;
   private final AtomicBoolean changing = new AtomicBoolean();
 
-  /// The controllers that grant leases to monitors and balancers.
+  /// The controllers that grant leases to monitors (which supervise a machine's processes) and to
+  /// balancers (job schedulers).
   public record Controllers(MonitorController monitors, BalancerController balancers) {}
 
   /// @param moreProblems supplies the problems that the leader's other background tasks have found
@@ -127,8 +128,9 @@ public final class LeaderAdmin implements ClusterAdmin {
 
   @Override
   public IssuedKey issueClientKey(String name, Set<ClientRight> rights) {
-    // The owner of a key with the WORK permission runs the tasks of every job whose program has the
-    // key's name. That name must therefore not belong to a program that a node already provides.
+    // A key with the WORK permission is for an external worker: a key named `ocr` receives the
+    // tasks of every job that runs the program `ocr`. Its name must therefore not be that of a
+    // program (an "instruction") that a node already provides.
     for (NodeStatus node : memberRegistry.nodes()) {
       if (rights.contains(ClientRight.WORK) && node.equipment().programs().containsKey(name)) {
         throw refusal(
@@ -160,6 +162,7 @@ public final class LeaderAdmin implements ClusterAdmin {
               .filter(member -> !member.has(Role.MASTER))
               .toList();
       for (Member member : added) {
+        // A node isn't `SERVING` if it is being drained (emptied for removal), or has been.
         if (member.liveness() == Liveness.LOST || member.standing() != Standing.SERVING) {
           throw refusal(member.id(), "it is " + member.state(), "choose an open node as a master");
         }
@@ -194,7 +197,8 @@ public final class LeaderAdmin implements ClusterAdmin {
     changeExclusively(() -> {
       Member member = member(node);
       // A master normally has to give up its role first. That step is skipped if the leader has
-      // declared the node lost, and the user has asked to remove it as lost or by force.
+      // declared the node lost, and `removal` is `LOST` or `FORCED`. The only other value,
+      // `DRAINED`, is the ordinary removal of a node whose data has been moved away.
       boolean confirmedLost = removal != Removal.DRAINED && member.liveness() == Liveness.LOST;
       if (member.has(Role.MASTER) && !confirmedLost) {
         throw refusal(

@@ -35,6 +35,8 @@ import java.util.stream.Stream;
 /// @param addresses the addresses that are advertised to other nodes
 public record Listeners(String bind, String apiBind, Addresses addresses) {
   private static final String AUTO = "auto";
+
+  /// The defaults, which stand in for the file's line while the file doesn't exist.
   private static final String FIRST_START = "auto auto 7300 7301 7302 9001";
 
   /// Free ports are chosen below Linux's ephemeral port range, so that they are still free at the
@@ -45,9 +47,9 @@ public record Listeners(String bind, String apiBind, Addresses addresses) {
   private static final int MAX_PORT = 65_535;
   private static final int TRIES = 100;
 
-  /// When it needs free ports, a process tries them in blocks of this size, and the first block is
-  /// derived from its process ID. A port is chosen seconds before it is bound, so nodes that start
-  /// together would otherwise choose the same ports.
+  /// A port is chosen seconds before it is bound, so nodes that start together could choose the
+  /// same free ports. To avoid that, the range is divided into blocks of this size, and each
+  /// process starts with the block that its process ID selects.
   private static final int PORTS_PER_PROCESS = 8;
 
   /// How many blocks to skip between attempts. The adjacent blocks are avoided, because they belong
@@ -77,7 +79,8 @@ public record Listeners(String bind, String apiBind, Addresses addresses) {
           host,
           "other machines can't connect to this address: specify this machine's network address with --listen, or set cluster.advertise");
     }
-    // Reject a host name that resolves to a loopback address, unless the master is on loopback too.
+    // If the master is on another machine, reject a host name (as opposed to a literal IP address)
+    // that resolves to a loopback address.
     if (Hosts.literal(host).isEmpty()
         && resolve(host).isLoopbackAddress()
         && master.filter(other -> !resolve(other).isLoopbackAddress()).isPresent()) {
@@ -87,7 +90,8 @@ public record Listeners(String bind, String apiBind, Addresses addresses) {
               + resolve(host).getHostAddress()
               + " on this machine (see /etc/hosts), which other machines can't reach: specify this machine's network address with --listen, or use --listen auto");
     }
-    if (!isFree(bind, 0)) {
+    // Port 0 means any port, so this only tests whether the address can be bound at all.
+    if (!isFree(bind, /* port= */ 0)) {
       throw configurationError(
           bind,
           "not an address of this machine: specify one with --listen ('ip address' lists them)");
@@ -138,8 +142,9 @@ public record Listeners(String bind, String apiBind, Addresses addresses) {
   /// @param hasSavedPorts false at the first start, when the previous ports are only the defaults
   private record Ports(Set<Integer> taken, boolean hasSavedPorts, long pid) {
     /// Returns the port to try. A node's ports are always reserved in the same order, so
-    /// `taken.size()` gives each of them a fixed position in the block. This way, a new choice
-    /// can't take a port that was saved for another purpose.
+    /// `taken.size()` gives each a fixed position in the block: 0 for the control port, 1 for the
+    /// data port, and so on. A new control port therefore can't be the port that an earlier start
+    /// chose and saved as the data port.
     private int candidate(int attempt) {
       long block = pid + (long) attempt * BLOCKS_BETWEEN_TRIES;
       return FIRST_FREE_PORT

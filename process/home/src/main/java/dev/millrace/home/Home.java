@@ -36,8 +36,8 @@ import java.util.function.BooleanSupplier;
 /// catalog/        Raft log, snapshots, RocksDB
 /// disk/           the first disk: volumes
 /// plugins/        plug-in jars, optional
-/// plugin-jobs     what the next start must know about unfinished jobs
-/// sandbox-level   the best sandbox level that the node has had
+/// plugin-jobs     what the next start needs in order to resume unfinished jobs
+/// sandbox-level   the strongest isolation of commands that has worked on this node
 /// programs/       copies of files that were shipped with programs, while in use
 /// sandbox/        while sandboxed programs run
 /// fuse-refused    why the last FUSE mount failed, for `health`
@@ -54,10 +54,11 @@ public final class Home implements AutoCloseable {
   /// later formats.
   private static final int CLUSTER_FORMAT = 2;
 
-  /// From this number on, a home's format number equals the data format version of its catalog, so
-  /// that a release can reject a newer home before opening anything in it. Unlike 1 and 2, such a
-  /// number doesn't say whether the home is in a cluster, so a cluster member's `home` file gets a
-  /// third line:
+  /// From this number on, a home's format number is its catalog's *feature format* (the version of
+  /// the stored data). A release can then reject a newer home before opening anything in it.
+  ///
+  /// Unlike formats 1 and 2, such a number doesn't say whether the home is in a cluster. A cluster
+  /// member's `home` file therefore gets a third line:
   ///
   /// ```
   /// millrace home 8
@@ -107,8 +108,8 @@ public final class Home implements AutoCloseable {
     return holders(folder).stream().findFirst();
   }
 
-  /// Returns the processes that may have the home open. The list can include a process that has
-  /// locked a file with the same inode number on another disk.
+  /// Returns the processes that may have the home open. They are found by the lock file's inode
+  /// number, so the list can include a process that has locked a file on another disk.
   public static List<LockHolder> holders(Path folder) {
     return LockHolder.of(lockFile(folder));
   }
@@ -129,6 +130,7 @@ public final class Home implements AutoCloseable {
     }
   }
 
+  /// Reads the `home` file. In a new home, creates it with a new node id.
   private static Home read(Path folder, HomeLock lock, IdSource ids) {
     Path file = folder.resolve("home");
     try {
@@ -143,8 +145,14 @@ public final class Home implements AutoCloseable {
             "home " + folder + ": it has a catalog but no file 'home': restore that file",
             e);
       }
-      Home home = new Home(folder, new NodeId(ids.timeOrdered()), STANDALONE_FORMAT, false, lock);
-      home.write(STANDALONE_FORMAT, false);
+      Home home =
+          new Home(
+              folder,
+              new NodeId(ids.timeOrdered()),
+              STANDALONE_FORMAT,
+              /* inCluster= */ false,
+              lock);
+      home.write(STANDALONE_FORMAT, /* clusterMember= */ false);
       return home;
     } catch (IOException e) {
       throw HomeFiles.failure("read", file, e);
@@ -211,7 +219,7 @@ public final class Home implements AutoCloseable {
 
   /// Marks the home as a cluster member, durably and permanently.
   public synchronized void enterCluster() {
-    write(Math.max(format, CLUSTER_FORMAT), true);
+    write(Math.max(format, CLUSTER_FORMAT), /* clusterMember= */ true);
   }
 
   int format() {
@@ -226,9 +234,12 @@ public final class Home implements AutoCloseable {
     }
   }
 
-  /// Rejects standalone use of a cluster member's home, which would delete its record of the
-  /// cluster's masters and the chunks that other nodes have written. Also rejects creating a store
-  /// in a home with an unfinished join, because the home could then no longer join.
+  /// Checks that the home may be opened as a standalone store. That is refused in two cases:
+  ///
+  /// - The home belongs to a cluster. A standalone store would delete the record of the cluster's
+  ///   masters, and the chunks that other nodes have written.
+  /// - The home has begun to join a cluster: it has a `cluster` folder, but no catalog or disk yet.
+  ///   Once a standalone store was created in it, it could no longer join.
   ///
   /// @throws MillraceException HOME_VERSION
   public void requireStandalone() {

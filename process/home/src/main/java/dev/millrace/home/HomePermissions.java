@@ -20,19 +20,21 @@ import java.util.function.Predicate;
 /// belong to that user. Without this check, the resulting failures would look like corruption.
 public final class HomePermissions {
   /// Folders that are not checked, because wrong permissions in them can't be mistaken for
-  /// corruption. Unpacked images normally contain read-only files.
+  /// corruption. Unpacked container images (`kept-images`) normally contain read-only files.
   private static final Set<String> UNCHECKED_FOLDERS =
       Set.of("sandbox", "programs", "plugins", "kept-images");
 
   /// Files that a node only reads.
   private static final Set<String> ONLY_READ = Set.of("millrace.toml", "keys/master");
 
+  /// The prefix of the folders that hold old, replaced catalogs. They aren't checked either.
   private static final String REPLACED_CATALOG_PREFIX = "catalog.replaced-";
 
   private HomePermissions() {}
 
-  /// Checks every file of a disk. Does nothing for the superuser, who may do everything, and on
-  /// systems without such permissions.
+  /// Checks the files of a *disk*, a folder in which a node stores file data, except those in
+  /// `lost+found`. Does nothing for the superuser, who may do everything, or on systems other than
+  /// Linux.
   ///
   /// @throws MillraceException ACCESS_DENIED for the first file without the necessary permissions
   public static void check(Path folder) {
@@ -137,8 +139,8 @@ public final class HomePermissions {
         ErrorCode.ACCESS_DENIED, "file " + file + ": permission denied: " + why, cause);
   }
 
-  /// Returns the failure for a file without the necessary permissions, when the owner of the home
-  /// is unknown.
+  /// Returns the exception for a file without the necessary permissions, for callers that don't
+  /// know whether the home should belong to the current user. Its advice covers both cases.
   static MillraceException denied(Path file, IOException cause) {
     String user = user();
     String owner = owner(file);

@@ -17,9 +17,10 @@ import org.jspecify.annotations.Nullable;
 
 /// The clock that decides when data in a home (a node's data directory) expires. Thread-safe.
 ///
-/// It returns the earlier of the node's clock and the *settled* time of [JumpProtectedTime], which
-/// follows a jump of the system clock only after a delay. It saves its state so that a restart
-/// can't hide a clock jump.
+/// A wrong system clock must not make data expire early. This class therefore also keeps a
+/// *settled* time ([JumpProtectedTime]), which follows a jump of the system clock only after a
+/// delay, and returns the earlier of the two. Until it is followed, a jump is *pending*. The state
+/// is saved, so that a restart can't hide a jump.
 ///
 /// For example, a machine is shut down on 1 March and boots with its clock at 8 March. Either a
 /// week has passed or the clock is wrong, so this clock resumes from 1 March. After running for a
@@ -53,6 +54,8 @@ public final class HomeTime implements Clock {
       Pattern.compile(
           "daily N\nsettled N\nahead N\n(?:seen N N N (\\S+) N\n)?".replace("N", "(-?\\d{1,18})"));
 
+  /// The uptime for a file without a `seen` line. Its origin matches no boot, so the time that has
+  /// passed since the file was written counts as unknown.
   private static final Uptime UNKNOWN = new Uptime("unknown", 0);
 
   /// @param dailyMillis the time of the last daily cleanup
@@ -67,9 +70,11 @@ public final class HomeTime implements Clock {
   /// [#observe].
   private final Object saving = new Object();
 
+  /// The latest state. If there was no file, it is null until the clock is first read.
   @GuardedBy("this")
   private @Nullable State state;
 
+  /// The state that the file holds, or null if there is no file.
   @GuardedBy("saving")
   private @Nullable State saved;
 
@@ -113,6 +118,7 @@ public final class HomeTime implements Clock {
   public void recordDailyCleanup() {
     synchronized (this) {
       State now = observe();
+      // `latestMillis` is the later of the system clock and the settled time.
       state = new State(now.time().latestMillis(), now.time(), now.uptime());
     }
     save();
@@ -185,6 +191,8 @@ public final class HomeTime implements Clock {
     IntToLongFunction number = group -> Long.parseLong(form.group(group));
     long daily = number.applyAsLong(1);
     long settled = number.applyAsLong(2);
+    // Without a `seen` line, `ahead` (group 3) stands in for the clock's last reading. If it is 0,
+    // no forward jump was pending, and the settled time is used instead.
     return form.group(4) == null
         ? new State(
             daily, JumpProtectedTime.of(settled, Math.max(settled, number.applyAsLong(3))), UNKNOWN)
@@ -195,6 +203,7 @@ public final class HomeTime implements Clock {
             new Uptime(form.group(7), number.applyAsLong(8)));
   }
 
+  /// Derives the state from a file that is empty or unreadable. Returns null if there is no file.
   private static @Nullable State fromModificationTime(Path file) {
     long modified = file.toFile().lastModified();
     return modified == 0

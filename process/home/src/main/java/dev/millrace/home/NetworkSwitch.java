@@ -17,7 +17,8 @@ import org.slf4j.LoggerFactory;
 
 /// The switch that opens a standalone node to other computers without a restart. While it is on,
 /// the node's data directory has a file `network-access`, which holds the address that share links
-/// use. The switch has no effect if the `api.host` setting is set. Thread-safe. See decision 263.
+/// use. The switch has no effect if the `api.host` setting is set. Thread-safe. See
+/// `docs/decisions/0263-the-switch-for-network-access.md`.
 public final class NetworkSwitch {
   private static final Logger LOG = LoggerFactory.getLogger(NetworkSwitch.class);
 
@@ -35,6 +36,7 @@ public final class NetworkSwitch {
   private final boolean switchable;
   private final Supplier<List<String>> addresses;
 
+  /// Does nothing until [#attach] supplies the real servers.
   @GuardedBy("this")
   private Servers servers = (_, _) -> {};
 
@@ -65,7 +67,8 @@ public final class NetworkSwitch {
     try {
       String saved = Files.readString(file).strip();
       List<String> current = addresses.get();
-      // If the machine has no address at the moment, keep the saved one if it is an IP address.
+      // Keep the saved address if the machine still has it, or has no address to replace it with.
+      // `Hosts.literal` checks that the file's text really is an IP address.
       return current.contains(saved) || current.isEmpty()
           ? Hosts.literal(saved).map(_ -> saved)
           : Optional.of(current.getFirst());
@@ -82,7 +85,8 @@ public final class NetworkSwitch {
   public synchronized void attach(Servers started) {
     servers = started;
     try {
-      savedAddress().ifPresent(address -> apply(Optional.of(address), false));
+      savedAddress()
+          .ifPresent(address -> apply(Optional.of(address), /* renewCertificate= */ false));
     } catch (MillraceException e) {
       LOG.error("event=network-access-failed reason=\"{}\"", e.getMessage());
     }
@@ -106,28 +110,29 @@ public final class NetworkSwitch {
               .formatted(Text.printable(address), String.join(" or ", current)));
     }
     Optional<String> previous = active;
-    apply(Optional.of(address), true);
+    apply(Optional.of(address), /* renewCertificate= */ true);
     try {
       HomeFiles.writeAtomically(file, address + "\n");
     } catch (MillraceException e) {
-      apply(previous, false);
+      apply(previous, /* renewCertificate= */ false);
       throw e;
     }
   }
 
-  /// Turns the switch off. This needs no free disk space.
+  /// Turns network access off. This only deletes the file, so it works even if the disk is full.
   public synchronized void disable() {
     requireSwitchable();
     HomeFiles.remove(file);
-    apply(Optional.empty(), false);
+    apply(Optional.empty(), /* renewCertificate= */ false);
   }
 
+  /// Switches the servers to `address`, or back to the previous state if that fails.
   @GuardedBy("this")
   private void apply(Optional<String> address, boolean renewCertificate) {
     try {
       servers.listenOnNetwork(address, renewCertificate);
     } catch (MillraceException e) {
-      servers.listenOnNetwork(active, false);
+      servers.listenOnNetwork(active, /* renewCertificate= */ false);
       throw e;
     }
     active = address;

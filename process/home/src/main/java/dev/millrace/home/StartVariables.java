@@ -20,10 +20,14 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /// The configuration that `millrace up` reads from Millrace's and MinIO's environment variables, so
-/// that Millrace can replace a MinIO container. See decision 170.
+/// that Millrace can replace a MinIO container. See
+/// `docs/decisions/0170-minio-compatibility-of-the-container-image.md`.
 ///
 /// @param inPlaceOfMinio the folder passed to `minio server`, if the container image was started
-///   with that command
+///   with that command. If it is present, Millrace is said to *replace a MinIO container*
+/// @param root the administrator's S3 key
+/// @param buckets the buckets to create at startup
+/// @param webhooks the targets for event notifications
 /// @param settings setting values, keyed by their paths in `millrace.toml`
 /// @param ignored the names of MinIO variables that are set but have no effect
 public record StartVariables(
@@ -43,6 +47,7 @@ public record StartVariables(
 
   /// Where the root key comes from.
   public enum Origin {
+    /// The key comes from `MILLRACE_ROOT_USER` or `MINIO_ROOT_USER`.
     ROOT_USER,
     /// The key comes from `MINIO_ACCESS_KEY`, a variable that applications also use for their own
     /// keys.
@@ -64,6 +69,7 @@ public record StartVariables(
   /// A bucket, and what anonymous callers may do in it.
   public record DefaultBucket(BucketName name, boolean download, boolean upload) {}
 
+  /// The full name of a variable that is set, and its value.
   private record Found(String variable, String text) {}
 
   /// Reads the variables, and the files that they name. An empty variable counts as not set.
@@ -108,6 +114,8 @@ public record StartVariables(
         : key;
   }
 
+  /// Reads a key from two variables, one for its id and one for its secret. Returns empty if
+  /// neither is set. If only one is set, fails and asks for the other, with the same prefix.
   private static Optional<RootKey> pair(
       Map<String, String> unread,
       List<String> prefixes,
@@ -129,8 +137,9 @@ public record StartVariables(
             it -> new RootKey(user.text, it.text, user.variable + " and " + it.variable, origin)));
   }
 
-  /// Finds a variable's value. As in MinIO, the `_FILE` variant takes precedence over the plain
-  /// variable.
+  /// Finds the value of the variable `name` under the first prefix for which it is set. A variable
+  /// that ends in `_FILE`, such as `MINIO_ROOT_USER_FILE`, holds the path of a file with the value.
+  /// As in MinIO, it takes precedence over the plain variable.
   private static Optional<Found> find(
       Map<String, String> unread, List<String> prefixes, String name) {
     return prefixes.stream()
@@ -150,6 +159,7 @@ public record StartVariables(
         Files.newInputStream(Files.exists(given) ? given : CONTAINER_SECRETS.resolve(given))) {
       byte[] bytes = in.readNBytes(MAX_FILE_BYTES + 1);
       String text = new String(bytes, UTF_8).replaceFirst("^\\uFEFF", "").strip();
+      // The text must be non-empty, without NUL or U+FFFD, which replaces invalid UTF-8.
       if (bytes.length > MAX_FILE_BYTES || !text.matches("[^\\uFFFD\\x00]+")) {
         throw invalid(
             name.variable,
@@ -192,8 +202,9 @@ public record StartVariables(
     }
   }
 
-  /// Reads MinIO's webhook variables. A variable's suffix is the name of its target, which is `_`
-  /// if there is no suffix.
+  /// Reads MinIO's webhook variables. For example, `MINIO_NOTIFY_WEBHOOK_ENABLE_LAB=on` defines the
+  /// target `LAB`, whose address is in `MINIO_NOTIFY_WEBHOOK_ENDPOINT_LAB`. Variables without such
+  /// a suffix define a target named `_`.
   private static List<SetEventTarget> webhooks(Map<String, String> unread) {
     List<SetEventTarget> targets = new ArrayList<>();
     for (Map.Entry<String, String> variable : new TreeMap<>(unread).entrySet()) {
@@ -221,10 +232,9 @@ public record StartVariables(
 
   /// Converts MinIO's variables to settings.
   ///
-  /// If Millrace replaces a MinIO container (`replacesMinio`), MinIO's defaults apply, and only the
-  /// domains in `MINIO_DOMAIN` are used for virtual-hosted buckets. `MINIO_SERVER_URL` and
-  /// `MINIO_BROWSER_REDIRECT_URL` are used only in that case, because otherwise they may be meant
-  /// for another program.
+  /// If Millrace replaces a MinIO container (`replacesMinio`), MinIO's defaults apply.
+  /// `MINIO_SERVER_URL` and `MINIO_BROWSER_REDIRECT_URL` are used only in that case, because
+  /// otherwise they may be meant for another program.
   private static Map<String, String> settings(Map<String, String> unread, boolean replacesMinio) {
     Map<String, String> settings = new TreeMap<>();
     if (replacesMinio) {
@@ -242,11 +252,14 @@ public record StartVariables(
     }
     consume(unread, "MINIO_API_CORS_ALLOW_ORIGIN")
         .ifPresent(it -> settings.put("s3.cors-origins", it));
+    // `MINIO_DOMAIN` lists the domains under which a bucket can be addressed as `BUCKET.DOMAIN`.
     String domains = unread.getOrDefault("MINIO_DOMAIN", "");
     if (domains.matches("[\\w.-]+( *, *[\\w.-]+)*")) {
       // In MinIO, `minio.DOMAIN` refers to the server itself, not to a bucket named `minio`. To get
       // the same effect, list it as a domain too: `a.org` becomes `a.org,minio.a.org`.
       String names = domains.replaceAll("[\\w.-]+", "$0,minio.$0");
+      // In place of MinIO, only these domains count. Otherwise they are added to Millrace's default
+      // of `auto`, which stands for the node's own host names.
       settings.put("s3.domains", replacesMinio ? names : S3Config.AUTO + "," + names);
       unread.remove("MINIO_DOMAIN");
     }

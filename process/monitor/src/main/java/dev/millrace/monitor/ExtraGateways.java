@@ -25,11 +25,13 @@ import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Starts and stops additional gateways (nodes that serve clients) on a monitor's machine, as
-/// [GatewayDemand] decides from the number of client sessions. The monitor is the process that
-/// supervises the machine's nodes. Each extra gateway is a node with only the gateway role, whose
-/// data directory (home) is `gateway-N` in the monitor's folder. It joins the cluster when needed
-/// and is removed afterwards, so that the cluster doesn't report it as lost. Not thread-safe.
+/// Scales the number of gateways (nodes that serve clients) on this machine with the load. It is
+/// part of the *monitor*, the process that supervises the machine's nodes. [GatewayDemand] decides
+/// from the number of client sessions when to add or retire a gateway. Not thread-safe.
+///
+/// Each extra gateway is a node with only the gateway role, whose data directory (home) is
+/// `gateway-N` in the monitor's folder. It joins the cluster when it starts. When it is retired, it
+/// is also removed from the cluster, which would otherwise report it as lost.
 final class ExtraGateways {
   private static final Duration TOKEN_LIFETIME = Duration.ofMinutes(10);
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
@@ -47,9 +49,12 @@ final class ExtraGateways {
   private final MonitorConfig config;
   private final GatewayDemand demand;
   private final Clock clock;
+
+  /// Whether the previous step failed, so that a series of failures is logged only once.
   private boolean failureLogged;
 
-  /// Takes over the gateways of an earlier monitor.
+  /// Creates the scaler, and resumes supervising any extra gateways that an earlier monitor left in
+  /// `folder`.
   ///
   /// @param nodes the thread-safe list of the monitor's nodes, to which gateways are added
   ExtraGateways(
@@ -66,9 +71,10 @@ final class ExtraGateways {
     this.clock = clock;
     extraHomes.stream()
         .filter(home -> Enrollment.isMember(Home.cluster(home)))
-        .forEach(home -> watch(home, List.of()));
+        .forEach(home -> watch(home, /* options= */ List.of()));
   }
 
+  /// Adds or retires one gateway if the load calls for it. The monitor calls this periodically.
   void step() {
     // There is nothing to do if extra gateways are turned off, and none is left to retire.
     if (config.mostGateways() == 0 && homes().equals(configuredHomes)) {
@@ -93,6 +99,8 @@ final class ExtraGateways {
     return nodes.stream().map(WatchedNode::home).toList();
   }
 
+  /// Lists this machine's gateways with their session counts: the extra ones, and the configured
+  /// nodes that have the gateway role.
   private List<GatewayDemand.Gateway> gateways() {
     return homes().stream()
         .filter(home ->
@@ -102,6 +110,7 @@ final class ExtraGateways {
         .toList();
   }
 
+  /// Returns a node's own entry in its map of the cluster, or empty if it isn't a member.
   private Optional<Member> member(Path home) {
     if (!Enrollment.isMember(Home.cluster(home))) {
       return Optional.empty();
@@ -111,6 +120,7 @@ final class ExtraGateways {
     }
   }
 
+  /// Asks a gateway for its number of client sessions. One that doesn't respond counts as 0.
   private static int sessions(Path home) {
     try (RemoteMillrace gateway = HomeApi.connect(List.of(home))) {
       return gateway.sessions();
@@ -125,11 +135,15 @@ final class ExtraGateways {
             .filter(candidate -> !homes().contains(candidate))
             .findFirst()
             .orElseThrow();
+    // Ask one of the configured nodes for a token with which the new gateway can join the cluster.
     List<String> options = new ArrayList<>();
     try (RemoteMillrace millrace = HomeApi.connect(configuredHomes)) {
       options.add(
           "--join="
-              + millrace.admin().cluster().createToken(Set.of(Role.GATEWAY), 1, TOKEN_LIFETIME));
+              + millrace
+                  .admin()
+                  .cluster()
+                  .createToken(Set.of(Role.GATEWAY), /* uses= */ 1, TOKEN_LIFETIME));
     }
     // Give the gateway the same labels as the first of this machine's nodes.
     configuredHomes.stream()
@@ -141,9 +155,10 @@ final class ExtraGateways {
     LOG.info("event=gateway-added home={}", home);
   }
 
-  /// Adds a gateway to the nodes that the monitor starts, and restarts if they stop.
+  /// Puts a gateway under the monitor's supervision, so that it is started and kept running.
   private void watch(Path home, List<String> options) {
-    nodes.add(new WatchedNode(home, () -> launcher.startNode(home, options), true));
+    nodes.add(
+        new WatchedNode(home, () -> launcher.startNode(home, options), /* restartEnabled= */ true));
   }
 
   /// Removes a gateway from the cluster and then stops it. The removal comes first because it can
@@ -152,12 +167,15 @@ final class ExtraGateways {
     Optional<NodeId> id = member(home).map(Member::id);
     try (RemoteMillrace millrace = HomeApi.connect(configuredHomes)) {
       ClusterAdmin cluster = millrace.admin().cluster();
+      // Remove the node only if the cluster still lists it. `DRAINED` requires that the node holds
+      // no data, which is true of a gateway.
       cluster.status().orElseThrow(NoCluster::refusal).members().stream()
           .map(Member::id)
           .filter(member -> id.equals(Optional.of(member)))
           .forEach(member -> cluster.remove(member, Removal.DRAINED));
     }
     WatchedNode node = nodes.remove(homes().indexOf(home));
+    // `release` turns off restarts. Ask the process to stop, and kill it if it doesn't.
     List<ProcessHandle> process = node.release().stream().toList();
     Processes.stop(process, STOP_TIMEOUT);
     Processes.kill(process, STOP_TIMEOUT);

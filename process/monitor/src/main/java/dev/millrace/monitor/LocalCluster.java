@@ -32,16 +32,19 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/// Starts a cluster on this machine for `millrace local`. It starts the existing members, or founds
-/// a new cluster. The remaining nodes start at the same time and then join. Once every node has an
-/// open session with the leader, monitors (supervisor processes) take over restarting them. Each
-/// node has its own data directory, called its home. Not thread-safe.
+/// Starts a cluster on this machine for `millrace local`. Each node is a process with its own data
+/// directory, called its *home*. Not thread-safe.
+///
+/// 1. Start the nodes that are already members, or else found a new cluster with the first node.
+/// 2. Start the remaining nodes, and let them join.
+/// 3. Wait until every node is *open*, which means that it has a live session with the leader.
+/// 4. Start the *monitors*, which restart nodes that exit. The nodes are divided among simulated
+///    machines, and each of those gets one monitor.
 final class LocalCluster {
   private static final Duration POLL = Duration.ofMillis(200);
 
-  /// The interval between messages that say what the command is waiting for. It is measured in time
-  /// rather than polls, because a gateway searches for a missing leader for several seconds before
-  /// responding.
+  /// The interval between messages that say what the command is waiting for. It is a duration
+  /// rather than a number of polls, because one poll can take seconds while there is no leader.
   private static final Duration WAIT_MESSAGE_INTERVAL = Duration.ofSeconds(10);
 
   private static final Duration TOKEN_LIFETIME = Duration.ofMinutes(10);
@@ -51,6 +54,8 @@ final class LocalCluster {
   private final ShutdownSignal shutdown;
   private final Consumer<String> progressMessages;
   private final Clock clock;
+
+  /// The nodes' processes, keyed by their homes.
   private final Map<Path, ProcessHandle> nodes = new LinkedHashMap<>();
 
   /// The homes that were members before this start.
@@ -71,7 +76,8 @@ final class LocalCluster {
         processes.homes().stream().filter(home -> Enrollment.isMember(Home.cluster(home))).toList();
   }
 
-  /// Refuses wrong settings before any process starts.
+  /// Validates the settings before any process starts, by reading the first node's configuration
+  /// with them applied.
   static void check(LocalRequest request) {
     Path file = request.home().resolve(LocalProcesses.NAME).resolve("1").resolve("millrace.toml");
     ConfigReader.read(file, request.settings());
@@ -99,8 +105,8 @@ final class LocalCluster {
     shutdown.await();
   }
 
-  /// Starts the existing members. If there are none, or only the first node, that node is started
-  /// with `--cluster` to found the cluster.
+  /// Starts the existing members. If no node other than the first is a member yet, the first node
+  /// is started with `--cluster` to found the cluster.
   private void startMembers() {
     Path first = processes.homes().getFirst();
     if (members.stream().allMatch(first::equals)) {
@@ -129,7 +135,7 @@ final class LocalCluster {
       if (masters++ < request.masters()) {
         roles.add(Role.MASTER);
       }
-      String token = await(cluster -> cluster.createToken(roles, 1, TOKEN_LIFETIME));
+      String token = await(cluster -> cluster.createToken(roles, /* uses= */ 1, TOKEN_LIFETIME));
       nodes.put(other.getKey(), other.getValue().toHandle());
       try (Writer input = other.getValue().outputWriter(StandardCharsets.UTF_8)) {
         input.write(token + "\n");
@@ -148,7 +154,8 @@ final class LocalCluster {
   }
 
   /// Describes a node that is ready, or throws a retryable error. A node is ready when it has an
-  /// open session with the leader, serves its API and, if it is a master, is a Raft voter.
+  /// open session with the leader, and serves its API. A master must also have become a Raft voter
+  /// (`status.seat`).
   private LocalNode openNode(Path home, ClusterStatus status) {
     long pid = Objects.requireNonNull(nodes.get(home)).pid();
     Member member =
@@ -167,14 +174,15 @@ final class LocalCluster {
         home);
   }
 
+  /// Starts a monitor for each simulated machine, and waits until each has reported to the cluster.
   private void startMonitors(List<LocalNode> open) {
     Map<String, ProcessHandle> started = new TreeMap<>();
     open.forEach(
         node -> started.computeIfAbsent(processes.machine(node.home()), processes::startMonitor));
     started.forEach((machine, process) ->
         await(cluster -> {
-          // Another machine's monitor may have restarted this monitor already, so look it up by its
-          // lock.
+          // Monitors also restart each other, so `process` may already have been replaced. Prefer
+          // the process that currently holds this monitor's lock.
           ProcessHandle monitor = processes.monitor(machine).orElse(process);
           if (!Processes.isRunning(monitor)) {
             throw exitedError(processes.monitorFolder(machine));
@@ -211,7 +219,7 @@ final class LocalCluster {
   }
 
   /// If a majority of the masters couldn't open their catalogs, returns the reason that the first
-  /// of them logged.
+  /// of them logged. A master logs the event `master-down` in that case.
   private Optional<String> whyNoMasterRuns() {
     List<String> reasons =
         nodes.keySet().stream()
@@ -222,8 +230,8 @@ final class LocalCluster {
         : Optional.empty();
   }
 
-  /// Drops nodes that have exited. If the node was already a member before this start, for example
-  /// one that has since been removed, the cluster starts without it. Startup fails if a new node
+  /// Drops nodes that have exited. Startup continues without a node that was already a member,
+  /// which may have exited because it was removed from the cluster. Startup fails if a new node
   /// exits, or if no node is left.
   private void dropExitedNodes() {
     Map.copyOf(nodes)

@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 /// local/restarts    a line for each restart of a monitor by a sibling
 /// ```
 final class LocalProcesses implements AutoCloseable {
-  /// The name of the command, and of its folder in the home.
+  /// The name of the command, and of the folder that it creates in the user's data directory.
   static final String NAME = "local";
 
   private static final String JAVA_OPTIONS = "MILLRACE_JAVA_OPTS";
@@ -41,6 +41,7 @@ final class LocalProcesses implements AutoCloseable {
   LocalProcesses(LocalRequest request, Terminal.ProcessContext context) {
     this.request = request;
     this.folder = request.home().resolve(NAME);
+    // Each child process watches this process's PID, and exits when this process has ended.
     Map<String, String> variables =
         Map.of(
             ParentWatchdog.OWNER_PID_VARIABLE,
@@ -53,7 +54,8 @@ final class LocalProcesses implements AutoCloseable {
             .withSettings(request.settings());
   }
 
-  /// The JVM's options that give a node its share of the machine.
+  /// Returns the JVM options that give a node its share of the machine. The nodes split the cores
+  /// and half of the memory. If that leaves at most two cores each, they just get a small heap.
   private static String jvmOptions(int nodes) {
     int processors = Runtime.getRuntime().availableProcessors() / nodes;
     return processors <= 2
@@ -84,7 +86,7 @@ final class LocalProcesses implements AutoCloseable {
             .toList());
   }
 
-  /// Starts a node that waits for a token on its standard input.
+  /// Starts a node that joins the cluster once it receives a join token on its standard input.
   Process startJoiner(Path home) {
     List<String> options = List.of("--label", "machine=" + machine(home), "--join-stdin");
     return new ProcessOutputLog(home)
@@ -104,8 +106,9 @@ final class LocalProcesses implements AutoCloseable {
     homes().stream()
         .filter(node -> machine(node).equals(machine))
         .forEach(node -> arguments.add(node.toString()));
-    // A monitor runs this shell command to restart a sibling, with the variables set for that
-    // restart. It appends a line to `restarts`, and runs the sibling's `start` script.
+    // A monitor runs this shell command to restart a sibling. It appends a line to `restarts`, and
+    // runs the sibling's `start` script. `%1$s` is the `local` folder. The monitor sets the
+    // variables: the sibling's machine, its own machine, and the lease that permits the restart.
     String restart =
         "echo \"$MILLRACE_MACHINE by $MILLRACE_RESTARTER, lease $MILLRACE_LEASE\" >> %1$s/restarts; sh %1$s/\"$MILLRACE_MACHINE\"/start &"
             .formatted(quoted(folder));

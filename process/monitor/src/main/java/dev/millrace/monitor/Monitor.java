@@ -22,9 +22,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The supervisor process of `millrace monitor`, which keeps one machine's nodes running. Each node
-/// is identified by its data directory (home). Separate threads watch the nodes, the siblings (the
-/// monitors on other machines) and the additional gateways, so that nodes are restarted promptly
-/// even while the cluster isn't responding.
+/// is identified by its data directory (home). The monitor runs three loops:
+///
+/// - The main loop restarts local nodes that have exited.
+/// - The `siblings` loop reports to the cluster's leader, and restarts the monitors on other
+///   machines (*siblings*) if they stop reporting.
+/// - The `gateways` loop starts and stops extra gateway nodes as the number of clients changes.
+///
+/// Each loop has its own thread, so that nodes are restarted promptly even while the cluster isn't
+/// responding. If `request.restart()` is false, the monitor only reports, and starts nothing.
 final class Monitor {
   /// The name of the command, and of its folder in the home.
   static final String NAME = "monitor";
@@ -44,8 +50,9 @@ final class Monitor {
   private final Launcher launcher;
   private final Path folder;
 
-  /// The epoch of the lease that the leader granted to a sibling for restarting this monitor, or 0
-  /// if no sibling started it.
+  /// Before a sibling restarts a monitor, it gets a numbered lease from the leader, so that only
+  /// one sibling does so at a time. This is the number (epoch) of the lease under which this
+  /// monitor was started, or 0 if no sibling started it.
   private final long restartLeaseEpoch;
 
   private final Clock clock;
@@ -93,13 +100,15 @@ final class Monitor {
     repeat(shutdown, NODE_CHECK_INTERVAL, this::step);
     // Let the final report finish first, because the leader may be one of these nodes.
     Waits.uninterrupted(() -> reporter.join(LAST_REPORT_TIMEOUT));
+    // `release` disables a node's restarts, and returns its process if there is one to stop.
     Processes.stop(
         nodes.stream().flatMap(node -> node.release().stream()).toList(), LAST_REPORT_TIMEOUT);
     LOG.info("event=monitor-stopped nodes={}", nodes.size());
   }
 
-  /// Starts the node of an existing home. In an empty folder, `up` would create a new store outside
-  /// the cluster.
+  /// Starts a node with `millrace up`. The folder must already be a home, which is recognized by a
+  /// file named `home`. In an empty folder, such as the mount point of a missing disk, `up` would
+  /// create a new store outside the cluster.
   private ProcessHandle start(Path home) {
     if (!Files.exists(home.resolve("home"))) {
       throw new MillraceException(
@@ -109,6 +118,7 @@ final class Monitor {
     return launcher.startNode(home, List.of());
   }
 
+  /// Runs one round of the main loop: checks each node, and restarts it if necessary.
   private void step() {
     RuntimeException failed = failure;
     if (failed != null) {
@@ -122,6 +132,7 @@ final class Monitor {
   /// have stopped reporting. On a normal shutdown, it asks the siblings not to restart this
   /// monitor.
   private void report(ShutdownSignal shutdown) {
+    // Siblings are restarted only if restarts are enabled and a command for them is configured.
     Optional<PeerMonitors.Restart> restart =
         request.restart()
             ? config

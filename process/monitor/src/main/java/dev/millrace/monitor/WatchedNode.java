@@ -12,9 +12,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Supervises one node process for a monitor, and restarts it when it exits. The node is identified
-/// by its data directory (home). A node that is already running is adopted, so nodes keep running
-/// while their monitor is replaced. Thread-safe.
+/// Supervises one node process, and restarts it when it exits. It is used by the *monitor*, the
+/// process that supervises the Millrace nodes on one machine. Thread-safe.
+///
+/// The node is identified by its data directory (home). If the node is already running, its process
+/// is *adopted*: it is supervised as if this monitor had started it. Nodes can therefore keep
+/// running while their monitor is replaced.
 final class WatchedNode {
   private static final Logger LOG = LoggerFactory.getLogger(WatchedNode.class);
 
@@ -22,6 +25,7 @@ final class WatchedNode {
   private final ProcessOutputLog output;
   private final Supplier<ProcessHandle> starter;
 
+  /// Decides how long to pause before a restart, and detects crash loops.
   @GuardedBy("this")
   private final RestartPolicy policy = new RestartPolicy();
 
@@ -31,6 +35,7 @@ final class WatchedNode {
   @GuardedBy("this")
   private @Nullable ProcessHandle process;
 
+  /// How many processes have been started or adopted.
   @GuardedBy("this")
   private int starts;
 
@@ -52,7 +57,9 @@ final class WatchedNode {
     return home;
   }
 
-  /// Checks whether the process has exited, or starts a new one if a start is due.
+  /// Does one round of supervision; the monitor calls it periodically. If there is a process, this
+  /// checks whether it has exited. Otherwise it adopts one, or starts one if a start is due. A
+  /// failure to start counts as an exit.
   synchronized void step(long nowNanos) {
     if (process == null) {
       try {
@@ -105,18 +112,20 @@ final class WatchedNode {
     }
   }
 
-  /// Returns this node's entry in the monitor's report to the leader. It has the process ID (0 if
-  /// there is no process) and the number of restarts, which doesn't include the first start.
+  /// Returns this node's entry in the report that the monitor sends to the cluster's leader. The
+  /// state is `LOOPING` if the process keeps exiting (a crash loop), even if it is running now.
   synchronized ProcessTable.Entry entry() {
     Optional<String> loop = policy.crashLoopMessage();
     if (restartEnabled && loop.isPresent()) {
       return entry(State.LOOPING, loop.get() + ": " + lastExitReason);
     }
     return process != null
-        ? entry(State.RUNNING, "")
+        ? entry(State.RUNNING, /* note= */ "")
         : entry(restartEnabled ? State.WAITING : State.DOWN, lastExitReason);
   }
 
+  /// Builds an entry with the process ID (0 if there is no process) and the number of restarts,
+  /// which doesn't include the first start.
   @GuardedBy("this")
   private ProcessTable.Entry entry(State state, String note) {
     return new ProcessTable.Entry(

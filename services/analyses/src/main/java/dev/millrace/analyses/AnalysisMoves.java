@@ -33,9 +33,9 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /// Keeps analyses of recordings attached to their files when the files are moved. An analysis has a
-/// result folder, which is usually next to its main input file. This class moves that folder along
-/// with the file, updates the analysis records, and cancels running analyses that would write to
-/// the old name. Thread-safe.
+/// result folder with a report and other files, which is usually next to its main input file. This
+/// class moves that folder along with the file, updates the analysis records, and cancels running
+/// analyses that would write to the old name. Thread-safe.
 public final class AnalysisMoves implements MoveParticipant {
   private final FileAnalyses analyses;
   private final Guard guard;
@@ -73,6 +73,8 @@ public final class AnalysisMoves implements MoveParticipant {
         result -> guard.may(caller, Right.WRITE, result.bucket(), result.path()));
   }
 
+  /// Returns the warnings for the move's preview: the analyses that will be cancelled, and the
+  /// results that may be left behind.
   @Override
   public List<Effect> plan(Move move) {
     Stream<String> cancelled =
@@ -117,7 +119,8 @@ public final class AnalysisMoves implements MoveParticipant {
                 .formatted(Text.printable(to.toString()), stays));
   }
 
-  /// Whether the move will skip this destination because it already exists.
+  /// Whether a file won't be moved to `target`, because that name is taken and the user chose to
+  /// skip such files.
   private boolean isSkipped(Move move, KeyScope target) {
     return move.skips() && hasFiles(target);
   }
@@ -144,6 +147,7 @@ public final class AnalysisMoves implements MoveParticipant {
     if (replaced.isEmpty() || producer(from).filter(it -> !it.equals(replaced.get())).isEmpty()) {
       return;
     }
+    // Delete the files that the replaced analysis produced, and that have no counterpart in `from`.
     versions
         .currentVersions(to)
         .filter(it -> producer(it.in(to.bucket())).equals(replaced))
@@ -156,8 +160,8 @@ public final class AnalysisMoves implements MoveParticipant {
   }
 
   /// Predicts the effects of a follow-up move, which an automation rule makes as a consequence of
-  /// the user's move. There are none, because a rule moves a result only after its job has
-  /// finished.
+  /// the user's move. There are none to report: a rule moves a result only after its job has
+  /// finished, so no analysis is cancelled.
   @Override
   public List<Effect> predict(Move consequence) {
     return List.of();
@@ -215,6 +219,8 @@ public final class AnalysisMoves implements MoveParticipant {
     return new KeyScope(file.bucket(), AnalysisResults.folderFor(file.path()));
   }
 
+  /// Returns the updates to the analysis records for one batch of moved files. `mayExist` is a
+  /// cheap check that avoids the work if none of the moved files has an analysis.
   @Override
   public List<RecordChange> changesForBatch(Move move, List<MovedKey> keys) {
     var records = new Records(catalog);

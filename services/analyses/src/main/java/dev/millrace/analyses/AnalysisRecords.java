@@ -68,7 +68,9 @@ public final class AnalysisRecords {
   private final Guard guard;
   private final Millrace engine;
 
-  /// @param engine the engine, without permission checks
+  /// @param byFile stores the analysis records, and finds them by their input files
+  /// @param guard gives access to files and jobs with a caller's permissions
+  /// @param engine gives access to files and jobs without permission checks
   public AnalysisRecords(Records records, FileAnalyses byFile, Guard guard, Millrace engine) {
     this.byFile = byFile;
     this.records = records;
@@ -119,9 +121,9 @@ public final class AnalysisRecords {
                 findings.map(detail ->
                     new Review.Message(
                         rule,
-                        "",
+                        /* origin= */ "",
                         detail == FindingDetail.DETAILS ? Optional.of("") : Optional.empty(),
-                        List.of())))
+                        /* sent= */ List.of())))
             .withEarlier(recomputed ? previouslyReportedFindings(request) : Optional.empty()),
         recomputed ? Priority.LOW : Priority.NORMAL);
   }
@@ -130,10 +132,12 @@ public final class AnalysisRecords {
   /// so that they aren't reported again.
   ///
   /// Normally, these are the findings in the existing report. But users haven't been told of that
-  /// report if its review is pending or closed, or if its notification hasn't been sent yet. In
-  /// those cases, this method returns the known findings that the review carried over from the
-  /// result before it, if any. For example, users were told of result 1, and result 2 is still
-  /// pending when result 3 is started. Result 3 is then compared with the findings of result 1.
+  /// report if its review is `PENDING` (not evaluated yet) or `CLOSED` (nothing to report), or if
+  /// its notification is still unsent. What they know is then whatever the review carried over from
+  /// the result before it, if anything.
+  ///
+  /// For example, users were told of result 1, and result 2 is still pending when result 3 is
+  /// started. Result 3 is then compared with the findings of result 1.
   private Optional<Review.Earlier> previouslyReportedFindings(AnalysisOperations.Start request) {
     Review review =
         records
@@ -158,8 +162,8 @@ public final class AnalysisRecords {
   }
 
   /// Submits the job and stores the analysis record. If the result folder already has an analysis,
-  /// its record is replaced. Its job is also cancelled and its files are deleted, provided that the
-  /// caller may delete there.
+  /// that record is replaced. If the caller may delete in the folder, the earlier analysis's job is
+  /// also cancelled, and its files are deleted.
   private Analysis start(
       Caller caller,
       AnalysisOperations.Start request,
@@ -173,8 +177,8 @@ public final class AnalysisRecords {
     Template template = BuiltIn.fromNameOrJson(request.template());
     TemplateRecords.requireFormat(records, template);
 
-    // Reviews are stored only once the data format that introduced moves is enabled. Until then,
-    // release 0.3 may still use the catalog, and it would not delete the index entries of a review.
+    // Don't store reviews while release 0.3 may still use the catalog, because it would not delete
+    // their index entries. Once the `MOVES` data format is enabled, that release is ruled out.
     boolean reviewsSupported = records.isFormatEnabled(FeatureFormat.MOVES);
     JobProgress progress =
         jobs.submit(
@@ -195,9 +199,10 @@ public final class AnalysisRecords {
             template.name(),
             progress.job().id(),
             progress.job().createdMillis(),
-            List.of(),
+            /* contents= */ List.of(),
             reviewsSupported ? Optional.of(review) : Optional.empty());
     Optional<StoredAnalysis> earlier = byFile.put(started);
+    // Closing other analyses' reviews needs write permission on the recording's main file, input 0.
     if (reviewsSupported
         && guard.may(caller, Right.WRITE, started.input(0).bucket(), started.input(0).path())) {
       closeInconclusiveReviews(started);
@@ -205,6 +210,7 @@ public final class AnalysisRecords {
     if (earlier.isPresent() && may(caller, Right.DELETE, started)) {
       earlier.filter(it -> !it.job().equals(started.job())).ifPresent(this::cancel);
       // Delete the earlier result's files, because the new result might not overwrite all of them.
+      // Keep the files of the new job, and of the job whose result it reused.
       Set<JobId> current = new HashSet<>(List.of(started.job()));
       progress.job().reusedFrom().ifPresent(current::add);
       deleteResult(caller, started, current);
@@ -213,15 +219,17 @@ public final class AnalysisRecords {
   }
 
   /// Returns the job's overwrite policy, or empty if the data format doesn't support one yet. The
-  /// policy protects files that are saved while the analysis runs. It makes an exception for the
-  /// output of the analysis being replaced, because that analysis may still be running.
+  /// job may not overwrite files that are saved while it runs. The exception is the output of the
+  /// analysis being replaced (`rerunOf`), because that analysis may still be running.
   private Optional<Overwrite> overwrite(AnalysisOperations.Start request) {
     if (!records.isFormatEnabled(FeatureFormat.RELEASE_07)) {
       return Optional.empty();
     }
     Optional<JobId> earlier =
         records.get(KIND, request.bucket() + "/" + request.path()).map(row -> row.value().job());
-    return Optional.of(new Overwrite(Overwrite.Mode.UNCHANGED, Optional.empty(), earlier));
+    return Optional.of(
+        new Overwrite(
+            Overwrite.Mode.UNCHANGED, /* cutoff= */ Optional.empty(), /* rerunOf= */ earlier));
   }
 
   /// Closes the reviews of earlier, inconclusive analyses of the same recording, wherever their
@@ -229,6 +237,7 @@ public final class AnalysisRecords {
   /// not be judged. If the new analysis is inconclusive too, it is listed for review instead of
   /// them.
   private void closeInconclusiveReviews(StoredAnalysis started) {
+    // The index lists open reviews under their status followed by their main file's name.
     List<String> terms =
         Stream.of(Review.Status.QUESTION, Review.Status.FAILED, Review.Status.NOT_JUDGED)
             .map(status ->
@@ -247,6 +256,8 @@ public final class AnalysisRecords {
     return guard.may(caller, right, analysis.bucket(), analysis.path() + "/");
   }
 
+  /// Returns one page of the analyses that the caller may read. The selection can limit them to
+  /// results `under` a folder, and to those that have a given `input` file or folder.
   private AnalysisPage list(Caller caller, AnalysisOperations.Selection selection) {
     List<Analysis> found = new ArrayList<>();
     Optional<String> after = selection.after();
@@ -274,6 +285,8 @@ public final class AnalysisRecords {
   ///
   /// @param file a current version that the caller may read
   public Optional<Analysis> ofFile(Caller caller, BucketName bucket, Listed file) {
+    // If the file has been renamed, the lookup also updates the analysis record, but only where the
+    // caller may write to the result folder.
     return byFile
         .of(
             KeyScope.of(bucket, file.key()),
@@ -295,8 +308,8 @@ public final class AnalysisRecords {
   }
 
   /// Converts a stored analysis to the form that callers receive, including its current state.
-  /// Returns empty if its result files were deleted directly. A job whose record no longer exists
-  /// counts as succeeded.
+  /// Returns empty if the job succeeded, but someone has since deleted its report. A job whose
+  /// record no longer exists counts as succeeded.
   Optional<Analysis> view(StoredAnalysis analysis) {
     Optional<JobInfo> job = unlessMissing(() -> engine.jobs().progress(analysis.job()).job());
     return switch (job.map(JobInfo::state).orElse(JobState.SUCCEEDED)) {

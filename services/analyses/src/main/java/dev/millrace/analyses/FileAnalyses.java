@@ -37,7 +37,12 @@ import java.util.stream.Stream;
 ///
 /// An analysis belongs to the content that it read, whatever the files are now called, so its
 /// record is updated when the inputs or the result are renamed. Content is compared by its
-/// fingerprint, the `ContentTag`. This class doesn't check permissions. Thread-safe.
+/// fingerprint, the `ContentTag`.
+///
+/// A record's key is the `BUCKET/PATH` of its result folder, without the final `/`. Its first
+/// input, `input(0)`, is the main file. An index finds records by *terms*, which are made from the
+/// names of the inputs and the result, and from the main file's content. Files and folders are both
+/// named by a `KeyScope`. This class doesn't check permissions. Thread-safe.
 public final class FileAnalyses {
   /// The main input file, result folder and job of an analysis.
   public record FileAnalysis(KeyScope mainFile, KeyScope result, JobId job) {}
@@ -115,8 +120,9 @@ public final class FileAnalyses {
     });
   }
 
-  /// Fills in the content tags of the inputs from the job record. Only the job knows the exact
-  /// versions of inputs that were specified without one.
+  /// Fills in the inputs' content tags (`contents`) if they are missing. It uses the job record,
+  /// because only the job knows which version it read of an input that was specified by name alone.
+  /// If any of those versions is gone, the analysis is returned unchanged.
   private StoredAnalysis withContentTags(StoredAnalysis analysis) {
     if (!analysis.contents().isEmpty()) {
       return analysis;
@@ -133,8 +139,8 @@ public final class FileAnalyses {
         : analysis;
   }
 
-  /// Returns the analysis with all its inputs, including those that didn't fit into its record.
-  /// Don't store the returned value.
+  /// Returns the analysis with all its inputs. A record lists only the first `MAX_INPUTS`, so the
+  /// rest are taken from the job record. Don't store the returned value, which may be too large.
   StoredAnalysis withAllInputs(StoredAnalysis analysis) {
     if (analysis.inputs().size() < StoredAnalysis.MAX_INPUTS) {
       return analysis;
@@ -153,9 +159,11 @@ public final class FileAnalyses {
   }
 
   /// Returns whether the recording behind a folder's report has been replaced since the analysis.
-  /// The report may be a copy.
+  /// This also works for a report that was copied into the folder, and so has no analysis record
+  /// there, because a stored report remembers the job that produced it.
   boolean isOutdated(KeyScope result) {
     var files = new AnalysedFiles(versions.catalog());
+    // If there is a record for this report, it has the most up-to-date names of the inputs.
     List<Input> recorded =
         records
             .get(StoredAnalysis.KIND, KeyPaths.stem(result.toString()))
@@ -170,7 +178,7 @@ public final class FileAnalyses {
         .isPresent();
   }
 
-  /// Returns the job that actually computed a job's result, which differs if the result was reused.
+  /// Returns the id of the earlier job whose result this job reused, or else `id` itself.
   private JobId originalJob(JobId id) {
     return versions.job(id).flatMap(Job::reusedFrom).orElse(id);
   }
@@ -188,8 +196,9 @@ public final class FileAnalyses {
     List<StoredAnalysis> found = new ArrayList<>();
     for (Row<StoredAnalysis> row : index.find(List.of(FileIndex.term(content)))) {
       StoredAnalysis analysis = withAllInputs(row.value());
-      // The index has matched the main file's content. Each companion file must also have the
-      // analysed content, under the name that it gets if it was renamed along with the main file.
+      // The index has matched the main file's content, so check the companion files. Assume that
+      // they were renamed along with it: if `a/r.hea` is now `b/r.hea`, look for `a/r.dat` at
+      // `b/r.dat`. Each must still have the analysed content.
       Rename rename = Rename.between(analysis.input(0), file);
       if (analysis.contents().size() == analysis.inputs().size()
           && IntStream.range(1, analysis.inputs().size())
@@ -237,8 +246,10 @@ public final class FileAnalyses {
     for (Row<StoredAnalysis> row : index.find(terms)) {
       StoredAnalysis before = row.value();
       var report = new KeyScope(before.bucket(), before.resultFolder().path() + Report.FILE);
-      // Find the new result folder, or empty to keep the old one. Without a report, the folder is
-      // only renamed if its new name is unused. The root of a bucket can't be a result folder.
+      // Find the new result folder, or empty to keep the old one. If the report is among the moved
+      // keys, use its new folder. If there is no report, use the name that the move gives the
+      // folder, provided that the main file is among the moved keys and that name is unused. The
+      // root of a bucket can't be a result folder.
       Optional<KeyScope> result =
           Optional.ofNullable(byName.get(report))
               .map(key -> folderOf(key.to()))
@@ -265,6 +276,8 @@ public final class FileAnalyses {
     return new KeyScope(file.bucket(), KeyPaths.parent(file.path()));
   }
 
+  /// Returns the input under its new name, or unchanged if it didn't move. If its version was moved
+  /// by copying, the input refers to the copy's version id.
   private static Input moved(Input input, Map<KeyScope, MovedKey> byName) {
     MovedKey key = byName.get(KeyScope.of(input.bucket(), input.key()));
     return key == null
@@ -364,6 +377,8 @@ public final class FileAnalyses {
     static Rename between(KeyScope before, KeyScope after) {
       List<KeyScope> from = before.withAncestors();
       List<KeyScope> to = after.withAncestors();
+      // Each list has the file first, and then its folders upward. Go up while the rest of the path
+      // below the next folder is the same in both names.
       int level = 0;
       while (level + 1 < Math.min(from.size(), to.size())
           && before
@@ -375,6 +390,7 @@ public final class FileAnalyses {
       return new Rename(from.get(level), to.get(level));
     }
 
+    /// Returns the name that a file or folder has after this rename.
     KeyScope of(KeyScope name) {
       return name.moved(from, to);
     }

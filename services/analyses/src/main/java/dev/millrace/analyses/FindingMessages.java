@@ -17,6 +17,10 @@ import java.util.stream.Stream;
 /// *rule*, the automation that processes new files in a folder. Each channel receives a message
 /// once, unless the sender crashes just after sending it. Thread-safe.
 ///
+/// A message waits in its analysis's `Review`, which tracks whether a person needs to look at the
+/// recording. The review's `standing()` is its status.
+///
+/// @param analyses the stored analyses, with an index that lists those whose message is due
 /// @param wanted given a rule's name, returns how much detail the rule's messages currently
 ///   contain, or empty if the rule no longer sends any
 public record FindingMessages(
@@ -37,7 +41,8 @@ public record FindingMessages(
     boolean send(String key, String text, String link);
   }
 
-  /// Sends the findings that a channel hasn't received yet, worst first.
+  /// Sends the findings that a channel hasn't received yet, worst first. It stops at the first
+  /// message that fails, and leaves the rest for the next call.
   ///
   /// @param channelName the name of `channel`
   /// @param allChannelNames the names of all channels. A message is dropped once all of them have
@@ -57,7 +62,7 @@ public record FindingMessages(
             recordSent(row.value(), allChannelNames, allChannelNames);
           }
         });
-    // Sort by status, whose constants are declared in order of urgency, and then by priority.
+    // Sort by status, whose constants are declared most urgent first, and then by highest priority.
     due.sort(
         Comparator.comparing(
             one -> one.review().orElseThrow(),
@@ -98,20 +103,23 @@ public record FindingMessages(
           case FAILED -> "a recording could not be analysed";
           case NOT_JUDGED, PENDING, CLOSED -> "a recording could not be judged";
         };
+    // Include the details only if the rule asked for them at the time, and still does.
     boolean detailed =
         message.details().isPresent()
             && wanted.apply(message.rule()).equals(Optional.of(FindingDetail.DETAILS));
     return detailed ? what + " (" + message.details().get() + ")" : what;
   }
 
-  /// Records that channels have received a message. The record is looked up again, because it may
-  /// have been moved or marked as seen in the meantime.
+  /// Records that `channels` have received a message, and removes the message once `allChannels`
+  /// have. The analysis is looked up again by its job, because it may have been moved or marked as
+  /// seen in the meantime.
   private void recordSent(StoredAnalysis analysis, Set<String> channels, Set<String> allChannels) {
     Records.retry(() -> {
       Optional<Row<StoredAnalysis>> row =
           analyses
               .index()
-              .findWithoutBuilding(List.of(StoredAnalysis.jobTerm(analysis.job())), 1)
+              .findWithoutBuilding(
+                  List.of(StoredAnalysis.jobTerm(analysis.job())), /* maxEntries= */ 1)
               .filter(it -> it.value().review().orElseThrow().isMessageDue())
               .findAny();
       row.map(Row::value)

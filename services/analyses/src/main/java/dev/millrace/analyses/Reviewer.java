@@ -25,10 +25,13 @@ import java.util.function.Supplier;
 
 /// Reads the report of each finished analysis, and records in the analysis's [Review] whether it
 /// needs a person's attention. This runs as a background task, and also on demand when findings are
-/// listed. Thread-safe. See decision 156.
+/// listed. Thread-safe. See `docs/decisions/0156-storage-of-analysis-findings.md`.
 ///
 /// A review's status (`standing()`) starts as `PENDING`. Once the report has been read, it becomes
 /// an outcome such as `NEEDS_LOOK`, or `CLOSED` if nothing needs attention. `CLOSED` is final.
+///
+/// The catalog has two kinds of record for this. `StoredAnalysis.KIND` holds the analyses with
+/// their reviews. `StoredAnalysis.BY_FILE` is an index that also lists open reviews by status.
 public final class Reviewer {
   /// The age up to which an analysis counts as recent. An older analysis gets a closed review if it
   /// comes from a release that had no reviews, or if its result has been deleted.
@@ -73,6 +76,7 @@ public final class Reviewer {
       DutyRun.idleUntilCatalogChanges();
       return;
     }
+    // The backfill waits until the cluster has been upgraded to data format 10 (`MOVES`).
     if (!records.any(StoredAnalysis.BY_FILE, BACKFILL_DONE_KEY)
         && records.isFormatEnabled(FeatureFormat.MOVES)) {
       backfillReviews();
@@ -109,6 +113,8 @@ public final class Reviewer {
                 row, row.value().with(isRecent(row.value()) ? Review.PENDING : Review.CLOSED));
       }
     }
+    // An update fails if the record was changed concurrently or the disks are full. The cursor then
+    // stays, so that the next step repeats this page.
     if (allStored) {
       backfillCursor = next(page);
       if (page.last()) {
@@ -117,6 +123,7 @@ public final class Reviewer {
     }
   }
 
+  /// Returns the cursor for the following page, or empty to start from the beginning again.
   private static Optional<String> next(Page<? extends Row<?>> page) {
     return page.last() ? Optional.empty() : Optional.of(page.entries().getLast().key());
   }
@@ -126,8 +133,8 @@ public final class Reviewer {
     return clock.currentMillis() - analysis.startedMillis() < MAX_RECENT_AGE.toMillis();
   }
 
-  /// Reads the job and the report, and updates the review if it has changed. Returns empty until
-  /// the job has finished.
+  /// Reads the job and the report, and updates the review unless it is closed. Returns the report's
+  /// summary, or empty until the job has finished.
   Optional<AnalysisSummary> review(Row<StoredAnalysis> row) {
     StoredAnalysis analysis = row.value();
     Optional<AnalysisSummary> analysisSummary = analysisSummary(analysis);
@@ -151,25 +158,27 @@ public final class Reviewer {
   }
 
   /// Computes the next state of a review from the analysis's summary, which is empty while the job
-  /// is unfinished.
+  /// is unfinished. Besides its status, a review can have a mark that someone has `seen` it, and a
+  /// `message` to the alert recipients, which is requested by the rule that started the analysis.
   ///
-  /// A result is recomputed when the built-in analysis changes. `before.earlier()` then holds the
-  /// findings that users already know. If the new result adds nothing to them (`covers`), the
-  /// review gets no message, and keeps the earlier mark that someone has seen it.
-  ///
-  /// Otherwise, when the status changes and a rule has requested a message, this method fills in
-  /// the message's link and details. It returns empty if that link can't be built yet because the
+  /// Returns empty if the review can't be updated yet, because its message needs a link and the
   /// public URL is unknown.
   private Optional<Review> nextReview(
       StoredAnalysis analysis, Review before, Optional<AnalysisSummary> analysisSummary) {
     Status status = analysisSummary.map(AnalysisSummary::standing).orElse(Status.PENDING);
     double priority = analysisSummary.map(AnalysisSummary::priority).orElse(0.0);
+    // A result is recomputed when the built-in analysis changes, and `earlier()` then holds the
+    // findings that users already know. If those cover the new result, send no message, and keep
+    // the earlier "seen" mark.
     Optional<Review.Earlier> matchingEarlier =
         before.earlier().filter(earlier -> analysisSummary.filter(earlier::covers).isPresent());
     if (matchingEarlier.isPresent()) {
       return Optional.of(
           new Review(
-              status, priority, before.seen().or(matchingEarlier.get()::seen), Optional.empty()));
+              status,
+              priority,
+              before.seen().or(matchingEarlier.get()::seen),
+              /* message= */ Optional.empty()));
     }
     // A "seen" mark is dropped when one outcome changes to another. A closed review needs no
     // message. The earlier findings are kept only until there is a result to compare them with.
@@ -185,6 +194,8 @@ public final class Reviewer {
     if (analysisSummary.isEmpty() || after.message().isEmpty() || status == before.standing()) {
       return Optional.of(after);
     }
+    // There is a new outcome to announce. Fill in the message's link and, if the rule asked for
+    // details, the file name and the finding.
     Message requested = after.message().get();
     String details =
         Text.printable(analysis.input(0) + ": " + analysisSummary.get().text(), TEXT_CHARACTERS);
@@ -197,7 +208,7 @@ public final class Reviewer {
                         requested.rule(),
                         origin,
                         requested.details().map(_ -> details),
-                        List.of()))));
+                        /* sent= */ List.of()))));
   }
 
   private Optional<AnalysisSummary> analysisSummary(StoredAnalysis analysis) {

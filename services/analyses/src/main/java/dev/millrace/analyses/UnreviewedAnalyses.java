@@ -34,14 +34,19 @@ import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
-/// Lists the open findings: analyses of recordings that need a person's attention and haven't been
-/// marked as seen. Each analysis has a *review*, which holds its status (`standing`) and records
-/// whether someone has marked it as seen. Thread-safe.
+/// Lists the open *findings*: analyses of medical recordings that need a person's attention and
+/// haven't been marked as seen. Thread-safe.
+///
+/// Each analysis has a *review*, which holds its status (`standing`) and records whether someone
+/// has marked it as seen for everyone. A user who lacks write permission can only mark it for
+/// themselves. Those *personal* marks are stored elsewhere, and passed in as `personallySeenIds`.
 ///
 /// A caller sees a finding if they may read its result or its recording. This class reads only the
 /// index entries for the caller's folders, and checks each one against the current permissions and
-/// files.
+/// files. An index is searched by the prefix of a *term*, such as a status followed by a path.
+/// `findWithoutBuilding` does so without first building any missing parts of the index.
 ///
+/// @param reviewer reads an analysis's report, and updates its review accordingly
 /// @param byRecording decides whether a caller may read an analysis because they may read its
 ///   recording
 public record UnreviewedAnalyses(
@@ -50,7 +55,8 @@ public record UnreviewedAnalyses(
     RecordingResults byRecording,
     Guard guard,
     Audit audit) {
-  /// The prefix of an item id, which is followed by the job id.
+  /// An *item* is an entry in the list of things that need attention. The id of a finding's item is
+  /// this prefix followed by the id of the analysis job.
   private static final String ITEM_ID_PREFIX = "recording-";
 
   /// Limits for each review status: at most `MAX_ENTRIES` index entries are read, and at most
@@ -62,8 +68,8 @@ public record UnreviewedAnalyses(
   /// The maximum number of analyses listed. Listing an analysis requires reading its report.
   private static final int MAX_LISTED = 20;
 
-  /// The number of concurrent catalog queries. Concurrent queries share one round trip among the
-  /// masters.
+  /// The number of concurrent queries to the catalog (the metadata database). In a cluster,
+  /// concurrent queries share one network round trip, so they are faster than consecutive ones.
   private static final int CONCURRENT_QUERIES = 16;
 
   /// The statuses that need attention, each with the topic under which it is listed. Other statuses
@@ -76,6 +82,7 @@ public record UnreviewedAnalyses(
               Status.FAILED, Topic.FAILED_ANALYSIS,
               Status.NOT_JUDGED, Topic.NOT_JUDGED));
 
+  /// Sorts by status in the order of [Status], then by highest priority, then newest job first.
   private static final Comparator<StoredAnalysis> WORST_FIRST =
       Comparator.comparing(
               (StoredAnalysis it) -> it.review().orElseThrow(),
@@ -129,12 +136,12 @@ public record UnreviewedAnalyses(
         .values()
         .forEach(folder -> audit.record(caller, "list-figures", folder));
     // Building an item rereads its report, and drops the item if it needs no attention after all.
-    // The total count leaves out those dropped items.
+    // So the total is the findings beyond `first`, plus the items that weren't dropped.
     return new Items(
         items,
-        found.size() - first.size() + items.size(),
+        /* recordings= */ found.size() - first.size() + items.size(),
         more,
-        !found.isEmpty()
+        /* hasAnalyses= */ !found.isEmpty()
             || analyses
                 .index()
                 .findWithoutBuilding(readableFolders(caller).toList(), MAX_LISTED)
@@ -142,6 +149,7 @@ public record UnreviewedAnalyses(
                 .isPresent());
   }
 
+  /// Applies `mapper` to the rows concurrently, and returns the non-empty results in order.
   private static <T> List<T> mapConcurrently(
       List<Row<StoredAnalysis>> rows, Function<Row<StoredAnalysis>, Optional<T>> mapper) {
     return rows.stream()
@@ -196,9 +204,13 @@ public record UnreviewedAnalyses(
   /// mark, it means started after the worse analysis.
   private boolean isHiddenByWorseAnalysis(
       Caller caller, StoredAnalysis analysis, Set<String> personallySeenIds) {
-    // Input 0 is the recording's main file. Among the analyses of that file, the filters keep, in
-    // order, those that: are of the same recording; need attention, and weren't marked as seen for
-    // everyone before `analysis` started; are worse; and aren't both older and personally marked.
+    // Go through the analyses of input 0, the recording's main file. One of them hides `analysis`
+    // if it passes all five tests:
+    // 1. It is of the same recording.
+    // 2. It needs attention, and wasn't marked as seen for everyone before `analysis` started.
+    // 3. It is worse than `analysis`.
+    // 4. It has no personal mark, or it started no earlier than `analysis`.
+    // 5. The caller may see it.
     return analyses
         .index()
         .findWithoutBuilding(List.of(FileIndex.term(analysis.input(0))), MAX_LISTED)
@@ -223,6 +235,8 @@ public record UnreviewedAnalyses(
     return guard.may(caller, Right.READ, analysis.bucket(), analysis.resultFolder().path());
   }
 
+  /// Reads an analysis's report, and builds its list item. Returns empty if the job hasn't
+  /// finished, or if the report shows that it needs no attention.
   private Optional<Item> item(Caller caller, Row<StoredAnalysis> row) {
     StoredAnalysis analysis = row.value();
     KeyScope file = shownName(caller, analysis);
@@ -245,8 +259,8 @@ public record UnreviewedAnalyses(
   }
 
   /// Returns the name to display, which is normally the recording's. The result's name is used
-  /// instead if the caller may not read the recording, or if the recording is in a system bucket.
-  /// Uploaded local files are stored there under meaningless names.
+  /// instead if the caller may not read the recording. It is also used if the recording is in a
+  /// system bucket, where uploaded local files are stored under meaningless names.
   private KeyScope shownName(Caller caller, StoredAnalysis analysis) {
     KeyScope main = analysis.input(0);
     return !main.bucket().system() && guard.may(caller, Right.READ, main.bucket(), main.path())
@@ -257,7 +271,7 @@ public record UnreviewedAnalyses(
   private Optional<Row<StoredAnalysis>> find(Caller caller, JobId job) {
     return analyses
         .index()
-        .findWithoutBuilding(List.of(StoredAnalysis.jobTerm(job)), 1)
+        .findWithoutBuilding(List.of(StoredAnalysis.jobTerm(job)), /* maxEntries= */ 1)
         .filter(row -> isShown(caller, row))
         .findAny();
   }
@@ -273,8 +287,8 @@ public record UnreviewedAnalyses(
                     "analysis: it was deleted or rerun, or you may not read it: look under Analyses"));
     StoredAnalysis analysis = row.value();
     Review review = analysis.review().orElseThrow();
-    // The stored status isn't enough, because a review can also be closed by age or by a later
-    // analysis. Only the report shows whether the analysis failed.
+    // Take the status from the report. The stored status may be `CLOSED` merely because the
+    // analysis is old or was superseded, which would hide that it failed.
     Status status = reviewer.review(row).map(AnalysisSummary::standing).orElse(Status.PENDING);
     boolean resultIsReadable = mayReadResult(caller, analysis);
     // A caller who may not read the result folder gets the recording's name instead, and a flag
@@ -282,7 +296,7 @@ public record UnreviewedAnalyses(
     return new Finding(
         resultIsReadable ? analysis.bucket() : analysis.input(0).bucket(),
         resultIsReadable ? analysis.path() : analysis.inputs().getFirst().key(),
-        !resultIsReadable,
+        /* ofRecording= */ !resultIsReadable,
         switch (status) {
           case PENDING -> State.RUNNING;
           case QUESTION, FAILED -> State.FAILED;
@@ -305,7 +319,10 @@ public record UnreviewedAnalyses(
     /// The analysis doesn't exist, or the caller may not read it.
     record Unknown() implements Marked {}
 
-    /// The caller has only read permission, so the mark must not apply to anyone else.
+    /// The caller has only read permission, so nothing was stored. The mark may apply only to this
+    /// caller.
+    ///
+    /// @param subject the name of the recording or result, for the audit log
     record Personal(String subject) implements Marked {}
   }
 
@@ -326,7 +343,8 @@ public record UnreviewedAnalyses(
         return new Marked.Personal(subject);
       }
       Review review = analysis.review().orElseThrow();
-      // An unfinished analysis can't have been seen.
+      // Write only if the mark is being added or removed. Ignore the request for an unfinished
+      // analysis, which can't have been seen.
       if (review.seen().isPresent() != seen.isPresent() && reviewer.state(analysis).ended()) {
         List<RecordChange> changes =
             analyses.index().write(row, analysis.key(), analysis.with(review.seenBy(seen)));

@@ -74,18 +74,26 @@ public final class BackupAdmin {
   /// keep every replaced key, because disconnected disks may still need it.
   private static final int MAX_EARLIER_KEYS = 100;
 
+  /// Changes the catalog's records of any kind, and checks the cluster's data format.
   private final Records catalogRecords;
+
+  /// Reads the records that are specific to backups, such as the targets and the schedule.
   private final BackupRecords records;
+
   private final TaskRecords tasks;
   private final Suspensions suspensions;
+
+  /// The operations that need both a replica of the catalog and access to the target.
   private final BackupMaster master;
+
   private final BackupScheduler scheduler;
   private final Audit audit;
   private final MasterKeys keys;
   private final DiskRecords disks;
   private final Supplier<List<String>> expiryForecast;
 
-  /// @param keepResults this node's `compute.keep-results` setting
+  /// @param keepResults this node's `compute.keep-results` setting, which is needed to forecast the
+  ///   job results that will expire when a restored store is resumed
   public BackupAdmin(
       Catalog catalog,
       BackupMaster master,
@@ -122,6 +130,8 @@ public final class BackupAdmin {
     handlers.add(BackupOperations.RESUME, this::resume);
   }
 
+  /// Reports on the targets, the schedule and the latest task. A store that was restored from a
+  /// backup is *paused* until [#resume], and the report then describes that restore too.
   private BackupStatus status() {
     List<TargetStatus> targets = records.targets().stream().map(this::status).toList();
     return new BackupStatus(
@@ -136,10 +146,13 @@ public final class BackupAdmin {
                     it.source().target(),
                     it.snapshot(),
                     it.snapshotMillis(),
-                    it.nextVolume().isEmpty(),
+                    /* filled= */ it.nextVolume().isEmpty(),
                     suspensions.labels())));
   }
 
+  /// Reports on one target. `lastGoodMillis` is the time of the newest complete snapshot, and
+  /// `readBackMillis` is when all data on a disk was last verified. The individual disks are listed
+  /// only if there are several.
   private TargetStatus status(BackupRecords.StoredTarget target) {
     List<DiskStatus> all =
         disks.disksOf(target.address()).stream()
@@ -160,10 +173,9 @@ public final class BackupAdmin {
     if (request.disk().isPresent() || request.keepFiles().isPresent()) {
       catalogRecords.requireFormat(FeatureFormat.MOVES);
     }
-    // `true` allows the target to be created if it doesn't exist yet.
-    AddedTarget added = master.add(new BackupMaster.Addition(request, true));
-    // `audit.record` never fails. Writing the audit entry with a catalog command could fail, and
-    // the caller would then lose the only response that contains the recovery key.
+    AddedTarget added = master.add(new BackupMaster.Addition(request, /* mayCreate= */ true));
+    // Use `audit.record`, which never fails, rather than a catalog command, which could. After a
+    // failure here, the caller would lose the only response that contains the recovery key.
     audit.record(caller, "add-backup-target", added.target());
     return added;
   }
@@ -185,9 +197,11 @@ public final class BackupAdmin {
         audit.entryAsChange(caller, "remove-backup-disk", request.target() + " " + request.disk()));
   }
 
-  /// Replaces a target's recovery key. Only the catalog changes here, and each disk is updated by
-  /// its next task. The request is refused if the target's `owner` is empty, which means that this
-  /// store was restored and hasn't taken over the target yet.
+  /// Replaces a target's recovery key, which is the key that decrypts its backups. Only the catalog
+  /// changes here, and each disk is updated by its next task.
+  ///
+  /// The request is refused while a task is running. It is also refused if the target's `owner` is
+  /// empty, which means that this store was restored and hasn't taken over the target yet.
   private AddedTarget replaceKey(Caller caller, OfTarget request) {
     catalogRecords.requireFormat(FeatureFormat.MOVES);
     String address = records.target(request.target()).address();
@@ -223,12 +237,15 @@ public final class BackupAdmin {
     return new AddedTarget(address, Optional.of(key.text()), List.of());
   }
 
+  /// Returns a target's recovery key and S3 settings, encrypted (*sealed*) with a master key.
   private SealedTarget encryptedTarget(Caller caller, OfTarget request) {
     SealedTarget sealed = records.target(request.target()).sealed();
     audit.record(caller, "read-backup", sealed.target());
     return sealed;
   }
 
+  /// Sets the backup interval and, if the request has one, the snapshot retention rule (`keep`).
+  /// The rule is parsed here only to validate it.
   private BackupSchedule schedule(Caller caller, BackupSchedule request) {
     request.keep().ifPresent(SnapshotRetention::parse);
     if (request.interval() != BackupInterval.OFF && records.targets().isEmpty()) {
@@ -266,9 +283,11 @@ public final class BackupAdmin {
             .orElseThrow(() ->
                 MillraceException.invalid(
                     "backup: invalid request to restore files: send exactly the action 'get', 'target' and 'files'"));
-    var _ = FileSelection.of(files);
+    var _ = FileSelection.of(files); // Validates the request.
+    // A cutoff protects the files that have changed since the restore was previewed.
     files.cutoff().ifPresent(_ -> catalogRecords.requireFormat(FeatureFormat.RELEASE_06));
-    // A 0.3.0 node can't read this task's record, and a 0.4.0 node would ignore the choices.
+    // A 0.3.0 node can't read this task's record. A 0.4.0 node would ignore the `choices`, which
+    // say what to do with files that differ from the snapshot or have moved.
     catalogRecords.requireFormat(
         files.choices().isPresent() ? FeatureFormat.RELEASE_05 : FeatureFormat.MOVES);
     BackupTask task = scheduler.start(request);
@@ -281,6 +300,9 @@ public final class BackupAdmin {
     return task;
   }
 
+  /// Validates a request for a task, and starts the task. Three options apply only to a prune:
+  /// `dryRun` only reports what would be removed, `forget` drops specific snapshots instead of
+  /// following the retention rule, and `force` makes `forget` treat unreadable parts as lost.
   private BackupTask start(Caller caller, StartBackupTask request) {
     if (request.action() == BackupAction.GET || request.files().isPresent()) {
       return startFileRestore(caller, request);
@@ -332,7 +354,7 @@ public final class BackupAdmin {
   }
 
   /// Cancels the running task, if `which` selects it. The cancellation isn't recorded as a failure
-  /// of the target (the `false` below), so `health` doesn't report it.
+  /// of the target, so `millrace health` doesn't report it.
   private void stop(Predicate<BackupTask> which) {
     tasks
         .running()
@@ -342,15 +364,17 @@ public final class BackupAdmin {
             tasks.end(
                 it,
                 BackupReport.failed("backup: it was cancelled: run it again to continue"),
-                false));
+                /* recordOnTarget= */ false));
   }
 
-  /// Ends the pause that follows a restore, during which nothing expires. A dry run only reports
-  /// what would expire. The restore also disabled accounts and other access that might have been
-  /// revoked since the backup (`suspensions`), and the request says whether to enable them again.
+  /// Ends the pause that follows a restore. While a store is paused, nothing in it expires. A dry
+  /// run only reports what would expire on resuming.
   ///
-  /// While `nextVolume` is present, file contents still have to be copied from the backup, so the
-  /// request is refused.
+  /// The restore also disabled accounts and other access (`suspensions`), because they might have
+  /// been revoked since the backup. The request says whether to enable them again.
+  ///
+  /// The request is refused while file contents still have to be copied from the backup, which is
+  /// the case as long as `nextVolume` is present.
   private BackupReport resume(Caller caller, ResumeStore request) {
     BackupRecords.Restored restored =
         records

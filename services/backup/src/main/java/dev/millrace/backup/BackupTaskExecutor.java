@@ -74,10 +74,9 @@ final class BackupTaskExecutor {
   private final Path scratch;
   private final TaskProgress progress;
 
-  /// True if no master of release 0.3.0 remains, which the data format `MOVES` guarantees. When a
-  /// 0.3.0 master prunes, it ignores two features: the second copies that a target keeps of some
-  /// files, and the catalog's list of expected snapshots. Both are therefore off until this is
-  /// true.
+  /// Whether the cluster's data format is at least `MOVES`, so that no master of release 0.3.0
+  /// remains. Two features stay off until then, because a prune by a 0.3.0 master ignores them: the
+  /// second copies that a target keeps of some files, and the catalog's list of expected snapshots.
   private final boolean upgraded;
 
   BackupTaskExecutor(
@@ -125,7 +124,7 @@ final class BackupTaskExecutor {
           progress.check();
           Waits.pause("backup", time);
         };
-    return new Retry(ATTEMPTS, PAUSE, PAUSE, pause)
+    return new Retry(ATTEMPTS, /* first= */ PAUSE, /* longest= */ PAUSE, pause)
         .run(
             e ->
                 e.code() == ErrorCode.CHUNK_GONE
@@ -181,10 +180,10 @@ final class BackupTaskExecutor {
   /// Writes a snapshot, checks and repairs the target, and records whether the snapshot is
   /// complete. It then renews the target's object locks.
   ///
-  /// It also stores a fingerprint of the list of erased (permanently removed) files in the disk's
-  /// record, which shows that those files can't be restored from this disk. An object lock on the
-  /// target can delay erasures. In that case the fingerprint of the empty list is stored instead,
-  /// so that the disk doesn't count as up to date.
+  /// Files that have been *erased* (permanently removed) must not be restorable from a backup. To
+  /// show that this disk is up to date in that respect, its record gets a fingerprint of the
+  /// current list of erased files. If an object lock on the target delays an erasure, the disk
+  /// isn't up to date, so it gets the fingerprint of the empty list instead.
   private BackupReport createSnapshot() {
     TargetMarker marker = requireOwnedMarker();
     KnownSnapshots knownSnapshots = knownSnapshots(marker);
@@ -226,6 +225,7 @@ final class BackupTaskExecutor {
                     delayedErasures.isEmpty() ? erasures : ErasedList.EMPTY.fingerprint()));
       }
     } catch (MillraceException e) {
+      // If the task was cancelled, this throws. Any other error is only listed as a failure.
       progress.check();
       failures.add(
           "snapshot %s is saved, but object lock may not protect it: %s"
@@ -278,7 +278,7 @@ final class BackupTaskExecutor {
     List<String> failures = new ArrayList<>(saved.failures());
     if (failures.isEmpty()) {
       try {
-        var _ = prune(scheduledPolicy(false), false);
+        var _ = prune(scheduledPolicy(/* targetIsFull= */ false), /* dryRun= */ false);
       } catch (MillraceException e) {
         progress.check();
         failures.add(String.valueOf(e.getMessage()));
@@ -295,9 +295,9 @@ final class BackupTaskExecutor {
   /// more.
   private void pruneFullTarget(MillraceException full) {
     try {
-      var _ = prune(scheduledPolicy(true), false);
+      var _ = prune(scheduledPolicy(/* targetIsFull= */ true), /* dryRun= */ false);
     } catch (MillraceException e) {
-      // A prune deletes before it writes, so it may have freed enough.
+      // Ignore DISK_FULL: a prune deletes before it writes, so it may still have freed enough.
       if (e.code() != ErrorCode.DISK_FULL) {
         throw new MillraceException(full.code(), full.getMessage() + ". " + e.getMessage(), e);
       }
@@ -310,6 +310,7 @@ final class BackupTaskExecutor {
     TargetMarker marker = requireOwnedMarker();
     TargetDisk disk = disk(marker);
     VerificationProgress before = disk.stored().readBack();
+    // The period is the time until the next backup. Without a schedule, assume one day.
     int end = before.endOfDueSlices(now(), records.period().orElse(RECENT));
     List<String> failures =
         new Verification(repository, knownSnapshots(marker), progress)
@@ -322,10 +323,10 @@ final class BackupTaskExecutor {
   }
 
   /// Returns the pruning policy for scheduled backups. It keeps what the retention rule requires,
-  /// and all recent snapshots. `cleanMillis` is a time such that the disk holds no data that was
-  /// deleted before it.
+  /// and all recent snapshots.
   private Pruning.Policy scheduledPolicy(boolean targetIsFull) {
     Clock clock = parts.store().clock();
+    // The last complete cleanup ensured that the disk holds no data deleted before this time.
     long cleanMillis = disk(requireOwnedMarker()).stored().cleanMillis();
     return new Pruning.Policy(
         (all, damaged) -> {
@@ -339,11 +340,11 @@ final class BackupTaskExecutor {
               .forEach(it -> kept.add(it.id()));
           return kept;
         },
-        // Given the time of the oldest snapshot that is kept, decides whether to remove all unused
-        // data now. Normally, unused data stays until repacking is worthwhile.
-        // There are two exceptions. One is a full target. The other is that files have been erased,
-        // and the oldest snapshot is newer than at the last complete cleanup. This ensures that
-        // erased data disappears together with the last snapshot that contains it.
+        // Decides whether to do a complete cleanup, given the time of the oldest kept snapshot.
+        // Normally, unused data stays until there is enough to be worth rewriting its files. It is
+        // all removed now if the target is full. It is also removed if files have been erased and
+        // the oldest kept snapshot is newer than `cleanMillis`, so that erased data disappears
+        // together with the last snapshot that contains it.
         oldestMillis ->
             targetIsFull || (oldestMillis > cleanMillis && !ErasedList.read(catalog).isEmpty()));
   }
@@ -356,7 +357,8 @@ final class BackupTaskExecutor {
     long earliestMillis = parts.store().clock().earliestMillis();
     return prune(
         new Pruning.Policy(
-            (all, damaged) -> rule.idsToKeep(all, damaged, earliestMillis), _ -> true),
+            (all, damaged) -> rule.idsToKeep(all, damaged, earliestMillis),
+            /* thorough= */ _ -> true),
         request.dryRun().orElse(false));
   }
 
@@ -416,7 +418,10 @@ final class BackupTaskExecutor {
           .forget(which, held, request.force().orElse(false));
     }
     return new BackupReport(
-        Optional.empty(), Map.of("removedSnapshots", (long) ids.size()), List.of(), List.of());
+        /* snapshot= */ Optional.empty(),
+        Map.of("removedSnapshots", (long) ids.size()),
+        /* notes= */ List.of(),
+        /* failures= */ List.of());
   }
 
   private BackupReport restoreFiles(SnapshotFileOperations.GetFiles request) {

@@ -16,7 +16,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// Finds the disks that hold a folder, from the mount table and sysfs. It needs no privileges.
+/// Determines whether a backup would be on the same disk as the store, from the Linux mount table
+/// and sysfs. It needs no privileges.
 ///
 /// For example, `/backup` may be mounted from the logical volume `dm-1`, which is built on the
 /// encrypted device `dm-0`, which is built on the partition `sda3` of the disk `sda`. A store on
@@ -27,11 +28,19 @@ record BlockDevices(Path root) {
   static final BlockDevices OF_THIS_MACHINE = new BlockDevices(Path.of("/"));
 
   private static final int MAX_LAYERS = 16;
+
+  /// An octal escape in the mount table, such as `\040` for a space.
   private static final Pattern ESCAPE = Pattern.compile("\\\\([0-7]{3})");
+
   private static final Set<String> NETWORK_TYPES =
       Set.of("nfs", "nfs4", "cifs", "smb3", "ceph", "lustre", "fuse.sshfs", "fuse.glusterfs");
 
-  /// A line of the mount table. See proc_pid_mountinfo(5).
+  /// A line of the mount table. See proc_pid_mountinfo(5). In this example, the number is `8:2`,
+  /// the mount point is `/data`, and the type and source follow the `-`:
+  ///
+  /// ```
+  /// 36 25 8:2 / /data rw,noatime shared:1 - ext4 /dev/sda2 rw
+  /// ```
   ///
   /// @param number the device number, as `MAJOR:MINOR`
   private record Mount(String number, String point, String type, String source) {
@@ -71,19 +80,24 @@ record BlockDevices(Path root) {
   /// Every file system, pool and device on which some folders depend.
   private final class Trace {
     final Set<String> layers = new HashSet<>();
+
+    /// False if what lies below some layer couldn't be determined.
     boolean complete = true;
+
+    /// Whether a network file system was found.
     boolean remote;
 
     Trace(List<Path> folders) {
       for (Path folder : folders) {
         try {
-          addFile(folder.toAbsolutePath(), 0);
+          addFile(folder.toAbsolutePath(), /* depth= */ 0);
         } catch (IOException | InvalidPathException _) {
           complete = false;
         }
       }
     }
 
+    /// Adds the file system that contains `path`, and the devices below it.
     private void addFile(Path path, int depth) throws IOException {
       Mount mount = mountOf(path);
       layers.add("file system " + mount.number());
@@ -96,7 +110,8 @@ record BlockDevices(Path root) {
       } else if (Files.exists(byNumber)) {
         addDevice(byNumber, depth);
       } else if (mount.source().startsWith("/dev/")) {
-        // btrfs reports a device number of its own, and only one of its devices as the source.
+        // btrfs makes up a device number that sysfs doesn't list, so look up the source by name. It
+        // is only one of the file system's devices, so add the others from `sys/fs/btrfs`.
         String name = kernelName(mount.source());
         addDevice(root.resolve("sys/class/block").resolve(name), depth);
         for (Path fileSystem : children(root.resolve("sys/fs/btrfs"))) {

@@ -39,9 +39,10 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Runs backup operations on this master, or on a standalone machine. It claims each task in the
-/// catalog, and then runs it with a `BackupTaskExecutor`. It uses a thread only while a task is
-/// running.
+/// Runs backup operations on this master, or on a standalone machine. A *task* is a long operation,
+/// such as a backup or a verification. This class *claims* each task by writing a record to the
+/// catalog (the metadata database) that says which node runs it. It then runs the task with a
+/// `BackupTaskExecutor`. It uses a thread only while a task is running.
 ///
 /// A `SealedTarget` is a backup target's address together with its encrypted secrets. Each disk of
 /// a target has a *marker* file, which gives the disk's name and the store that owns it.
@@ -51,6 +52,8 @@ public final class LocalBackupMaster implements BackupMaster, AutoCloseable {
   ///
   /// @param home the node's data directory
   /// @param volumeFolders supplies the folders in which this machine stores volumes
+  /// @param store the catalog, keys and data from which a snapshot is written
+  /// @param files the store into which files from a snapshot are restored
   /// @param format supplies the store's active format version
   /// @param restorer supplies the means to write restored data to the cluster's volumes, or empty
   ///   unless this master is the leader of a cluster
@@ -102,7 +105,8 @@ public final class LocalBackupMaster implements BackupMaster, AutoCloseable {
   @Override
   public AddedTarget add(BackupMaster.Addition addition) {
     if (parts.format().getAsInt() < FeatureFormat.INDEXES) {
-      // An older leader wouldn't pause garbage collection during a backup.
+      // Below this format version, a master with an older release could still become the leader,
+      // and it wouldn't pause garbage collection during a backup.
       throw new MillraceException(
           ErrorCode.UNSUPPORTED,
           "backup: the upgrade of the cluster is not finished: run 'millrace upgrade finish'");
@@ -133,11 +137,16 @@ public final class LocalBackupMaster implements BackupMaster, AutoCloseable {
   @Override
   public SnapshotFolder folder(OfSnapshotFolder request) {
     SealedTarget sealed = records.target(request.target()).sealed();
+    // Files that have been erased from the store are left out of the listing.
     ErasedList erased = ErasedList.read(parts.store().catalog());
     return DiskThreads.call(() -> {
       Repository repository = open(sealed);
       try (var files =
-          new SnapshotFiles(repository, Optional.of(request.snapshot()), parts.home(), () -> {})) {
+          new SnapshotFiles(
+              repository,
+              Optional.of(request.snapshot()),
+              parts.home(),
+              /* heartbeat= */ () -> {})) {
         return FolderListing.read(files, request, erased);
       } finally {
         // Record any damage that the listing found, unless a task is running. That task may be
@@ -153,6 +162,9 @@ public final class LocalBackupMaster implements BackupMaster, AutoCloseable {
 
   @Override
   public BackupTask start(BackupMaster.Assignment assignment) {
+    // A backup (`RUN`), a prune and a scheduled run may only use a target that this store owns. The
+    // other actions skip that check: `VERIFY`, `GET` (restore some files), and `FILL` (copy the
+    // file contents into a restored cluster).
     StartBackupTask request = assignment.task().request();
     return DiskThreads.call(() ->
         switch (request.action()) {
@@ -179,6 +191,10 @@ public final class LocalBackupMaster implements BackupMaster, AutoCloseable {
     }
   }
 
+  /// Claims a task, and starts it in the background.
+  ///
+  /// @param requireStillOwner called during the task. It throws if another store has taken over the
+  ///   target, or its disk has been swapped
   private synchronized BackupTask start(
       BackupMaster.Assignment assignment, Repository repository, Runnable requireStillOwner) {
     if (closed) {
@@ -186,6 +202,7 @@ public final class LocalBackupMaster implements BackupMaster, AutoCloseable {
     }
     String node = parts.node().toString();
     boolean idle = current == null || current.hasEnded();
+    // Each execution of a task is an *attempt*, and has a random id.
     var claim = new BackupRecords.RunningTask(assignment.task(), node, Ids.random().toString());
     // An existing claim may be replaced in two cases: if the scheduler has asked to take over that
     // stalled attempt, or if it is this node's own claim and this node isn't running a task.
@@ -205,6 +222,7 @@ public final class LocalBackupMaster implements BackupMaster, AutoCloseable {
   /// Returns the target from which `millrace backup fill` copies the file contents of a restored
   /// cluster. Fails if nothing is left to copy, or if this master isn't the leader.
   private SealedTarget sourceOfFill() {
+    // `nextVolume` is the first volume that still has to be copied.
     BackupRecords.Restored restored =
         records
             .restored()
@@ -227,6 +245,8 @@ public final class LocalBackupMaster implements BackupMaster, AutoCloseable {
                 "backup fill: it needs the leading master of a cluster: start the restored home with 'millrace up --cluster', and run it again"));
   }
 
+  /// Fails if this store was restored from a backup, and an administrator hasn't confirmed the
+  /// restore yet.
   private void requireNotPaused() {
     if (records.restored().isPresent()) {
       throw new MillraceException(

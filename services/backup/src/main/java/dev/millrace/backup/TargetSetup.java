@@ -44,12 +44,14 @@ import java.util.stream.Stream;
 ///   used at the same path.
 /// - Otherwise, `create` sets up a new target.
 ///
-/// Each disk has a *marker* file with an owner id, which identifies the store that may write to it.
-/// In a restored store, the catalog's owner id for a target is empty until the store takes the
-/// target over.
+/// Every target has at least one *disk*, with its own record in the catalog. On each disk, a
+/// *marker* file holds an owner id, which identifies the store that may write there.
+/// `Repository.claim` writes the marker. The catalog stores the same id, except in a store that was
+/// restored from a backup, where the id is empty until that store takes the target over.
 ///
-/// A disk's `cleanMillis` promises that it holds no data that was deleted before that time. It is
-/// set to 0 for a disk that already has contents.
+/// A disk's `cleanMillis` promises that the disk holds no data that was deleted from the store
+/// before that time. For an empty disk, it is the current time. For a disk that already has
+/// backups, nothing can be promised, so it is 0.
 final class TargetSetup {
 
   private static final String SAME_DISK =
@@ -93,6 +95,7 @@ final class TargetSetup {
           "a store has at most " + MAX_TARGETS + " targets: remove one with 'millrace backup rm'");
     }
     request.disk().ifPresent(name -> checkDiskName(target, name, request));
+    // An address that starts with `/` is a folder, and any other is an S3 location.
     List<String> warnings =
         target.address().startsWith("/") ? checkFolder(target, mayCreate) : List.of();
     if (request.recoveryKey().isPresent()) {
@@ -134,7 +137,7 @@ final class TargetSetup {
               ErrorCode.RECORD_EXISTS,
               "it already holds a backup: choose another location, or add --recovery-key-stdin to continue using it");
     }
-    var marker = new TargetMarker(Ids.random().toString(), disk, List.of());
+    var marker = new TargetMarker(Ids.random().toString(), disk, /* earlierKeys= */ List.of());
     repository.claim(marker);
     long now = store.clock().currentMillis();
     register(
@@ -142,7 +145,11 @@ final class TargetSetup {
         marker,
         List.of(
             parts.withSharedDiskFlag(
-                StoredDisk.initial(repository.target().address(), marker.diskName(), now, now))));
+                StoredDisk.initial(
+                    repository.target().address(),
+                    marker.diskName(),
+                    now,
+                    /* cleanMillis= */ now))));
   }
 
   /// Adds a disk, which gets the same key and owner as the target's other disks. It must be empty
@@ -161,12 +168,15 @@ final class TargetSetup {
     }
     Repository repository = TargetSecrets.decrypt(known.sealed(), store.keys()).repository();
     target.create();
+    // A disk that already has backups must be a copy of one of this store's disks, and `copied` is
+    // then its marker. If the recovery key has changed since the copy was made, `beginKeyChange`
+    // rewrites the marker under the newest key, and lists the earlier keys in it.
     Optional<TargetMarker> copied =
         repository.exists()
             ? Optional.of(repository.beginKeyChange(repository.open().requireOwner(known.owner())))
             : Optional.empty();
-    // A target that no task has used since release 0.3.0 has no disk records. Create the record of
-    // its existing disk before adding a second one.
+    // Release 0.3.0 kept no disk records, so a target that hasn't been used since then has none.
+    // Create the record of its existing disk, with an empty update, before adding a second one.
     if (disks.disksOf(known.address()).isEmpty()) {
       disks.update(known.address(), TargetMarker.FIRST_DISK, UnaryOperator.identity());
     }
@@ -213,14 +223,17 @@ final class TargetSetup {
         marker.diskName(),
         disk -> {
           SnapshotIds left = disk.snapshots().without(ids);
+          // Report an inspection that listed every expected snapshot and found no damage.
           return disk.with(
-              left.afterInspection(left.expected(), List.of(), List.of()), disk.lastGoodMillis());
+              left.afterInspection(
+                  left.expected(), /* read= */ List.of(), /* foundDamaged= */ List.of()),
+              disk.lastGoodMillis());
         });
   }
 
-  /// Makes this store the owner of a target that already has backups. Returns the ids of the *held*
-  /// snapshots. Another store may have written them, so they are never pruned automatically (see
-  /// `UnrecognizedSnapshots`).
+  /// Makes this store the owner of a target that already has backups. Returns the ids of the
+  /// snapshots that another store may have written (see `UnrecognizedSnapshots`). Those are *held*:
+  /// they are never pruned automatically.
   ///
   /// @param known this store's existing record of the target, if it has one
   /// @param keepFiles whether to go ahead even if the target lists files of this store as erased
@@ -235,9 +248,9 @@ final class TargetSetup {
       requireNoErasedFiles(repository);
     }
     Optional<TargetMarker> existingMarker = repository.marker();
-    // Fail if the marker and its second copy are both unreadable. If there is no second copy at
-    // all, the marker can be replaced: it was written by release 0.3.0, whose markers contain
-    // nothing that must be kept.
+    // The marker is stored twice. Fail if both copies are unreadable. If there is no second copy at
+    // all, an unreadable marker can be replaced: it was written by release 0.3.0, whose markers
+    // contain nothing that must be kept.
     if (existingMarker.isEmpty()
         && repository.integrity(Repository.secondCopyName(BackupTarget.MARKER))
             == Integrity.UNREADABLE) {
@@ -246,7 +259,8 @@ final class TargetSetup {
     List<StoredDisk> allDisks =
         new ArrayList<>(known.isPresent() ? disks.disksOf(address) : List.of());
     String name = existingMarker.map(TargetMarker::diskName).orElse(TargetMarker.FIRST_DISK);
-    // Keep the owner id if the target has other disks, so that they still belong to this store.
+    // Normally, choose a new owner id, which locks out the previous owner. But if this store
+    // already owns other disks of the target, keep its id, so that those disks still belong to it.
     String owner =
         known
             .map(BackupRecords.StoredTarget::owner)
@@ -258,6 +272,7 @@ final class TargetSetup {
             owner,
             existingMarker.flatMap(TargetMarker::disk),
             existingMarker.map(TargetMarker::earlierKeys).orElse(List.of()));
+    // Keep any recovery keys that this store has already saved for the target.
     TargetSecrets secrets =
         known
             .map(it -> suppliedSecrets.withKeysOf(TargetSecrets.decrypt(it.sealed(), store.keys())))
@@ -266,8 +281,10 @@ final class TargetSetup {
         allDisks.stream()
             .filter(it -> it.name().equals(name))
             .findAny()
-            .orElseGet(() -> StoredDisk.initial(address, name, store.clock().currentMillis(), 0));
-    // Replace this disk's record in `others` with an updated one. The list then has all the disks.
+            .orElseGet(() ->
+                StoredDisk.initial(
+                    address, name, store.clock().currentMillis(), /* cleanMillis= */ 0));
+    // Replace this disk's record in the list with an updated one.
     allDisks.remove(disk);
     List<String> held =
         new UnrecognizedSnapshots(store, suppliedSecrets).find(repository, existingMarker);
@@ -297,10 +314,10 @@ final class TargetSetup {
             new BackupRecords.StoredTarget(
                 sealed,
                 marker.owner(),
-                store.clock().currentMillis(),
-                0,
+                /* addedMillis= */ store.clock().currentMillis(),
+                /* attemptMillis= */ 0,
                 all.stream().flatMap(it -> it.lastGoodMillis().stream()).max(Long::compare),
-                Optional.empty(),
+                /* failure= */ Optional.empty(),
                 all.stream().mapToLong(StoredDisk::cleanMillis).min().orElseThrow())));
     records.change(changes);
   }
@@ -349,6 +366,8 @@ final class TargetSetup {
     }
   }
 
+  /// Rejects a folder inside the store's home (data directory), or a missing one unless
+  /// `mayCreate`. Returns a warning if the folder shares a disk with the store.
   private List<String> checkFolder(BackupTarget target, boolean mayCreate) {
     Path existing = Path.of(target.address());
     if (!mayCreate && !Files.isDirectory(existing)) {

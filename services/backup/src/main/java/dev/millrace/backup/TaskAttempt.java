@@ -21,26 +21,31 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Runs one attempt of a backup task on its own thread. It keeps renewing the task's catalog
-/// record, which shows other masters that the task is alive. The work stops if the record no longer
-/// belongs to this attempt. Thread-safe.
+/// Runs one attempt of a backup task, such as a backup or a verification, on its own thread. It
+/// keeps renewing the task's catalog record, like a lease, which shows the cluster's other master
+/// nodes that the task is alive. The work stops if the record no longer belongs to this attempt,
+/// because the task was cancelled or taken over. Thread-safe.
 ///
-/// A failure is also recorded against the backup target, so that `health` shows it. The exceptions
-/// are a dry run, and a prune that drops only specific snapshots (a request with `forget`).
+/// A failure is also recorded against the backup *target* (the place that holds the backups), so
+/// that `millrace health` shows it. This is skipped for a dry run, and for a `forget` request,
+/// which only drops specific snapshots.
 final class TaskAttempt implements TaskProgress {
-
   private static final Logger LOG = LoggerFactory.getLogger(TaskAttempt.class);
   private static final Duration STOP_WITHIN = Duration.ofSeconds(10);
 
   /// The record is renewed once a second. After this many renewals without progress (15 minutes),
-  /// the backup target counts as hung. The task then fails, which lets garbage collection resume.
+  /// the backup target counts as hung. The task then fails, because a running backup keeps the
+  /// store's garbage collection suspended.
   private static final int STALLED_RENEWALS = 900;
 
   private final BackupRecords.RunningTask claim;
   private final TaskRecords tasks;
   private final Runnable ownerCheck;
   private final CountDownLatch ended = new CountDownLatch(1);
+
+  /// The number of renewals since the work last showed progress by calling [#check].
   private final AtomicInteger idleRenewals = new AtomicInteger();
+
   private final AtomicLong processedBytes = new AtomicLong();
   private final AtomicLong expectedBytes = new AtomicLong();
   private volatile boolean stopped;
@@ -53,6 +58,9 @@ final class TaskAttempt implements TaskProgress {
     this.ownerCheck = ownerCheck;
   }
 
+  /// Starts `work` on a new thread, and records its outcome unless the attempt was stopped.
+  ///
+  /// @param duties the scheduler for background tasks, which runs the renewals
   void start(Supplier<BackupReport> work, Duties duties) {
     Thread.ofPlatform()
         .daemon()
@@ -79,7 +87,8 @@ final class TaskAttempt implements TaskProgress {
                   outcome.report().failures().size());
             }
           } catch (MillraceException e) {
-            // The record is no longer renewed, so the task will be run again.
+            // The outcome couldn't be recorded. The renewals have ended, so the task will be run
+            // again.
             LOG.warn(
                 "event=backup-task-unrecorded task={} reason=\"{}\"",
                 claim.task().id(),
@@ -121,8 +130,9 @@ final class TaskAttempt implements TaskProgress {
           ErrorMessage.of(
               ErrorCode.TIMEOUT,
               "backup: no progress for 15 minutes: check the target's disk or server"),
-          true);
+          /* recordOnTarget= */ true);
     }
+    // `tasks.renew` returns false if this is no longer the running attempt, as after that failure.
     if (!stopped && !tasks.renew(claim, processedBytes.get(), expectedBytes.get())) {
       stopped = true;
     }
@@ -143,6 +153,8 @@ final class TaskAttempt implements TaskProgress {
     check();
   }
 
+  /// Throws if another store has taken over the target, or another attempt has taken over the task,
+  /// or the task was cancelled. The work calls this before it writes a snapshot or deletes a file.
   @Override
   public void requireSoleWriter() {
     ownerCheck.run();

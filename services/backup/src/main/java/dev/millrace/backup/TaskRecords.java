@@ -33,7 +33,8 @@ final class TaskRecords {
 
   private static final int MAX_FINISHED_TASKS = 10;
 
-  /// Describes a task that ran to its end, but found missing, damaged or unreadable data.
+  /// The error details for a task that ran to its end, but found missing, damaged or unreadable
+  /// data.
   private static final Optional<ErrorInfo> FINDINGS =
       Optional.of(ErrorInfo.of(ErrorCode.CORRUPT_DATA).with(ErrorInfo.REASON, "findings"));
 
@@ -75,10 +76,10 @@ final class TaskRecords {
   /// Returns the updated record for a target in which a full verification has just found no
   /// problems.
   ///
-  /// - If the recorded failure came from reading the backup, as in an earlier verification or
-  ///   prune, and the latest backup run didn't fail, the failure is cleared.
-  /// - Otherwise the target stays failed, because only a successful backup run can clear a failed
-  ///   one. The message is replaced, though, because the advice in it is out of date.
+  /// - The recorded failure is cleared if it came from reading the target (in an earlier
+  ///   verification or prune, for example), provided that the latest backup didn't fail.
+  /// - Otherwise the target stays failed, because only a successful backup makes up for a failed
+  ///   backup. The message is replaced, though, because the advice in it is out of date.
   BackupRecords.StoredTarget afterCleanVerification(BackupRecords.StoredTarget target) {
     if (target.failure().isEmpty()) {
       return target;
@@ -106,10 +107,11 @@ final class TaskRecords {
                 .with(ErrorInfo.REASON, "verified-after-failure"));
   }
 
-  /// Records a task as the running one.
+  /// Records the attempt `claim` as the running task.
   ///
   /// @param isAbandoned tests whether the currently recorded task may be replaced
-  /// @throws MillraceException `RECORD_EXISTS` if another task is running
+  /// @throws MillraceException `RECORD_EXISTS` if another task is running, or if this task has
+  ///   already finished
   void claim(RunningTask claim, Predicate<RunningTask> isAbandoned) {
     String id = claim.task().id();
     Records.retry(() -> {
@@ -120,6 +122,8 @@ final class TaskRecords {
             ErrorCode.RECORD_EXISTS,
             "backup: another task is running: wait for it, or stop it with 'millrace backup cancel'");
       }
+      // Write the running task's record. In the same change, set the hold if this task needs it, or
+      // else delete any hold that an abandoned task has left.
       records.change(
           other
               .map(row -> BackupRecords.RUNNING.replace(row, claim))
@@ -150,8 +154,8 @@ final class TaskRecords {
 
   /// Marks a task as finished, provided that this attempt still owns it.
   ///
-  /// @param recordOnTarget whether to record a failure against the target, so that `health` shows
-  ///   it
+  /// @param recordOnTarget whether to also save the report's first failure, if any, in the target's
+  ///   record, so that `millrace health` shows it
   void end(RunningTask attempt, BackupReport report, boolean recordOnTarget) {
     end(attempt, report, recordOnTarget, FINDINGS);
   }
@@ -172,6 +176,7 @@ final class TaskRecords {
       Row<RunningTask> row, BackupReport report, boolean recordOnTarget, Optional<ErrorInfo> info) {
     BackupTask task = row.value().task();
     List<RecordChange> changes = new ArrayList<>();
+    // Finished tasks are listed oldest first. Keep only the newest, leaving room for this one.
     records.all(BackupRecords.ENDED, "").reversed().stream()
         .skip(MAX_FINISHED_TASKS - 1)
         .forEach(old -> changes.add(BackupRecords.ENDED.delete(old.key())));

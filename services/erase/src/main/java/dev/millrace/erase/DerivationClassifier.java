@@ -20,10 +20,10 @@ import java.util.function.Supplier;
 /// `UNTRACED`, which is only reported. From closest to most distant, the order is `OWN`, `MIXED`,
 /// `POSSIBLE`, `UNTRACED`. See `docs/design/access.md`.
 ///
-/// A *traced* version is one that the search has already found. A *spared* version is excluded from
-/// the erasure, and a *gone* version is one that records mention but that may no longer exist. A
-/// version's *producer* is the job that wrote it, and its *mark* identifies the job input that it
-/// was made from.
+/// A *traced* version is one that the search has already found. A `Source` is what the catalog's
+/// records remember about a version, even if the version itself is *gone*. For a job result, that
+/// includes its *producer* (the job that wrote it), and usually its *mark*, which identifies the
+/// job input that it was made from.
 record DerivationClassifier(
     TraceResults results, CopyOrigins origins, IdenticalContentFinder identicalContent) {
   /// The minimum size at which a job result with equal content is suspicious. Shorter results, such
@@ -31,7 +31,8 @@ record DerivationClassifier(
   private static final int DISTINCTIVE_RESULT_BYTES = 64;
 
   /// Returns the derivation that the records prove for a version, which may no longer exist. The
-  /// derivation's reason describes the version.
+  /// derivation's reason describes the version. Returns empty if nothing is proven, or if the
+  /// version is *spared* (excluded from the erasure).
   ///
   /// @param key supplies the key under which the version was originally stored
   Optional<Derivation> provenDerivation(Source source, Supplier<String> key) {
@@ -53,7 +54,8 @@ record DerivationClassifier(
         .map(it -> it.withReason("a result made from " + it.reason()));
   }
 
-  /// Returns whether a version is Millrace's own copy of a local file.
+  /// Returns whether a version is a local file that Millrace uploaded for a job, as an input or as
+  /// part of its program.
   static boolean isLocalCopy(BucketName bucket, Source version) {
     return version.producer().isEmpty()
         && (bucket.equals(BucketName.INPUTS) || bucket.equals(BucketName.PROGRAMS));
@@ -72,16 +74,18 @@ record DerivationClassifier(
 
   /// Returns the reason to suspect that an existing version belongs to the erased files.
   Optional<Derivation> suspectedDerivation(StoredVersion version) {
-    return suspectedDerivation(Source.of(version), identicalContent.findMatch(version), true);
+    return suspectedDerivation(
+        Source.of(version), identicalContent.findMatch(version), /* exists= */ true);
   }
 
-  /// Returns the reason to suspect that a source version belonged to the erased files. Nobody can
-  /// inspect a version that no longer exists, so anything derived from it is only reported, not
-  /// destroyed.
+  /// Returns the reason to suspect that a version which may be gone belonged to the erased files.
+  /// Nobody can inspect such a version, so the suspicion is always `UNTRACED`: anything derived
+  /// from the version is only reported, not destroyed.
   Optional<Derivation> suspectedDerivation(Source source) {
     return results.isSpared(source.version()) || source.content().sizeBytes() == 0
         ? Optional.empty()
-        : suspectedDerivation(source, identicalContent.findMatch(source.content()), false)
+        : suspectedDerivation(
+                source, identicalContent.findMatch(source.content()), /* exists= */ false)
             .map(it -> it.noCloserThan(DerivationDistance.UNTRACED));
   }
 
@@ -94,13 +98,16 @@ record DerivationClassifier(
       Source version, Optional<TracedVersion> withSameContent, boolean exists) {
     Optional<Source> result = origins.originalResult(version);
     if (result.isPresent()) {
+      // The result exists if `origins` has seen it, or if it is `version` itself and that exists.
       return suspectedResult(
           result.get(),
           withSameContent,
           origins.exists(result.get()) || (exists && version.producer().isPresent()));
     }
-    // The version looks like an upload, so equal content makes it POSSIBLE. If it may really be a
-    // copy of a job result or of parts of files, it is only UNTRACED, but at any size.
+    // The version looks like an upload. It is suspected if a traced or gone version has the same
+    // content. Normally that makes it POSSIBLE, and a traced match must be long enough to be
+    // distinctive. However, the version may really be a copy of a job result or of parts of files
+    // (`derived`). Then a match of any size counts, but makes it only UNTRACED.
     boolean derived = origins.mayBeDerived(version.content());
     return Derivation.closest(
             withSameContent
@@ -117,9 +124,9 @@ record DerivationClassifier(
   /// The result is POSSIBLE if it matches a traced output that the same job produced for the same
   /// input.
   ///
-  /// It is UNTRACED in two cases. In the first, the result has no mark, so it is unknown which of
-  /// the job's outputs it is. In the second, a traced upload has the same content, and may
-  /// therefore be a copy of the result that someone downloaded and stored again.
+  /// It is UNTRACED if the evidence is weaker. A missing mark may leave it unknown which of the
+  /// job's outputs the result is. Or a traced upload may have the same content, perhaps because
+  /// someone downloaded the result and stored it again.
   ///
   /// @param withSameContent a traced version with the same content, if there is one
   /// @param exists whether the result still exists
@@ -138,9 +145,9 @@ record DerivationClassifier(
                 : results.sameOutput(result).map(DerivationClassifier::equalTo),
             hasInputMark ? results.ofGoneResult(result) : Optional.empty());
     // Any of three findings makes the result UNTRACED:
-    // 1. A traced version has the same content. If it is a job result too, it must come from the
-    //    same job, and this result must be a copy without a mark. If it is an upload, it must exist
-    //    and be OWN or MIXED.
+    // 1. A traced version, `other`, has the same content. If `other` is a job result too, it counts
+    //    only if it comes from the same job and `result` is a copy without a mark. If `other` is an
+    //    upload, it counts only if it exists and is OWN or MIXED (`lead` is its derivation).
     // 2. A gone result of the same job had the same content, and was recorded without a mark.
     //    `beforeFormat11()` removes this result's mark for the lookup.
     // 3. The result has no mark and no longer exists, and its job read a related file.

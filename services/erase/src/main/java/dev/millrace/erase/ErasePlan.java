@@ -45,10 +45,7 @@ record ErasePlan(
     Set<VersionId> currentOutsideTarget) {
   /// Builds the plan from the findings of a trace.
   ///
-  /// An analysis is included if its result is among the files that the user asked to erase, or if
-  /// its job is related closely enough. If the trace didn't find its job, it is included if the
-  /// user asked to erase its main input file.
-  ///
+  /// @param erasureScope decides which names and versions the user asked to erase
   /// @param targets the files and folders whose share links are revoked, whichever version they
   ///   point to
   /// @param upTo the most distantly related group to destroy. In order, the groups are `OWN`
@@ -65,7 +62,11 @@ record ErasePlan(
         results.existing().stream()
             .collect(Collectors.partitioningBy(it -> it.lead().group().within(upTo)));
     List<TracedVersion> requested = byIsRequested.getOrDefault(true, List.of());
-    Predicate<TracedVersion> isLocked = it -> results.lockOf(it).holds(nowMillis, false);
+    Predicate<TracedVersion> isLocked =
+        it -> results.lockOf(it).holds(nowMillis, /* bypassGovernance= */ false);
+    // An analysis record links a recording to its result folder and job. It is included if the user
+    // asked to erase the result, or if the job's inputs, taken together, are within `upTo`. If the
+    // trace didn't find the job, it is included if the user asked to erase the recording.
     List<FileAnalysis> analyses =
         new FileAnalyses(catalog)
             .all()
@@ -83,12 +84,12 @@ record ErasePlan(
         new FileLinks(catalog)
             .within(targets).stream()
                 .filter(link -> erasureScope.coversAt(link.scope(), link.createdMillis()));
-    // The arguments are in the order of the `@param` list in the class comment. The last one,
-    // `currentOutsideTarget`, is empty during a restore, which passes no `targets`.
+    // A job is included if even one of its inputs (the `closest`) is within `upTo`. The last
+    // argument, `currentOutsideTarget`, is empty during a restore, which passes no `targets`.
     return new ErasePlan(
-        requested.stream().filter(isLocked.negate()).toList(),
-        requested.stream().filter(isLocked).toList(),
-        byIsRequested.getOrDefault(false, List.of()),
+        /* versions= */ requested.stream().filter(isLocked.negate()).toList(),
+        /* locked= */ requested.stream().filter(isLocked).toList(),
+        /* kept= */ byIsRequested.getOrDefault(false, List.of()),
         results.jobs().stream().filter(job -> job.closest().group().within(upTo)).toList(),
         analyses,
         Stream.concat(byName, linksTo(catalog, requested)).distinct().toList(),
@@ -108,10 +109,10 @@ record ErasePlan(
   /// to erase.
   ///
   /// A matching name isn't enough when an erasure is repeated on a catalog restored from a backup.
-  /// There, the name may belong to an unrelated file that was moved away after the backup. So the
-  /// first current file under that name, if there is one, must also pass one of two tests: the user
-  /// asked to erase that version (it has a `derivation`), or it was stored too late for the erasure
-  /// to cover it.
+  /// There, the name may belong to an unrelated file that was moved away after the backup. So this
+  /// also looks at the first current file under the name, if there is one. If that file is old
+  /// enough for the erasure to cover it, but the user didn't ask to erase it (it has no
+  /// `derivation`), it is such an unrelated file, and the result is false.
   private static boolean isRequested(
       Catalog catalog, ErasureScope erasureScope, KeyScope scope, long millis) {
     var versions = new UncheckedVersionLookup(catalog);
@@ -161,7 +162,7 @@ record ErasePlan(
                 link.version()
                     .or(() ->
                         new UncheckedVersionLookup(catalog)
-                            .list(link.scope(), true, Optional.empty())
+                            .list(link.scope(), /* allVersions= */ true, Optional.empty())
                             .filter(it -> !it.deleteMarker())
                             .map(Listed::version)
                             .findFirst())
@@ -177,8 +178,8 @@ record ErasePlan(
             new Item(
                 "job",
                 job.id().toString(),
-                Optional.empty(),
-                0,
+                /* version= */ Optional.empty(),
+                /* sizeBytes= */ 0,
                 job.closest().group().toGroup(),
                 "it read "
                     + job.closest().reason()
@@ -193,6 +194,7 @@ record ErasePlan(
     return items;
   }
 
+  /// Describes these versions for the user, except those that could equally come from other files.
   List<Item> items(List<TracedVersion> some) {
     return some.stream().filter(it -> !it.hasAmbiguousOrigin()).map(this::item).toList();
   }
@@ -209,6 +211,7 @@ record ErasePlan(
   }
 
   static Item item(String kind, String name, String reason) {
-    return new Item(kind, name, Optional.empty(), 0, Group.OWN, reason);
+    return new Item(
+        kind, name, /* version= */ Optional.empty(), /* sizeBytes= */ 0, Group.OWN, reason);
   }
 }

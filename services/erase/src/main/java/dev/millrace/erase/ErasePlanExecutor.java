@@ -37,6 +37,7 @@ record ErasePlanExecutor(Catalog catalog, IdSource ids) {
   void run(ErasePlan plan) {
     var links = new FileLinks(catalog);
     plan.links().forEach(link -> links.revoke(link.id()));
+    // Upload links record who sent each file. Remove those names while the versions still exist.
     links.forgetSenders(plan.versions().stream().map(TracedVersion::ref));
     forEachConcurrently(
         plan.jobs().stream(), job -> catalog.execute(new CatalogCommand.RedactJob(job.id())));
@@ -75,8 +76,8 @@ record ErasePlanExecutor(Catalog catalog, IdSource ids) {
     }
   }
 
-  /// Returns whether a delete marker must be added before the current version is destroyed, because
-  /// an older version would otherwise become visible.
+  /// Returns whether a delete marker must be added first. That is the case if the current version
+  /// is being destroyed, and the newest remaining one is a file, which would become visible.
   ///
   /// In some buckets, a new delete marker replaces the key's `null` version (S3's id for a version
   /// stored without versioning). If that version must stay, no marker can be added, and this
@@ -95,7 +96,7 @@ record ErasePlanExecutor(Catalog catalog, IdSource ids) {
   void removeLoneMarkers(KeyScope scope) {
     forEachConcurrently(
         new UncheckedVersionLookup(catalog)
-            .list(scope, true, Optional.empty())
+            .list(scope, /* allVersions= */ true, /* after= */ Optional.empty())
             .filter(it -> it.current() && it.deleteMarker()),
         marker -> removeLoneMarkers(scope.bucket(), marker.key()));
   }
@@ -109,9 +110,11 @@ record ErasePlanExecutor(Catalog catalog, IdSource ids) {
     }
   }
 
-  /// Deletes the records of those jobs that nothing refers to. The record of a job whose results
-  /// were copied is kept, unless all the job's inputs derive only from the erased files (`OWN`).
-  /// The newest job is deleted first, because jobs refer to earlier jobs.
+  /// Deletes the records of those jobs that nothing refers to. The newest job is deleted first,
+  /// because jobs refer to earlier jobs.
+  ///
+  /// If a job's results were copied, its record is normally kept. The exception is a job whose
+  /// inputs, taken together (`combined`), derive from nothing but the erased files (`OWN`).
   void deleteUnusedJobRecords(List<TracedJob> jobs) {
     Set<JobId> copied = SourceRecords.copiedJobs(catalog::query);
     for (JobId id :

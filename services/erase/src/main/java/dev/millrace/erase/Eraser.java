@@ -50,7 +50,8 @@ final class Eraser {
   /// files were used during the previous round.
   private static final int MAX_ROUNDS = 8;
 
-  /// The number of records that fit into one command even if they have the longest possible names.
+  /// The number of records that fit into one catalog command even if they have the longest possible
+  /// names.
   private static final int MAX_RECORDS_PER_COMMAND = 250;
 
   /// The result of one search.
@@ -95,6 +96,10 @@ final class Eraser {
   Round search() {
     List<TracedVersion> earlier =
         records.stream(TracedVersion.KIND, keyPrefix).map(Row::value).toList();
+    // The versions to erase include those that belong to the target but have or had another name:
+    // `FormerNames` follows moves, and `RenamedFileHistory` follows renames by copy and delete. The
+    // latter is given the earlier rounds' conclusions (`lead`: how closely a version is related to
+    // the target), so that a merely possible match doesn't become a certain one.
     var named =
         new NamedFiles(
             order,
@@ -121,8 +126,9 @@ final class Eraser {
                     .anyMatch(part -> order.coversAt(upload.file(), part.createdMillis())))
             .toList();
     for (UnfinishedUpload upload : uploads) {
+      // Count each part as derived only from the target, which is what `OWN` means.
       versions
-          .list(upload.parts(), true, Optional.empty())
+          .list(upload.parts(), /* allVersions= */ true, /* after= */ Optional.empty())
           .forEach(part ->
               trace
                   .results()
@@ -150,8 +156,8 @@ final class Eraser {
   ///
   /// @param id the id of the order's record
   /// @param first the result of an initial [#search]
-  /// @param cancel stops a job's tasks. It may also do nothing, in which case the tasks keep
-  ///   running and the catalog merely rejects their results
+  /// @param cancel called once for each job that is to be erased, to stop its tasks. It may do
+  ///   nothing, in which case the tasks keep running and the catalog merely rejects their results
   /// @return the last search
   Round finish(String id, Round first, Consumer<JobId> cancel) {
     var executor = new ErasePlanExecutor(parts.catalog(), parts.ids());
@@ -171,9 +177,11 @@ final class Eraser {
       // The erasure is finished if the new search found no version to destroy and no new job.
       if (round.plan().versions().isEmpty()
           && round.plan().jobs().stream().map(TracedJob::id).allMatch(jobs::containsKey)) {
-        // A version that was locked after it had been planned for destruction has survived.
+        // A version may have got an object lock after it was planned for destruction. It has then
+        // survived, so don't report it as destroyed.
         round.plan().items(round.plan().locked()).forEach(destroyed::remove);
         executor.deleteUnusedJobRecords(List.copyOf(jobs.values()));
+        // Remove the target's keys that have nothing left but delete markers.
         executor.removeLoneMarkers(order.target());
         end(id, round);
         return round;
@@ -191,14 +199,16 @@ final class Eraser {
 
   private void recordBeforeDestroying(Round round) {
     storeTracedVersions(round);
-    // Add only the entries that the stored list lacks, because a former name may already be listed
-    // there with a later cutoff time.
+    // Add this round's entries (marks) to the erased list. An entry for a file name covers the
+    // versions stored under that name up to a cutoff time. The list may already have the name with
+    // a later cutoff, which must not be overwritten, so add only what the list doesn't cover yet.
     ErasureMarks.of(parts, round).notIn(ErasedList.read(parts.catalog())).addTo(parts.catalog());
+    // Update the list's copy in the volumes.
     parts.listFile().update();
   }
 
-  /// Saves the versions that a round found. Versions of ambiguous origin are saved only if the
-  /// store's data format is at least that of release 0.5.
+  /// Saves the versions that a round found. A version of ambiguous origin, which could equally come
+  /// from another file, is saved only if the store's data format is at least that of release 0.5.
   private void storeTracedVersions(Round round) {
     List<TracedVersion> found = round.trace().results().existing();
     boolean keepAmbiguous =

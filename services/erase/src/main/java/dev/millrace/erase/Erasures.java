@@ -55,6 +55,7 @@ import java.util.stream.Stream;
 /// thread, and the caller polls for the result with a ticket (the erasure's id). [Eraser] does the
 /// actual work. Thread-safe. See decision 90.
 public final class Erasures implements AutoCloseable {
+  /// How often to check whether a cancelled job's processes have exited.
   private static final Duration STOPPING_POLL = Duration.ofMillis(100);
 
   /// A cancelled job's processes have five seconds to exit. This number of polls covers twice that
@@ -63,7 +64,7 @@ public final class Erasures implements AutoCloseable {
 
   private static final Duration MAX_WAIT_PER_REQUEST = Duration.ofSeconds(3);
 
-  /// Each running erasure holds its findings in memory.
+  /// Limits concurrent erasures, because each holds its findings in memory.
   private static final int MAX_RUNNING = 2;
 
   /// Beyond this many tickets, finished erasures that no caller has fetched are dropped.
@@ -78,10 +79,12 @@ public final class Erasures implements AutoCloseable {
   private final Supplier<Jobs> jobs;
   private final SharedReads shared;
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
-  private final Semaphore running = new Semaphore(MAX_RUNNING, true);
+  private final Semaphore running = new Semaphore(MAX_RUNNING, /* fair= */ true);
   private final Map<String, Future<Erasure>> byTicket = new ConcurrentHashMap<>();
 
+  /// @param parts the catalog, clock and other services that an erasure uses
   /// @param jobs gives access to all jobs, without permission checks
+  /// @param shared tells which nodes have cached parts of a file for share links
   public Erasures(EraseParts parts, Audit audit, Supplier<Jobs> jobs, SharedReads shared) {
     this.parts = parts;
     this.audit = audit;
@@ -89,6 +92,7 @@ public final class Erasures implements AutoCloseable {
     this.shared = shared;
   }
 
+  /// The kinds of catalog record that an erasure stores while it runs.
   public static List<Kind<?>> kinds() {
     return List.of(EraseOrder.KIND, TracedVersion.KIND);
   }
@@ -102,6 +106,8 @@ public final class Erasures implements AutoCloseable {
     handlers.add(EraseOperations.ERASE, this::startOrPoll);
   }
 
+  /// Starts an erasure unless the request has a ticket, and waits briefly for it. If the erasure is
+  /// still running, the response has only the ticket, which the caller sends with its next request.
   private Answer startOrPoll(Caller caller, Erase request) {
     String ticket = request.ticket().orElseGet(() -> start(caller, request));
     Future<Erasure> work = byTicket.get(ticket);
@@ -148,21 +154,27 @@ public final class Erasures implements AutoCloseable {
     return ticket;
   }
 
-  /// Runs one erasure, or only its search for a dry run. The result lists what was or would be
-  /// destroyed, the related items that were kept, and the places where data may remain. Its last
-  /// argument says whether the erasure is complete, so that nothing related can still be read.
+  /// Runs one erasure, or only its search for a dry run. An `Eraser.Round` is the result of one
+  /// search: its `trace()` holds everything related to the target, and its `plan()` says what to
+  /// destroy and what to keep. `eraser.finish` destroys and searches again until it finds nothing
+  /// more. The `EraseOrder` is stored first, so that an interrupted erasure can be finished later.
   ///
   /// Two kinds of finding are only reported: other places from which the data could be recovered
   /// (`elsewhere`), and copies of job results whose inputs are unknown (`untraced`).
+  ///
+  /// The returned `Erasure` lists what was or would be destroyed, the related items that were kept,
+  /// and the places where data may remain. Its last component says whether the erasure is complete.
+  /// That requires that the last search found no related version, not even one that `--except`
+  /// spared, and that `elsewhere` and `untraced` are empty.
   private Erasure erase(String id, Caller caller, Erase request) {
     KeyScope target = request.target();
     requireNoMove(target);
-    // Only what was stored by the cutoff time (`untilMillis`) is erased. Unless the request sets an
-    // earlier one, the cutoff is the present. It must then cover the target's newest version and
-    // move, whose timestamps come from the catalog and can be ahead of this node's clock.
+    // Only what was stored by the cutoff (`untilMillis`) is erased. It is `nowMillis`, unless the
+    // request sets an earlier time. The catalog's timestamps can be ahead of this node's clock, so
+    // `nowMillis` is raised to cover the target's newest version and the last move into the target.
     OptionalLong newestMillis =
         new UncheckedVersionLookup(parts.catalog())
-            .list(target, true, Optional.empty())
+            .list(target, /* allVersions= */ true, /* after= */ Optional.empty())
             .mapToLong(Listed::storedMillis)
             .max();
     long nowMillis =
@@ -235,8 +247,8 @@ public final class Erasures implements AutoCloseable {
             && untraced.isEmpty());
   }
 
-  /// Fails if a move involves the target, because a folder that is being moved has files under both
-  /// names. Other moves wait for the erasure.
+  /// Fails if a move in progress involves the target, because a folder that is being moved has
+  /// files under both names. Moves that start later wait for the erasure.
   private void requireNoMove(KeyScope target) {
     if (Moves.pendingRenames(new Records(parts.catalog())).stream()
         .flatMap(rename -> Stream.of(rename.from(), rename.to()))
@@ -258,7 +270,8 @@ public final class Erasures implements AutoCloseable {
   private boolean reachesBackups(EraseOrder order) {
     return switch (order.upTo()) {
       case OWN -> false;
-      case MIXED -> ErasedList.read(parts.catalog()).coversName(order.target(), 0);
+      // The time 0 matches an earlier erasure whatever its cutoff was.
+      case MIXED -> ErasedList.read(parts.catalog()).coversName(order.target(), /* millis= */ 0);
       case POSSIBLE -> true;
     };
   }
@@ -297,7 +310,8 @@ public final class Erasures implements AutoCloseable {
   }
 
   private void awaitRuns(JobId id) {
-    var anyLog = new LogRequest(1, Map.of());
+    // `running` also returns each task's log, which isn't needed here, so ask for only one byte.
+    var anyLog = new LogRequest(/* maxBytes= */ 1, /* offsets= */ Map.of());
     for (int i = 0; i < STOPPING_POLLS && !jobs.get().running(id, anyLog).isEmpty(); i++) {
       // NOLINT: this has to poll, because no event reports that a cancelled job has exited
       Waits.pause("the end of a cancelled job's runs", STOPPING_POLL);

@@ -22,7 +22,8 @@ import java.util.stream.Stream;
 /// Works out which versions belong to the target of an erasure (the file or folder to erase) when
 /// files have been moved. A path alone can't decide this, because several files may have used it in
 /// turn. This class follows version IDs through the catalog's [MoveRecord] records, so it works
-/// even if the versions no longer exist. Not thread-safe.
+/// even if the versions no longer exist. A *name* here is a file's bucket and path. Not
+/// thread-safe.
 ///
 /// There are two kinds of move. A *whole* move (`MoveRecord.whole()`) takes all of a file's
 /// versions to the new name. The other kind, which `mv` uses, copies only the current version and
@@ -38,13 +39,13 @@ import java.util.stream.Stream;
 ///
 /// Only v1 belongs to the target ([#own]), and `inbox/scan` counts as its former name up to the
 /// time of the first move. The other two are [#foreign]: v2 merely used the same path, and v3 was
-/// moved out. A version that is moved into `ann/` after the cutoff time is foreign too.
+/// moved out. An erasure also has a *cutoff time*, and a version that is moved into `ann/` after
+/// that time is foreign too.
 final class FormerNames {
   /// One move on the way that some versions took to the erasure's target.
   ///
   /// @param ids the versions that went on to reach the target
-  /// @param wholeHistory whether the file's whole history continued to the target. `mv` moves only
-  ///   one version
+  /// @param wholeHistory whether all later moves on the way to the target were whole moves
   private record Hop(MoveRecord move, Set<VersionId> ids, boolean wholeHistory) {}
 
   private final Catalog catalog;
@@ -72,8 +73,8 @@ final class FormerNames {
 
   /// Classifies the versions in three steps. It first replays the moves into and out of the target,
   /// to find the foreign versions. It then follows the remaining versions back through earlier
-  /// moves, to find their former names. Finally, every other version that was moved under one of
-  /// those former names is marked as foreign.
+  /// moves, to find their former names. Finally, every other version that was moved to or from one
+  /// of those former names is marked as foreign.
   ///
   /// @param inside tests whether a name is in the target and not excluded
   /// @param untilMillis the cutoff time. Anything moved into the target later doesn't belong to it
@@ -99,10 +100,11 @@ final class FormerNames {
       Set<VersionId> ids = new HashSet<>(versionsMovedIn(move));
       if (ids.removeIf(foreignVersions::contains) && inside.test(move.from())) {
         vacatedMillis.put(move.from(), move.timeMillis());
+        // Only an `mv` has a copy. Its `versions()` is the source version, which stayed behind.
         move.copy().ifPresent(_ -> renamedAway.addAll(move.versions()));
       }
       if (!ids.isEmpty() && inside.test(move.to()) && move.timeMillis() <= untilMillis) {
-        followBack(new Hop(move, ids, true));
+        followBack(new Hop(move, ids, /* wholeHistory= */ true));
       }
     }
     // A name inside the target doesn't count as a former name.
@@ -126,7 +128,8 @@ final class FormerNames {
         .toList();
   }
 
-  /// Returns the versions that a move placed under the new name.
+  /// Returns the versions that a move placed under the new name: the one new copy for an `mv`, and
+  /// all moved versions for a whole move.
   static List<VersionId> versionsMovedIn(MoveRecord move) {
     return move.copy().map(List::of).orElse(move.versions());
   }
@@ -150,8 +153,8 @@ final class FormerNames {
         formerMillis.merge(move.from(), move.timeMillis(), Math::max);
       }
       // Choose the versions to follow further back, which are normally all that the move took. The
-      // exception is a whole move that was followed by an `mv`. Only one of its versions went on to
-      // reach the target, so only that one is followed.
+      // exception is a whole move that was later followed by an `mv`. For example, v1 and v2 move
+      // from `a` to `b`, and `mv` then copies v2 into the target. Only v2 (`hop.ids`) is followed.
       Set<VersionId> before = wholeHistory || !move.whole() ? Set.copyOf(move.versions()) : hop.ids;
       earlier(catalog, move.from(), move.sequence())
           .forEach(it -> {
@@ -164,6 +167,7 @@ final class FormerNames {
     }
   }
 
+  /// Returns the moves to exactly `name` that happened before the move numbered `sequence`.
   private static Stream<MoveRecord> earlier(Catalog catalog, KeyScope name, long sequence) {
     return MoveRecord.arriving(catalog::query, name)
         .filter(it -> it.to().equals(name) && it.sequence() < sequence);
@@ -178,6 +182,7 @@ final class FormerNames {
   static List<KeyScope> nameHistory(Catalog catalog, KeyScope name, VersionId id) {
     List<KeyScope> names = new ArrayList<>(List.of(name));
     for (long sequence = Long.MAX_VALUE; ; ) {
+      // Find the latest whole move that brought this version to the oldest name found so far.
       Optional<MoveRecord> move =
           earlier(catalog, names.getLast(), sequence)
               .filter(it -> it.whole() && it.versions().contains(id))
@@ -204,6 +209,7 @@ final class FormerNames {
     var key = new ObjectKey(move.to().path());
     var newest =
         new ObjectRef(move.to().bucket(), key, Optional.of(versionsMovedIn(move).getFirst()));
+    // `present` follows the version through all later moves, and returns its present location.
     ObjectRef last = MoveRecord.present(catalog::query, newest);
     return KeyScope.of(last.bucket(), last.key());
   }

@@ -18,8 +18,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// Helps an erasure to find a traced version (one already known to be related to the erased files)
-/// that has the same content as another version. Not thread-safe.
+/// Finds copies of files that are being erased. An erasure first collects the *traced* versions,
+/// which are known to be related to those files. Given any other version, this class looks for a
+/// traced version with the same content. Not thread-safe.
 ///
 /// ETags decide most cases. The data is read only if the sizes are equal and an ETag can't be
 /// relied on. That is the case if the ETag is *opaque*, which means that it isn't an MD5, or if the
@@ -29,6 +30,7 @@ final class IdenticalContentFinder {
   private static final int MAX_DIGESTS = 100_000;
   private static final int MAX_UNREADABLE = 100;
 
+  /// The key of a cached digest. A `ContentTag` is a version's size and ETag.
   private record LookupKey(ContentTag content, boolean wholeFile) {}
 
   private final UncheckedVersionLookup versions;
@@ -57,7 +59,7 @@ final class IdenticalContentFinder {
     this.results = results;
   }
 
-  /// Indexes the versions that have been traced since the last call.
+  /// Rebuilds the indexes, so that they include the versions traced since the last call.
   void refresh() {
     List<TracedVersion> traced =
         content.isEmpty()
@@ -102,7 +104,7 @@ final class IdenticalContentFinder {
     // Read the data. First find the traced versions with the same start and end, and then compare
     // the MD5 of the whole content. If that finds nothing, the match by ETag still counts.
     ObjectRef ref = ObjectRef.of(version);
-    Optional<String> endsDigest = digest(ref, tag, false);
+    Optional<String> endsDigest = digest(ref, tag, /* wholeFile= */ false);
     List<TracedVersion> sameEnds =
         bySizeAndEnds
             .computeIfAbsent(
@@ -110,11 +112,14 @@ final class IdenticalContentFinder {
                 _ ->
                     sameSize.stream()
                         .collect(
-                            Collectors.groupingBy(it -> digest(it.ref(), it.content(), false))))
+                            Collectors.groupingBy(
+                                it -> digest(it.ref(), it.content(), /* wholeFile= */ false))))
             .getOrDefault(endsDigest, List.of());
     return endsDigest.isEmpty() || sameEnds.isEmpty()
         ? byEtag
-        : digest(ref, tag, true).flatMap(md5 -> withMd5(sameEnds, md5)).or(() -> byEtag);
+        : digest(ref, tag, /* wholeFile= */ true)
+            .flatMap(md5 -> withMd5(sameEnds, md5))
+            .or(() -> byEtag);
   }
 
   /// Finds a traced version with the same content as a version that no longer exists, so that only
@@ -133,7 +138,8 @@ final class IdenticalContentFinder {
 
   private Optional<TracedVersion> withMd5(List<TracedVersion> traced, String md5) {
     return traced.stream()
-        .filter(it -> digest(it.ref(), it.content(), true).equals(Optional.of(md5)))
+        .filter(
+            it -> digest(it.ref(), it.content(), /* wholeFile= */ true).equals(Optional.of(md5)))
         .findFirst();
   }
 

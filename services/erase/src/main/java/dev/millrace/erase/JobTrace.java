@@ -43,6 +43,7 @@ import java.util.stream.Stream;
 ///
 /// @param scope the files that were asked to be erased
 /// @param results everything that the search has found so far
+/// @param classifier decides from a version's origin or content whether it is related
 record JobTrace(
     Catalog catalog, ErasureScope scope, TraceResults results, DerivationClassifier classifier) {
   /// Visits the jobs oldest first, so that one pass follows a chain of any length.
@@ -80,7 +81,8 @@ record JobTrace(
     private Optional<ObjectRef> table = Optional.empty();
 
     /// @param erasedBaseNames the base names of the files being erased
-    /// @param unscannedContents the contents that no version scan has looked for yet
+    /// @param unscannedContents the file contents, identified by size and ETag, that no version
+    ///   scan has looked for yet. All jobs of one pass share this set
     Inputs(Job job, Set<String> erasedBaseNames, Set<ContentTag> unscannedContents) {
       this.unscannedContents = unscannedContents;
       this.job = job;
@@ -110,8 +112,9 @@ record JobTrace(
               .or(() -> table.flatMap(_ -> traceInputs()));
     }
 
-    /// Combines the derivations of the job's inputs and of the other files that it read, such as
-    /// `--with` files. Returns empty if none of them is related to the erased files.
+    /// Combines the derivations of the job's inputs and of its *further files*, which are the other
+    /// files that it read, such as `--with` files. Returns empty if none of them is related to the
+    /// erased files.
     private Optional<TracedJob> traceInputs() {
       JobSpec spec = job.spec();
       List<Optional<Derivation>> inputs =
@@ -146,6 +149,8 @@ record JobTrace(
             Map<String, Derivation> byPath = new HashMap<>();
             byInputIndex.forEach(
                 (i, it) -> byPath.put(EachNames.output(spec.program(), spec.labels().get(i)), it));
+            // The third argument is the closest derivation of any one source. It applies to the
+            // job's logs, which may contain data from any source.
             return new TracedJob(
                 job.id(),
                 spec.outputKey(),
@@ -175,27 +180,34 @@ record JobTrace(
     }
 
     /// Returns the derivation of one input, with the input's name as the reason. It is the closest
-    /// of four findings: whether the input's name is being erased, whether the version has already
-    /// been traced, what the records prove about its origin, and, if it no longer exists, whether
-    /// its content or name is suspicious.
+    /// of four findings, which are passed to `Derivation.closest` in this order:
+    ///
+    /// 1. The input had a name that is being erased.
+    /// 2. The search has already traced the input's version.
+    /// 3. The records prove that the version came from a related file or job.
+    /// 4. The version no longer exists, but its content or name matches a related file.
     private Optional<Derivation> derivation(ObjectRef input) {
       VersionId id = input.version().orElse(VersionId.NULL);
       KeyScope name = KeyScope.of(input.bucket(), input.key());
       Optional<Source> source = Optional.ofNullable(sources.get(id));
+      // A local file was never a version in the store, so it can only be matched by its content.
       if (source.filter(Source::isLocal).isPresent()) {
         return classifier.classifyLocalFile(source.get());
       }
+      // A spared version is excluded from the erasure, and the search doesn't continue from it.
       if (results.isSpared(id)) {
         return Optional.empty();
       }
       Optional<DerivationDistance> distanceByName =
           scope.distanceOfEarlierVersion(id, name, job.createdMillis());
+      // The name is no proof if the file may have been renamed since, and so isn't being erased.
       if (distanceByName.equals(Optional.of(DerivationDistance.OWN))
           && source.isPresent()
           && mayBeRenamed(source.get(), name)) {
         distanceByName = Optional.of(DerivationDistance.POSSIBLE);
       }
       Supplier<String> key = () -> FormerNames.originalName(catalog, name, id).path();
+      // The job that wrote this input, if the search has found that job to be related.
       Optional<TracedJob> writer = results.writerOf(id);
       return Derivation.closest(
               distanceByName.map(group -> new Derivation(group, "")),
@@ -209,9 +221,9 @@ record JobTrace(
           .map(derivation -> derivation.withReason(name.toString()));
     }
 
-    /// Returns whether an input that had one of the erased names may since have been renamed to
-    /// another file. It is only considered if its version no longer exists. After an S3 rename in
-    /// an unversioned bucket, the only evidence is that another file has the same content.
+    /// Returns whether an input that had one of the erased names may live on under another name. An
+    /// S3 client renames a file by copying it and deleting the original. In an unversioned bucket,
+    /// the only evidence is that the input's version is gone and another file has the same content.
     ///
     /// This method therefore also registers the content, so that the next version scan looks for
     /// it. Until that scan has run, a rename is assumed to be possible.
@@ -224,7 +236,9 @@ record JobTrace(
           && (unscannedContents.contains(source.content()) || results.hasPossibleCopy(source));
     }
 
-    /// Traces an input that no longer exists, and that the version scan therefore can't have seen.
+    /// Traces an input that may have been deleted, in which case no version scan can have seen it.
+    /// It is matched by its recorded content, or by its name if it has no `source` record. Returns
+    /// empty if the input still exists.
     private Optional<Derivation> traceDeletedInput(ObjectRef input, Optional<Source> source) {
       if (source.isEmpty()) {
         return byName(input);
@@ -247,6 +261,7 @@ record JobTrace(
           : Optional.empty();
     }
 
+    /// Whether the input's version no longer exists, even after following any moves.
     private boolean isGone(ObjectRef input) {
       return new UncheckedVersionLookup(catalog)
           .find(MoveRecord.present(catalog::query, input))

@@ -17,10 +17,11 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Finds the rest of an erased file's history when a rename moved only its current version. Such a
-/// rename leaves earlier versions under the old name, and later ones are stored under the new name.
-/// The catalog records renames by `mv` and the mount. Renames by S3 clients and by release 0.3 have
-/// to be inferred. Not thread-safe.
+/// Erasing a file must destroy all its versions, including those under its other names. Some
+/// renames copy only the current version, which leaves the earlier versions under the old name,
+/// while later ones are stored under the new name. This class finds those versions. The catalog
+/// records the renames made by `mv` and the mount. Renames by S3 clients and by release 0.3 have to
+/// be inferred. Not thread-safe.
 ///
 /// For example, `draft` has versions v1 and v2. An S3 client copies v2 to `final` and deletes
 /// `draft` five seconds later. When `final` is erased, this counts as a rename, because the source
@@ -28,10 +29,9 @@ import java.util.stream.Stream;
 /// is the current version of another file, however, v1 is only listed as a possible match. The
 /// search stops at a delete marker, beyond which the name belonged to a different file.
 ///
-/// Each version that is found gets a `Derivation` (a traced version's `lead()`), which says how
-/// closely it is related to the erased files. `OWN` means that the version certainly belongs to
-/// them, and `POSSIBLE` marks a possible match. A *spared* version is one that the erasure must
-/// leave alone.
+/// For each version that it finds, this class records a `Derivation` in `results`. That says how
+/// closely the version is related to the erased files: `OWN` if it certainly belongs to them, and
+/// `POSSIBLE` for a possible match. `TracedVersion.lead()` returns a version's derivation.
 final class RenameTrace {
   /// A copy is a rename when its source is deleted within this time.
   private static final long RENAME_MILLIS = 60_000;
@@ -39,13 +39,18 @@ final class RenameTrace {
   private final Catalog catalog;
   private final MasterKeys keys;
   private final UncheckedVersionLookup versions;
+
+  /// Tells which names the erasure covers, and lists the recorded renames (*moves*).
   private final ErasureScope scope;
+
+  /// The related versions found so far. It also knows the *spared* versions, which the erasure must
+  /// leave alone.
   private final TraceResults results;
 
   /// The versions that the files being erased had under other names.
   private final Set<VersionId> renamed = new HashSet<>();
 
-  /// The earlier versions that have been found under former names.
+  /// The earlier versions found under former names, which [#confirmEarlier] may upgrade to `OWN`.
   private final Set<VersionId> earlier = new HashSet<>();
 
   /// The earlier versions that [#confirmEarlier] has already accepted or rejected.
@@ -71,6 +76,7 @@ final class RenameTrace {
   /// versions that share their stored data. The inference repeats until it finds nothing new,
   /// because a file may have been renamed several times.
   void run() {
+    // The versions in a group share their stored data, and so are copies of each other.
     Collection<List<TracedVersion>> groups =
         results.existing().stream().collect(Collectors.groupingBy(TracedVersion::storage)).values();
     confirmEarlier();
@@ -95,9 +101,9 @@ final class RenameTrace {
   /// Follows a rename that the catalog recorded, from the copy under the new name back to its
   /// source version under the old name.
   ///
-  /// If the copy has been traced, the source gets the same derivation. If the copy no longer
-  /// exists, the source is only a possible match, because it may have become another file.
-  /// `confirmEarlier` decides that later.
+  /// If the copy has a derivation, the source gets the same one. If the copy no longer exists, the
+  /// source is only a possible match, because it may have become another file. `confirmEarlier`
+  /// decides that later.
   private void followRecordedRename(MoveRecord move, Map<VersionId, TracedVersion> existing) {
     VersionId copy = move.copy().orElseThrow();
     VersionId source = move.versions().getFirst();
@@ -106,6 +112,7 @@ final class RenameTrace {
     if (derivation.isPresent()) {
       results.recordDerivation(source, derivation.get().withReason("a version " + reason));
     } else if (!results.isSpared(copy) && results.derivation(source).isEmpty()) {
+      // A copy that is neither traced nor spared no longer exists.
       results.recordDerivation(
           source, new Derivation(DerivationDistance.POSSIBLE, "a version " + reason));
       // If the copy was a version of an erased file, `confirmEarlier` may upgrade the source.
@@ -158,6 +165,7 @@ final class RenameTrace {
             undecided.stream().map(TracedVersion::content).collect(Collectors.toSet()));
     for (TracedVersion version : undecided) {
       decided.add(version.id());
+      // A copy that is current and not spared blocks the upgrade.
       if (groups.of(version.id()).stream()
           .noneMatch(copy -> !results.isSpared(copy.id()) && isCurrent(copy))) {
         results.recordDerivation(

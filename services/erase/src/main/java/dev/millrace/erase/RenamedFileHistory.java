@@ -25,20 +25,26 @@ import java.util.stream.Collectors;
 ///
 /// `mv`, S3 clients and release 0.3 rename a file by copying and deleting it. The file's old
 /// versions stay under the old name, which another file can then take. Erasing that other file must
-/// not destroy them.
+/// not destroy them by default. They are therefore classified as *possible* matches, which are
+/// destroyed only if the user asks for those too.
 ///
-/// For example, `a` is renamed to `b`, and later `b` is renamed to `c`. Normally the first rename
-/// is recognised by the version that is left at `b`, which was stored just before `a` was deleted.
+/// For example, `a` is renamed to `b`, and later `b` is renamed to `c`. There are two ways to
+/// recognise that the old versions at `a` belong to `c`:
 ///
-/// That version is gone, however, if `b` is in an unversioned bucket, or if the trash was emptied.
-/// All that is known then is that `c` is a copy of `a` and was stored after `a` was deleted. Such a
-/// copy counts as the renamed file, unless the catalog's records show that it comes from an
-/// ordinary copy.
+/// - Normally, the first rename has left a copy at `b`, stored at most a minute before `a` was
+///   deleted ([#afterRename]).
+/// - That copy is gone if `b` is in an unversioned bucket, or if the trash was emptied. All that is
+///   known then is that `c` is a copy of `a`, stored after `a` was deleted. `c` counts as the
+///   renamed file, unless the catalog shows that it came from ordinary copying
+///   ([#afterLostRename]).
 ///
 /// A `Copy` is an existing version with its name and the time at which it was stored.
 /// `CopyGroups.of(id)` returns the group of versions that are complete copies of one another.
 final class RenamedFileHistory {
   /// A delete marker and the versions between it and the previous marker, newest first.
+  ///
+  /// @param name the deleted file's bucket and key
+  /// @param millis when the delete marker was stored
   private record Deletion(KeyScope name, long millis, List<Listed> versions) {}
 
   /// The present name of a renamed file.
@@ -46,6 +52,7 @@ final class RenamedFileHistory {
   /// @param observed whether the copy that the rename created still exists. Otherwise, the rename
   ///   merely can't be ruled out
   private record Destination(KeyScope name, boolean observed) {
+    /// Classifies an old version of this file as a possible match, with the reason to show.
     Derivation derivation() {
       return new Derivation(
           DerivationDistance.POSSIBLE,
@@ -57,8 +64,14 @@ final class RenamedFileHistory {
   private final Set<KeyScope> scopes;
   private final Predicate<KeyScope> excepted;
   private final UncheckedVersionLookup versions;
+
+  /// The deleted versions in the target that are only possible matches, each with the reason.
   private final Map<VersionId, Derivation> derivations = new HashMap<>();
+
+  /// For each deleted version whose file was renamed, the file's present name.
   private final Map<VersionId, Destination> destinations = new HashMap<>();
+
+  /// Caches the results of [#isLive].
   private final Map<Copy, Boolean> liveness = new HashMap<>();
 
   /// Finds the renamed files. If the target contains a deleted version, this takes one scan of all
@@ -81,6 +94,7 @@ final class RenamedFileHistory {
     if (deletions.isEmpty()) {
       return;
     }
+    // A rename copies the file's newest version, so look for copies of only those contents.
     Set<ContentTag> contents =
         deletions.stream()
             .map(it -> ContentTag.of(it.versions.getFirst()))
@@ -107,7 +121,7 @@ final class RenamedFileHistory {
     for (KeyScope scope : scopes) {
       boolean deleted = false;
       // Stop at `MAX_VERSIONS`, because an erasure's search fails above that limit anyway.
-      for (var all = versions.list(scope, true, Optional.empty()).iterator();
+      for (var all = versions.list(scope, /* allVersions= */ true, Optional.empty()).iterator();
           all.hasNext() && count <= Eraser.MAX_VERSIONS; ) {
         Listed entry = all.next();
         KeyScope name = KeyScope.of(scope.bucket(), entry.key());
@@ -130,9 +144,11 @@ final class RenamedFileHistory {
     return deletions;
   }
 
-  /// Returns the present name of a file that was copied just before its deletion. If the copy is
-  /// inside the target too, it may have been renamed again. That later deletion has already been
-  /// processed, so its destination is reused.
+  /// Returns the present name of a file that was copied just before its deletion.
+  ///
+  /// If that copy is outside the target, the result is the name of any live copy outside the
+  /// target. If it is inside the target, it may have been renamed again. That later deletion has
+  /// already been processed, so its destination is reused.
   private Optional<Destination> afterRename(Deletion deletion, CopyGroups groups) {
     Listed source = deletion.versions.getFirst();
     List<Copy> copies = groups.of(source.version());
@@ -141,7 +157,7 @@ final class RenamedFileHistory {
         .filter(copy -> RenameTrace.isRename(source.storedMillis(), copy.millis(), deletion.millis))
         .map(copy ->
             isOutside(copy)
-                ? liveName(copies).map(it -> new Destination(it, true))
+                ? liveName(copies).map(it -> new Destination(it, /* observed= */ true))
                 : Optional.ofNullable(destinations.get(copy.id())))
         .flatMap(Optional::stream)
         .findFirst();
@@ -152,7 +168,7 @@ final class RenamedFileHistory {
   private Optional<Destination> afterLostRename(Deletion deletion, CopyGroups groups) {
     return groups.of(deletion.versions.getFirst().version()).stream()
         .filter(copy -> isOutside(copy) && !isOrdinaryCopy(copy, deletion, groups) && isLive(copy))
-        .map(copy -> new Destination(copy.name(), false))
+        .map(copy -> new Destination(copy.name(), /* observed= */ false))
         .findFirst();
   }
 
@@ -205,7 +221,7 @@ final class RenamedFileHistory {
         copy,
         _ ->
             versions
-                .list(copy.name(), true, Optional.empty())
+                .list(copy.name(), /* allVersions= */ true, Optional.empty())
                 .takeWhile(entry -> !entry.deleteMarker())
                 .anyMatch(entry -> entry.version().equals(copy.id())));
   }
@@ -216,7 +232,8 @@ final class RenamedFileHistory {
     return Optional.ofNullable(derivations.get(id));
   }
 
-  /// Returns whether the live file that this version belongs to is excluded from the erasure.
+  /// Returns whether this version belongs to a renamed file that is excluded from the erasure. A
+  /// rename that merely can't be ruled out doesn't count.
   boolean isExcepted(VersionId id) {
     return Optional.ofNullable(destinations.get(id))
         .filter(it -> it.observed && excepted.test(it.name))

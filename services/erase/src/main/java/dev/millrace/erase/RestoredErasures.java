@@ -38,16 +38,19 @@ import java.util.stream.Stream;
 /// derived data is therefore run again. It sorts what it finds into groups: an `OWN` item derives
 /// only from erased files, and a `MIXED` item also derives from other files.
 public final class RestoredErasures {
-  /// Defines which versions of the restored catalog count as erased.
+  /// Defines which versions of the restored catalog count as erased. A restore runs up to two plans
+  /// (see `plans`), and each has its own instance of this record.
   ///
-  /// @param list all the marks being applied, including those that exempt a version from erasure
+  /// @param list all the marks being applied. Some of them are *exemptions*, which identify a
+  ///   version that the original erasure deliberately kept
   /// @param chosen the part of `list` that this plan applies. A version counts as erased only if
-  ///   both lists cover it, so that the exemptions in `list` always hold
+  ///   both `chosen` and `list` cover it, so that the exemptions in `list` always hold
   /// @param upTo `OWN` to destroy only the `OWN` items, or `MIXED` to destroy both groups
-  /// @param renamedAway tests whether a version has an erased name, but is really the history of a
-  ///   live file that was renamed by copying and deleting. An erasure keeps such versions, and
-  ///   marks them as exempt. This test is needed for versions that had left the trash before the
-  ///   erasure, and so got no such mark
+  /// @param renamedAway tests whether a version has an erased name, but really belongs to a live
+  ///   file with another name. For example, `a` was renamed to `b` by copying and deleting, and
+  ///   later the name `a` was erased. The erasure keeps the old versions of `a`, which are the
+  ///   history of `b`, and records exemptions for them. A version that had expired by then got no
+  ///   exemption, but may be in the restored catalog, so this test must protect it
   private record Erased(
       ErasedList list,
       ErasedList chosen,
@@ -60,6 +63,7 @@ public final class RestoredErasures {
       return chosen.coversName(name, millis) && list.coversName(name, millis);
     }
 
+    /// Returns `REQUESTED` if the version itself is one of the erased files, and otherwise empty.
     @Override
     public Optional<Derivation> derivation(StoredVersion version) {
       // A version that was renamed away is erased only if a mark identifies it by more than its
@@ -71,6 +75,8 @@ public final class RestoredErasures {
       return covered ? Optional.of(REQUESTED) : Optional.empty();
     }
 
+    /// Like `derivation`, but for a version that may no longer exist, and is known only by its id
+    /// and the name that it had at `millis`. Returns `OWN` if it counts as erased.
     @Override
     public Optional<DerivationDistance> distanceOfEarlierVersion(
         VersionId id, KeyScope name, long millis) {
@@ -106,7 +112,7 @@ public final class RestoredErasures {
     ErasedList alreadyApplied = ErasedList.read(restored);
     // A catalog that was saved in the middle of an erasure already lists that erasure's files as
     // erased, but still holds some of them. So the marks from the start of the oldest unfinished
-    // erasure onward are applied again.
+    // erasure onward are applied again. An `EraseOrder` is the record of an unfinished erasure.
     long begunMillis =
         new Records(restored)
             .stream(EraseOrder.KIND, "")
@@ -135,9 +141,9 @@ public final class RestoredErasures {
         .toList();
   }
 
-  /// Returns up to two plans, each computed only when it is requested. The first destroys `OWN` and
-  /// `MIXED` items, but only for the erasures that originally destroyed mixed results too. The
-  /// second destroys the `OWN` items of all erasures.
+  /// Returns up to two plans, which list the versions to destroy. Each is computed only when it is
+  /// requested. The first covers only the erasures that were run with `--mixed` or `--all`, and
+  /// destroys `OWN` and `MIXED` items. The second covers all erasures, and destroys `OWN` items.
   private static Stream<Supplier<ErasePlan>> plans(
       Catalog catalog, ErasedList list, MasterKeys keys, Clock clock) {
     return Stream.of(Group.MIXED, Group.OWN)
@@ -151,9 +157,9 @@ public final class RestoredErasures {
 
   /// Builds the starting point for the search of one plan: which versions count as erased.
   private static Erased subject(Catalog catalog, ErasedList list, Group upTo, MasterKeys keys) {
-    // Protect the history of renamed files only in the OWN plan. The other plan includes erasures
-    // with --all, which destroys that history too, and the marks don't distinguish --all from
-    // --mixed.
+    // Collect the erased names under which to look for the history of renamed files. The MIXED plan
+    // gets none, so it doesn't protect that history: an erasure with --all destroys it, and the
+    // marks don't say whether an erasure used --all or --mixed.
     Set<KeyScope> names =
         upTo == Group.OWN
             ? VersionScan.all(catalog)
@@ -162,7 +168,9 @@ public final class RestoredErasures {
                 .filter(name -> !name.folder())
                 .collect(Collectors.toSet())
             : Set.of();
-    var renamed = new RenamedFileHistory(catalog, keys, names, _ -> false, Map.of());
+    var renamed =
+        new RenamedFileHistory(
+            catalog, keys, names, /* excepted= */ _ -> false, /* earlierFindings= */ Map.of());
     return new Erased(
         list, chosen(list, upTo), upTo, keys, id -> renamed.derivation(id).isPresent());
   }
@@ -170,10 +178,20 @@ public final class RestoredErasures {
   private static ErasePlan plan(Catalog catalog, Erased subject, Clock clock) {
     // There is no size limit for the combined erasures, because a restore must not be refused.
     var trace =
-        new ErasureTrace(catalog, subject.keys(), Optional.empty(), subject, Integer.MAX_VALUE);
+        new ErasureTrace(
+            catalog,
+            subject.keys(),
+            /* content= */ Optional.empty(),
+            subject,
+            /* maxVersions= */ Integer.MAX_VALUE);
     trace.run();
     return ErasePlan.of(
-        catalog, subject, List.of(), trace.results(), subject.upTo(), clock.currentMillis());
+        catalog,
+        subject,
+        /* targets= */ List.of(),
+        trace.results(),
+        subject.upTo(),
+        clock.currentMillis());
   }
 
   private static long destroy(Catalog restored, ErasePlan plan, ErasePlanExecutor executor) {
@@ -186,12 +204,14 @@ public final class RestoredErasures {
     return (long) plan.versions().size() + unlocked.size();
   }
 
+  /// Removes a version's retention and legal hold. Returns false if the lock can't be removed.
   private static boolean unlock(Catalog catalog, ObjectRef version) {
     return Failures.tolerating(
         ErrorCode.OBJECT_LOCKED,
         () -> {
           catalog.execute(
-              new ObjectCommand.Amend(version, new Amendment.Retain(Optional.empty(), true)));
+              new ObjectCommand.Amend(
+                  version, new Amendment.Retain(Optional.empty(), /* bypassGovernance= */ true)));
           catalog.execute(new ObjectCommand.Amend(version, new Amendment.LegalHold(false)));
         });
   }

@@ -24,26 +24,32 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// One step of an erasure's search. It finds the summaries that mention an erased recording.
-/// `analyse` stores summaries in the folders above its recordings' results: the totals in
-/// `report.json`, and `cohort.csv`. No job produces these files, so they are traced by the
-/// recordings that they list.
+/// Finds the summary files that mention a recording that is being erased. This is one step of an
+/// erasure's search for everything that was derived from the erased files.
+///
+/// `millrace analyse` stores two summaries in a folder above its recordings' results: a
+/// `report.json` with the totals, and `cohort.csv`. No job produces these files, so no job record
+/// links them to their sources. They are traced by the recordings that they list instead.
 ///
 /// Each recording has its own report, `RECORDING/report.json`, which a job wrote. If earlier steps
 /// have found that report to be related to the erased files, a summary that lists the recording is
 /// related too. A [Derivation] says how closely a version is related, and why.
 ///
+/// @param versions looks up stored versions, without permission checks
 /// @param results the related versions found so far, to which this step adds the summaries
 record SummaryTrace(UncheckedVersionLookup versions, ContentStore content, TraceResults results) {
   private static final String COHORT_FILE = "cohort.csv";
   private static final int MAX_BYTES = (int) (32 * ByteUnits.MIB);
 
-  /// Matches the first cell of a row, without its quotes or the apostrophe that escapes a formula.
+  /// Matches the first cell of a CSV row, after any byte order mark. Group 1 is the text of a
+  /// quoted cell, and group 2 of an unquoted one. Both omit the leading apostrophe that stops a
+  /// spreadsheet from reading the cell as a formula.
   private static final Pattern FIRST_CELL =
       Pattern.compile("(?m)^\\x{FEFF}?(?:\"'?((?:[^\"]++|\"\")*+)\"|'?([^,\\r\\n]*)),");
 
   void run() {
-    // Collect every name that the report of a related recording has had.
+    // Collect every name that the report of a related recording has had. A `KeyScope` is a bucket
+    // and the path of a file or folder, and a version's `producer` is the job that wrote it.
     Set<KeyScope> reports = new HashSet<>();
     for (TracedVersion it : results.existing()) {
       if (it.producer().isPresent() && it.key().value().endsWith("/" + Report.FILE)) {
@@ -62,7 +68,7 @@ record SummaryTrace(UncheckedVersionLookup versions, ContentStore content, Trace
         .distinct()
         .flatMap(name ->
             versions
-                .list(name, true, Optional.empty())
+                .list(name, /* allVersions= */ true, /* after= */ Optional.empty())
                 .flatMap(listed -> versions.find(listed.in(name.bucket())).stream()))
         .filter(it -> it.stored().producer().isEmpty() && it.sizeBytes() <= MAX_BYTES)
         .forEach(summary -> examine(summary, byName));
@@ -82,12 +88,14 @@ record SummaryTrace(UncheckedVersionLookup versions, ContentStore content, Trace
 
   /// Traces one summary, which lists recordings under the names that they had when it was stored.
   ///
-  /// @param tracedReports every name that a report related to the erased files has had
+  /// @param tracedReports every name that a report related to the erased files has had, keyed by
+  ///   `BUCKET/KEY`
   private void examine(StoredVersion summary, Map<String, KeyScope> tracedReports) {
     Catalog catalog = versions.catalog();
     KeyScope originalName =
         FormerNames.originalName(
             catalog, KeyScope.of(summary.bucket(), summary.key()), summary.id());
+    // Element 0 is the summary itself, and element 1 is the folder in which it was first stored.
     KeyScope folder = originalName.withAncestors().get(1);
     // Collect one entry for each listed recording, which is empty if that recording is unrelated.
     // `ofAll` needs the empty entries to tell whether the summary also covers other recordings.
@@ -107,8 +115,10 @@ record SummaryTrace(UncheckedVersionLookup versions, ContentStore content, Trace
   /// Returns the derivation of the report version that was current when the summary was created. If
   /// all versions are newer than the summary, as can happen in a copied folder, the oldest is used.
   private Optional<Derivation> ofReport(StoredVersion summary, KeyScope report) {
+    // Versions are listed newest first, so `reduce` keeps the first that isn't newer than the
+    // summary.
     return versions
-        .list(report, true, Optional.empty())
+        .list(report, /* allVersions= */ true, /* after= */ Optional.empty())
         .filter(it -> !it.deleteMarker())
         .reduce((newer, older) -> newer.createdMillis() <= summary.createdMillis() ? newer : older)
         .flatMap(it -> results.derivationWithName(it.version()));
@@ -132,10 +142,12 @@ record SummaryTrace(UncheckedVersionLookup versions, ContentStore content, Trace
               .map(cell ->
                   cell.group(1) == null ? cell.group(2) : cell.group(1).replace("\"\"", "\""))
               .toList();
+      // In a real cohort file, the first column has the header `recording`.
       return cells.indexOf("recording") == 0
           ? cells.stream().skip(1).distinct().toList()
           : List.of();
     } catch (MillraceException e) {
+      // An invalid or damaged file is treated as listing nothing. Other failures are passed on.
       if (e.code().kind() != ErrorCode.Kind.USER && e.code().kind() != ErrorCode.Kind.CORRUPT) {
         throw e;
       }

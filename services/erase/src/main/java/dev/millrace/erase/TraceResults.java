@@ -21,14 +21,15 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// The versions and jobs that an [ErasureTrace] has found to be related to the files being erased.
-/// Each has a [Derivation], which says how closely it is related and why. A traced version's
-/// derivation is its `lead()`, and `a.group().within(b.group())` means that `a` is at least as
-/// closely related as `b`.
+/// Erasing a file must also find its copies and the job outputs computed from it. [ErasureTrace]
+/// searches for them repeatedly until nothing new turns up. This class holds the versions and jobs
+/// found so far, and indexes them by the properties through which further ones can be recognized.
 ///
-/// A version is *spared* if the erasure must neither destroy it nor search further from it. A
-/// *gone* version is one that records mention but that may no longer exist. A `Source` is a
-/// description of a version, which can outlive the version itself.
+/// Each finding has a [Derivation], which says how closely it is related to the erased files (its
+/// `group()`), and why. For two derivations, `a.group().within(b.group())` means that `a` is at
+/// least as closely related as `b`. A traced version's derivation is its `lead()`.
+///
+/// A `Source` is a description of a version, which can outlive the version itself.
 ///
 /// A finding can only become more closely related, never less, which guarantees that the trace
 /// terminates. Not thread-safe.
@@ -36,7 +37,9 @@ final class TraceResults {
   /// Identifies a job output. A version shares this identity with its copies, but not with an equal
   /// output for a different input.
   ///
-  /// @param mark identifies the input from which a job with `--each` produced the output
+  /// @param content the size and ETag
+  /// @param mark identifies the input from which the output was produced, if the job ran with
+  ///   `--each` (one output per input)
   private record ProducedContent(
       ContentTag content, Optional<JobId> producer, Optional<Integer> mark) {
     static ProducedContent of(Source source) {
@@ -48,9 +51,11 @@ final class TraceResults {
 
   private final Map<VersionId, TracedVersion> versions = new LinkedHashMap<>();
 
-  // For each piece of stored data, which copies share, and for each content, these two maps hold
-  // the most closely related version that has it.
+  /// The most closely related version for each `TracedVersion.storage()`, which identifies the
+  /// stored data that a version shares with its copies.
   private final Map<String, TracedVersion> byStorage = new HashMap<>();
+
+  /// The most closely related version for each content, which separately stored files can share.
   private final Map<ContentTag, TracedVersion> byContent = new HashMap<>();
 
   /// The object lock settings of each found version that exists and is not spared. Every such
@@ -60,18 +65,21 @@ final class TraceResults {
   /// The derivations of versions that are known only by id, and may no longer exist.
   private final Map<VersionId, Derivation> knownById = new HashMap<>();
 
-  // `recordContent` fills these two maps. The first matches by content alone, and the second also
-  // requires the same producing job and input.
+  // A *gone* version is one that records mention but that may no longer exist. These two maps,
+  // which `recordContent` fills, give the derivation of a file that matches a gone version. The
+  // first matches by content alone, and the second also requires the same producing job and input.
   private final Map<ContentTag, Derivation> goneContents = new HashMap<>();
   private final Map<ProducedContent, Derivation> goneResults = new HashMap<>();
 
-  /// Serves the same purpose as `byStorage`, but its key is still known after a version has been
-  /// destroyed.
+  /// Recognizes copies that share stored data, like `byStorage`. Its key (the content and the first
+  /// chunk's id) is still known after a version has been destroyed.
   private final Map<StoredDataId, Derivation> byStoredData = new HashMap<>();
 
   /// The traced versions that are outputs of `--each` jobs.
   private final Map<ProducedContent, TracedVersion> outputs = new HashMap<>();
 
+  /// The *spared* versions, with their names. The erasure must neither destroy them nor search
+  /// further from them.
   private final Map<VersionId, KeyScope> spared = new HashMap<>();
 
   /// The traced jobs. The ids of all versions that one job writes have a common part
@@ -97,7 +105,8 @@ final class TraceResults {
   }
 
   void add(TracedVersion version) {
-    // The version may have been moved since an earlier erasure found it.
+    // If the version is already known, keep the closer derivation but take the new name, because
+    // the version may have been moved since an earlier erasure found it.
     versions.merge(version.id(), version, (old, found) -> found.with(closer(old, found).lead()));
     TracedVersion before = byStorage.get(version.storage());
     changed |= !byStorage.merge(version.storage(), version, TraceResults::closer).equals(before);
@@ -123,6 +132,7 @@ final class TraceResults {
   void add(TracedVersion traced, StoredVersion version) {
     add(traced);
     Source source = Source.of(version);
+    // `derivationTo("")` is the version's derivation, with just its name as the reason.
     recordSharedBytes(source, traced.derivationTo(""));
     ProducedContent producedContent = ProducedContent.of(source);
     if (producedContent.mark.isPresent()) {
@@ -185,6 +195,7 @@ final class TraceResults {
     StoredDataId.of(version).ifPresent(dataId -> putIfCloser(byStoredData, dataId, derivation));
   }
 
+  /// Stores `derivation` if the key has none yet or a more distant one, and returns whether it did.
   private <K> boolean putIfCloser(Map<K, Derivation> known, K key, Derivation derivation) {
     Derivation before = known.get(key);
     boolean closer = !known.merge(key, derivation, Derivation::closer).equals(before);
@@ -201,11 +212,12 @@ final class TraceResults {
   /// Records the content of a version that may no longer exist. If it is gone, its copies can only
   /// be recognized by their content, so they count as possible matches at best.
   ///
-  /// @return true if no scan has looked for this content yet
+  /// @return true if this is a new or closer finding, which the next scan of the store's versions
+  ///   has yet to look for
   boolean recordContent(Source source, Derivation versionDerivation) {
     ContentTag content = source.content();
-    // Skip empty content, and content that a traced version already has, unless that version could
-    // equally have come from an unrelated file.
+    // Skip empty content. Also skip content that is already being traced through a found version.
+    // A version that could equally have come from an unrelated file doesn't count for that.
     if (content.sizeBytes() == 0
         || withContent(content).filter(it -> !it.hasAmbiguousOrigin()).isPresent()) {
       return false;

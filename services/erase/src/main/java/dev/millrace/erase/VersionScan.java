@@ -19,10 +19,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// One step of an erasure's search (`ErasureTrace`), which makes a single pass over all stored
-/// versions. It adds a version to the results if the user asked to erase it, or if it is a copy,
-/// job result or work file of anything found so far. A `Derivation` says how closely a version is
-/// related to the erased files, and why.
+/// Makes one pass over all stored versions, in search of those that an *erasure* must destroy. An
+/// erasure removes the files that the user names, and everything derived from them, so
+/// `ErasureTrace` repeats this pass until it finds nothing new.
+///
+/// The pass adds a version to `results` if the user asked to erase it, or if it is a copy, job
+/// result or work file of anything found so far. A `Derivation` says how closely a version is
+/// related to the erased files, and why. Each `as…` method tests one kind of relation, and returns
+/// empty if the version doesn't have it.
 record VersionScan(
     Catalog catalog,
     MasterKeys keys,
@@ -61,6 +65,7 @@ record VersionScan(
       return;
     }
     if (scope.exempts(version)) {
+      // The version is excluded from the erasure, and the search doesn't continue from it.
       results.spare(version);
       return;
     }
@@ -78,21 +83,26 @@ record VersionScan(
         version);
   }
 
+  /// Returns a hash that identifies the version's stored data. Copies that share their chunks have
+  /// the same hash, but two separate uploads of the same bytes don't.
   private String storage(StoredVersion version) {
     return ErasureHashes.storage(version, keys).toString();
   }
 
   /// Traces a version that shares its stored data with a version that has already been found.
   private Optional<Derivation> asCopy(StoredVersion version) {
+    // Look up the storage hash only if a found version has the same size and ETag (`ContentTag`).
     return Derivation.closest(
             results
                 .withContent(ContentTag.of(version))
                 .flatMap(_ -> results.withStorage(storage(version)))
-                .map(source -> source.derivationTo("")),
+                .map(source -> source.derivationTo(/* relation= */ "")),
             results.derivationOfSharedData(Source.of(version)))
         .map(it -> it.withReason("a copy or another name of " + it.reason()));
   }
 
+  /// Traces a version that a job produced from inputs that have already been found. The classifier
+  /// is given the key that the version had before any moves.
   private Optional<Derivation> asResult(StoredVersion version) {
     KeyScope name = KeyScope.of(version.bucket(), version.key());
     return classifier.classifyJobResult(
@@ -110,6 +120,7 @@ record VersionScan(
     if (!log && !version.bucket().equals(BucketName.PIECES)) {
       return Optional.empty();
     }
+    // The keys of logs and kept pieces start with the id of their job.
     Matcher id = JOB_ID_PREFIX.matcher(version.key().value());
     return id.lookingAt()
         ? results
@@ -124,8 +135,9 @@ record VersionScan(
   /// Traces a version that was stored separately, but has the same bytes as a related version. It
   /// skips empty files, logs, upload parts whose source is recorded, and generated `--rows` inputs.
   ///
-  /// Equal content is normally only grounds for suspicion. It is sufficient for Millrace's own copy
-  /// of a local file, such as a job input, because nothing else is known about that file.
+  /// Equal content normally only makes a version a suspect. The exception is Millrace's own copy of
+  /// a local file, such as an uploaded job input. Nothing else is known about that file, so equal
+  /// content is accepted as evidence that it is related.
   private Optional<Derivation> asEqualContent(StoredVersion version) {
     if (version.sizeBytes() == 0
         || version.bucket().equals(BucketName.LOGS)

@@ -127,15 +127,23 @@ public final class FrontendService implements Access, AutoCloseable {
   /// here with `addTo(handlers)`, which is why many features are created and not kept in a field.
   private final Handlers handlers = new Handlers();
 
+  /// Runs this node's recurring background tasks.
   private final Duties duties;
+
   private final Audit audit;
   private final ResumableUploads uploads;
   private final Accounts accounts;
+
+  /// Wraps the engine with permission checks and audit logging.
   private final Guard guard;
+
   private final Erasures erasures;
   private final Moves moves;
   private final RuleRunner rules;
+
+  /// Decides which analyses of patient recordings need someone's attention.
   private final Reviewer reviewer;
+
   private final StoredBucketRules bucketRules;
   private final PublicLinks publicLinks;
   private final VolunteerAdmin volunteers;
@@ -231,11 +239,13 @@ public final class FrontendService implements Access, AutoCloseable {
   }
 
   /// Whether a `Deny` statement in an S3 policy may forbid the caller this action on any key in
-  /// `scope`.
+  /// `scope`. The guard gets this method instead of `accounts`, which is created after it.
   private boolean mayDeny(Caller caller, S3Action action, KeyScope scope) {
     return accounts.mayDeny(caller, action, scope);
   }
 
+  /// Sets up the features for analyses of patient-monitor recordings: their records, results and
+  /// templates, and the list of items that need attention.
   private AnalysisRecords addAnalyses(Parts parts, Records records, Links links) {
     Millrace engine = parts.engine();
     var byFile = new FileAnalyses(parts.catalog());
@@ -403,8 +413,9 @@ public final class FrontendService implements Access, AutoCloseable {
     return moves;
   }
 
-  /// Returns whether an access key may become the root key. It may if it already is the root key
-  /// and has this secret, or if the store has no accounts and no buckets yet.
+  /// Returns whether an S3 access key may become the *root key*, the administrator's key that
+  /// [#setRoot] sets. It may if it already is the root key and has this secret, or if the store has
+  /// no accounts and no buckets yet. `Caller.HOME` is the node's built-in administrator.
   public boolean mayBecomeRoot(String accessKey, String secretKey) {
     return accounts.mayBecomeRoot(
         accessKey, secretKey, as(Caller.HOME).files().buckets().isEmpty());
@@ -417,8 +428,8 @@ public final class FrontendService implements Access, AutoCloseable {
     return accounts.setRoot(accessKey, secretKey, signsIn);
   }
 
-  /// Stores a node's sign-in settings, and then periodically checks for users who have left, until
-  /// the returned registration is closed.
+  /// Stores a node's sign-in settings, and then periodically checks for users who have left the
+  /// organization, until the returned registration is closed.
   ///
   /// @param file the sign-in settings from the node's settings file
   public Registration keepSignIn(String node, Map<String, String> file) {
@@ -465,7 +476,8 @@ public final class FrontendService implements Access, AutoCloseable {
     replaceHomeToken = replace;
   }
 
-  /// Sets a callback that discovers buckets for S3 requests. See [S3Guard#findBucketsWith].
+  /// Sets a callback that creates a bucket for each new subfolder, for an S3 server that serves a
+  /// local folder that way. See [S3Guard#findBucketsWith].
   public void s3FindsBucketsWith(Runnable step) {
     s3.findBucketsWith(step);
   }
@@ -501,6 +513,7 @@ public final class FrontendService implements Access, AutoCloseable {
     @Override
     public <Q extends Record, A extends Record> A call(Operation<Q, A> operation, Q request) {
       A answer = guard.withRedactedErrors(caller, () -> handlers.call(caller, operation, request));
+      // Any other method may have changed accounts or permissions, which must apply here at once.
       if (!operation.method().equals("GET")) {
         accounts.invalidateCaches();
       }

@@ -36,8 +36,9 @@ import java.util.stream.Stream;
 
 /// Handles [PreviewOperations], which let a client show what a change would do before making it. A
 /// *forecast* lists the consequences of copying or restoring files, or of storing job results: for
-/// example, who would gain access. A *cutoff* is the catalog's current sequence number, with which
-/// the client can later ask which files have changed since the preview. Thread-safe.
+/// example, who would gain access. A *cutoff* is the sequence number of the catalog's latest
+/// commit, with which the client can later ask which files have changed since the preview.
+/// Thread-safe.
 public final class ChangePreviews {
   /// Concurrent lookups share a round trip to the catalog.
   private static final int CONCURRENT_LOOKUPS = 32;
@@ -61,6 +62,7 @@ public final class ChangePreviews {
     handlers.add(PreviewOperations.RESULTS, this::results);
   }
 
+  /// Returns the current cutoff. It has no number until the cluster has finished upgrading to 0.6.
   private Cutoff cutoff() {
     return new Cutoff(
         records.isFormatEnabled(FeatureFormat.RELEASE_06)
@@ -68,6 +70,8 @@ public final class ChangePreviews {
             : Optional.empty());
   }
 
+  /// Returns the requested keys that have changed since the cutoff, among those that the caller may
+  /// read.
   private ChangedKeys changed(Caller caller, ChangedSince request) {
     Predicate<ObjectKey> changed =
         key ->
@@ -84,6 +88,8 @@ public final class ChangePreviews {
             .toList());
   }
 
+  /// Forecasts writing files into a bucket. Each `Arrival` is either a copy of its source or,
+  /// without a source, a restore from the trash.
   private Forecast forecast(Caller caller, Arrivals request) {
     List<Arrival> files =
         requireWithinLimit(request.files())
@@ -105,6 +111,7 @@ public final class ChangePreviews {
         });
   }
 
+  /// Forecasts storing a job's results at `request.target()`. The sources are the job's inputs.
   private Forecast results(Caller caller, PreviewOperations.Results request) {
     KeyScope target = request.target();
     if (!permissions.may(caller, Right.WRITE, target.bucket(), target.path())) {
@@ -118,7 +125,7 @@ public final class ChangePreviews {
     return collect(
         caller,
         target.bucket(),
-        Optional.empty(),
+        /* undoneMillis= */ Optional.empty(),
         forecast -> forecast.storeResults(target, readable ? request.sources() : List.of()));
   }
 
@@ -150,8 +157,8 @@ public final class ChangePreviews {
   }
 
   /// Returns whether the caller may copy or undelete this file. Only a caller who may make the
-  /// change learns who would gain access. An `Arrival` with a source is a copy of that source, and
-  /// one without is a restore from the trash.
+  /// change learns who would gain access. A copy needs READ on the source and WRITE on the
+  /// destination. A restore from the trash needs READ and DELETE on the file itself.
   private boolean mayCopyOrUndelete(Caller caller, BucketName bucket, Arrival file) {
     ObjectRef source = file.source().orElse(ObjectRef.current(bucket, file.key()));
     return permissions.may(caller, Right.READ, source.bucket(), source.key().value())

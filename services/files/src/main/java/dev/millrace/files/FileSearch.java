@@ -99,6 +99,8 @@ public final class FileSearch {
   /// Searches the users' buckets in order, starting with the one that contains `position`. Returns
   /// whether the search reached the end of the last one. A bucket deleted meanwhile is skipped.
   private boolean walkBuckets() {
+    // `BUCKET/`, or an empty string in the first step. `allMatch` stops at the first bucket whose
+    // search doesn't finish.
     String resumeBucket = position.substring(0, position.indexOf('/') + 1);
     return files.buckets().stream()
         .filter(bucket -> !bucket.name().system())
@@ -113,10 +115,11 @@ public final class FileSearch {
   /// Searches a folder, and returns whether the search reached its end.
   private boolean walk(KeyScope folder) {
     String bucket = folder.bucket() + "/";
+    // Only the part of a path after `base` is compared with the query.
     String base = scope.isPresent() ? folder.toString() : "";
     ListRequest list = ListRequest.all(folder.bucket(), folder.path());
-    // Resume after `position` if it lies in this folder. A position outside the searched folder,
-    // such as the empty one of a first step, is reset so that it starts with `base`.
+    // Resume after `position` if it lies in this folder, and otherwise start at the beginning.
+    // `visit` needs `position` to start with `base`, which a first step's empty position may not.
     if (position.startsWith(folder.toString())) {
       list =
           list.from(new ListRequest.Cursor(position.substring(bucket.length()), Optional.empty()));
@@ -132,7 +135,8 @@ public final class FileSearch {
       Optional<CompletableFuture<ListPage>> next =
           hasTime ? page.next().map(list::from).map(this::readAhead) : Optional.empty();
       for (Listed entry : page.entries()) {
-        // Long patterns over long names can make one page take longer than a step.
+        // Stop in the middle of the page if there are enough matches, or if this page alone has
+        // taken a whole step's time, as it can with long patterns and long names.
         if (matches.size() >= limit || clock.nanoTime() - pageNanos > STEP_DURATION.toNanos()) {
           // Wait for the read-ahead, because the catalog may be closed once this call has returned.
           next.ifPresent(FileSearch::await);
@@ -164,9 +168,16 @@ public final class FileSearch {
   /// middle of a history, the rest of that history is therefore read too.
   private ListPage readTrash(ListRequest list) {
     var versions =
-        new ListRequest(list.bucket(), list.prefix(), "", true, list.after(), list.limit());
+        new ListRequest(
+            list.bucket(),
+            list.prefix(),
+            /* delimiter= */ "",
+            /* allVersions= */ true,
+            list.after(),
+            list.limit());
     ListPage page = files.list(versions);
     List<Listed> entries = new ArrayList<>(page.entries());
+    // `last` is the key at which the page ends. Read on until a page ends beyond that key.
     Optional<String> last = page.next().map(ListRequest.Cursor::key);
     while (last.isPresent() && page.next().map(ListRequest.Cursor::key).equals(last)) {
       page = files.list(versions.from(page.next().orElseThrow()).limitedTo(HISTORY_ENTRIES));
@@ -174,6 +185,7 @@ public final class FileSearch {
           .filter(it -> it.key().value().equals(last.get()))
           .forEach(entries::add);
     }
+    // A history's first `trash()` entry, if it has any, is the deleted file's delete marker.
     return new ListPage(
         KeyHistory.of(entries.stream()).flatMap(it -> it.trash().stream().limit(1)).toList(),
         List.of(),
@@ -201,6 +213,8 @@ public final class FileSearch {
   ///   of all buckets
   private void visit(String base, String fullPath, Listed entry) {
     String name = fullPath.substring(base.length());
+    // `matchesAlong` returns the matches among `name` and its parent folders, except the folders
+    // that it shares with the second argument. In the trash, no folder is skipped.
     List<String> paths =
         query.matchesAlong(name, searchesTrash() ? "" : position.substring(base.length()));
     if (searchesTrash() && !paths.isEmpty()) {

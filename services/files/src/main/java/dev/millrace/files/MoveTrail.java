@@ -40,7 +40,7 @@ public record MoveTrail(Catalog catalog) {
     KeyScope first = KeyScope.of(version.bucket(), version.key());
     KeyScope name = first;
     VersionId id = version.id();
-    for (var move = next(name, id, 0);
+    for (var move = next(name, id, /* afterSequence= */ 0);
         move.isPresent();
         move = next(name, id, move.get().sequence())) {
       name = move.get().to();
@@ -50,14 +50,14 @@ public record MoveTrail(Catalog catalog) {
       return Optional.of(name);
     }
     // A move by copying leaves the original version in the trash. From there it may have been
-    // restored and moved again, so look for the original too.
+    // restored and moved again, so look for the original too. `present` finds its latest name.
     ObjectRef present = MoveRecord.present(catalog::query, ObjectRef.of(version));
     return Optional.of(KeyScope.of(present.bucket(), present.key()))
         .filter(it -> !it.equals(first) && lives(it, version.id()));
   }
 
-  /// Whether a file exists at `name` and is not deleted, and the version `id` is not in that key's
-  /// trash.
+  /// Whether there is a current file at `name`, and the version `id` isn't among the deleted
+  /// versions (the trash) of that name.
   private boolean lives(KeyScope name, VersionId id) {
     List<Listed> history =
         new UncheckedVersionLookup(catalog).history(name.bucket(), new ObjectKey(name.path()));
@@ -75,7 +75,7 @@ public record MoveTrail(Catalog catalog) {
   }
 
   /// Returns the current name of the versions that the move `first` transferred, by following any
-  /// later moves.
+  /// later whole moves.
   KeyScope destination(MoveRecord first) {
     MoveRecord last = first;
     for (var move = Optional.of(first); move.isPresent(); ) {
@@ -105,14 +105,15 @@ public record MoveTrail(Catalog catalog) {
           }
         };
     queueMovesTo.accept(name);
-    // Trace the moves backwards, newest first, so that each entry ends up with the name that it had
-    // before its earliest move.
+    // Trace the moves backwards, newest first, so that each version ends up with the name that it
+    // had before its earliest move. `earliest` holds the sequence number of the oldest move that
+    // has been followed for each version.
     Map<VersionId, Long> earliest = new HashMap<>();
     while (!moves.isEmpty()) {
       MoveRecord move = moves.remove();
       for (VersionId id : move.versions()) {
-        // Follow the move only if it led to the name that the entry has been traced back to, and if
-        // it is older than every move already followed for this entry.
+        // Follow the move only if it led to the name that the version has been traced back to, and
+        // if it is older than every move already followed for this version.
         if (names.getOrDefault(id, name).equals(move.to())
             && earliest.merge(id, move.sequence(), Math::min) == move.sequence()) {
           names.put(id, move.from());
@@ -135,6 +136,7 @@ public record MoveTrail(Catalog catalog) {
   }
 
   private Stream<MoveRecord> ofKey(String kind, KeyScope name) {
+    // A NUL ends the name in a record's key, so this prefix doesn't match longer names.
     return CatalogQuery.ListRecords.all(catalog::query, kind, name + "\0")
         .map(it -> MoveRecord.decode(it.value()));
   }

@@ -48,9 +48,13 @@ import java.util.stream.Gatherers;
 
 /// Handles the [HistoryOperations] that a client uses to plan restoring files to an earlier point
 /// in time. They report where files have been moved since then, and what restoring them would
-/// cause. They also report *gaps*: periods in a key's history whose versions have been destroyed,
-/// so that the file's state at that time is unknown. A *whole* move is one that transferred all of
-/// a key's versions. Thread-safe. See `docs/design/files.md`.
+/// cause. They also report *gaps*: periods in a key's history whose versions have been destroyed
+/// (permanently deleted), so that the file's state at that time is unknown.
+///
+/// There are two kinds of move. A *whole* move transfers all of a key's versions. A move *by
+/// copying* copies only the current version, and leaves the history under the old name.
+///
+/// A `KeyScope` here is a file's full name, `BUCKET/KEY`. Thread-safe. See `docs/design/files.md`.
 public final class NameHistories {
   /// Concurrent lookups share a round trip to the catalog.
   private static final int CONCURRENT_LOOKUPS = 32;
@@ -85,8 +89,9 @@ public final class NameHistories {
     return mayRead(caller, name) ? name.toString() : "a location that you can't access";
   }
 
-  /// Lists one page of the readable keys under a prefix that whole moves have left since a given
-  /// time, or that they have arrived at if `request.arrivals()` is set.
+  /// Lists one page of the keys under a prefix that were the source of a whole move since a given
+  /// time. If `request.arrivals()` is set, it lists the destinations instead. Only keys that the
+  /// caller may read are included.
   private MovedKeys movedKeys(Caller caller, OfMoves request) {
     String kind = request.arrivals() ? MoveRecord.BY_NEW : MoveRecord.BY_OLD;
     String prefix = new KeyScope(request.bucket(), request.prefix()).toString();
@@ -111,7 +116,11 @@ public final class NameHistories {
             .toList());
   }
 
+  /// Calls `past` for each requested key that the caller may read. Keys with nothing to report are
+  /// left out.
   private Pasts pasts(Caller caller, OfPast request) {
+    // Gaps are recorded once the catalog has the format of release 0.5. The special `UNRECORDED`
+    // gap covers the time before that upgrade. If it is absent, gaps have always been recorded.
     long gapsRecordedSinceMillis =
         records.isFormatEnabled(FeatureFormat.RELEASE_05)
             ? gap(HistoryGap.UNRECORDED).map(HistoryGap::toMillis).orElse(0L)
@@ -150,16 +159,18 @@ public final class NameHistories {
               from -> formerNames.put(entry.version().toString(), displayName(caller, from)));
     }
     Map<String, HistoryGap> gaps = gaps(history, millis);
+    // The history is newest first, so the entry that follows `later` was current at that time.
     List<Listed> later = history.stream().takeWhile(it -> it.createdMillis() > millis).toList();
     if (!later.isEmpty()
         && history.stream().skip(later.size()).limit(1).allMatch(Listed::deleteMarker)) {
-      // The history shows no file at that time. But if the next version was stored before the
-      // catalog began to record gaps, an older version may have been destroyed without a trace.
-      // Report a suspected gap, which is marked by starting at time 0. If a retention rule could
-      // explain the gap, it is reported under the next version's id, and otherwise under
-      // `UNRECORDED`.
+      // That entry is a delete marker or doesn't exist, so the history shows no file at that time.
+      // But before the catalog began to record gaps, a version could be destroyed without a trace.
       Listed next = later.getLast();
       String id = next.version().toString();
+      // The history is known from when `next` was stored, or from the start of a recorded gap
+      // before it. If that is after the requested time and before recording began, report a
+      // suspected gap, which is marked by starting at time 0. Its map key is the id of `next` if a
+      // retention rule could explain it, and otherwise `UNRECORDED`.
       HistoryGap gapBefore = gaps.get(id);
       long knownSinceMillis = gapBefore == null ? next.storedMillis() : gapBefore.fromMillis();
       if (millis < knownSinceMillis && knownSinceMillis < gapsRecordedSinceMillis) {
@@ -171,6 +182,7 @@ public final class NameHistories {
     }
     // Look for a move by copying that happened after that time, and whose source already existed
     // then. Its copy must still be in this history, and its source must have been destroyed.
+    // `MoveRecord.present` follows any later moves of the source to its present name.
     Optional<String> renamedFrom =
         trail
             .movesTo(name)
@@ -188,6 +200,8 @@ public final class NameHistories {
                     .isEmpty())
             .map(it -> displayName(caller, it.from()))
             .findFirst();
+    // If the first entry after that time is dated in the future, it may really have been stored
+    // before that time, so a restore can't tell which version was current.
     boolean datedInFuture =
         !later.isEmpty()
             && later.getLast().createdMillis() > clock.latestMillis() + Clock.TOLERANCE.toMillis();
@@ -212,6 +226,7 @@ public final class NameHistories {
         .filter(to -> !to.equals(name))
         .map(to -> {
           List<Listed> destinationHistory = history(to);
+          // For each version that has moved to `to`, the name that it had at that time.
           Map<VersionId, KeyScope> moved = trail.formerNames(to, millis);
           Predicate<Listed> cameFromName = it -> name.equals(moved.get(it.version()));
           Optional<Listed> entryAtTime =
@@ -223,9 +238,11 @@ public final class NameHistories {
               destinationHistory.stream()
                   .takeWhile(it -> !entryAtTime.equals(Optional.of(it)))
                   .toList();
-          // The version from that time was destroyed if a recorded gap covers the time. No gap is
-          // recorded when a whole history is destroyed, however. In that case, check whether the id
-          // of a moved version shows that it had been created by that time.
+          // The version from that time was destroyed in either of two cases:
+          // 1. A gap recorded under a newer entry covers the time. If no entry from that time is
+          //    left, only the entries that came from `name` are checked.
+          // 2. No entry from `name` is left, although a version that was moved from there had been
+          //    created by that time. No gap is recorded when a whole history is destroyed.
           boolean wasDestroyed =
               gaps(
                           entryAtTime.isPresent()
@@ -260,6 +277,7 @@ public final class NameHistories {
         });
   }
 
+  /// Whether a version was created at or before `millis`, according to the timestamp in its id.
   private static boolean wasCreatedBy(VersionId id, long millis) {
     return IdSource.millis(id.value()) <= millis;
   }
@@ -295,8 +313,8 @@ public final class NameHistories {
   /// Predicts the consequences of the writes that a restore would make. A write with a source
   /// restores that version, and one without a source deletes the file.
   ///
-  /// As when planning a move, only a caller who may make a change learns its consequences. A caller
-  /// whose credential is restricted (`limit`) is not told who gains or loses access.
+  /// Writes that the caller has no permission to make are ignored. A caller whose credential is
+  /// restricted (`caller.limit()`) is not told who gains or loses access.
   private Forecast forecast(Caller caller, Writes request) {
     List<Write> writes =
         HistoryOperations.requireBatch(request.writes()).stream()
@@ -320,6 +338,7 @@ public final class NameHistories {
         if (write.source().isEmpty()) {
           forecast.delete(write.key());
         }
+        // A write with a source counts only if the caller may read that version and it exists.
         Optional<KeyScope> origin = write.source().map(it -> KeyScope.of(it.bucket(), it.key()));
         origin
             .filter(it -> mayRead(caller, it))

@@ -43,7 +43,8 @@ import java.util.stream.Stream;
 /// Handles [TrashOperations]. The trash consists of deleted files whose versions still exist, as
 /// defined by [KeyHistory#trash]. This class suspends share links when their files are deleted,
 /// resumes them when the files are restored, and *purges* the trash by destroying its versions
-/// permanently. Thread-safe.
+/// permanently. It also records when a folder was deleted, so that restoring the folder brings back
+/// only the files that were deleted with it. Thread-safe.
 public final class Trash {
   private static final int BATCH_KEYS = 500;
   private static final int CONCURRENT_PURGES = 16;
@@ -98,6 +99,8 @@ public final class Trash {
     return scope;
   }
 
+  /// Suspends all links to files within the paths. Only the links that were active are audited and
+  /// counted.
   private LinkCount suspend(Caller caller, Paths paths) {
     List<FileLink> affected = fileLinks.within(requireDeletable(caller, paths));
     List<LinkOperations.Link> activeLinks = links.activeLinks(caller, affected);
@@ -163,9 +166,9 @@ public final class Trash {
     return new PurgePlan(plan.build(), Math.max(0, deletionTimes.getMax()));
   }
 
-  /// Returns what purging one key would do. `DESTROYED_BENEATH` means that a newer file has the
-  /// same name, and only the deleted versions beneath it are destroyed. `HELD` means that object
-  /// lock protects a version.
+  /// Returns what purging one key would do. `DESTROYED_BENEATH` means that a newer file has reused
+  /// the name: that file stays, and only the deleted file's versions are destroyed. `HELD` means
+  /// that object lock protects a version.
   private List<Consequence> consequences(Caller caller, Bucket bucket, KeyHistory history) {
     if (!permissions.may(caller, Right.DELETE, bucket.name(), history.key().value())) {
       return List.of(Consequence.DENIED);
@@ -179,7 +182,10 @@ public final class Trash {
         history.trash().stream()
             .flatMap(it -> versions.find(it.in(bucket.name())).stream())
             .map(it ->
-                it.stored().details().lock().holds(clock.earliestMillis(), false)
+                it.stored()
+                        .details()
+                        .lock()
+                        .holds(clock.earliestMillis(), /* bypassGovernance= */ false)
                     ? Consequence.HELD
                     : destroyed)
             .distinct()
@@ -195,13 +201,17 @@ public final class Trash {
     return history.trash().stream().mapToLong(Listed::storedMillis).max().orElseThrow();
   }
 
-  /// Purges the next batch of keys in a scope. If the request carries out a plan (`plannedMillis`),
-  /// files that were deleted after the plan was made are kept. Without a plan, a deleted file is
-  /// kept if a newer file has the same name. Folder markers are purged too, but not counted.
+  /// Purges the next batch of keys in a scope (a file or a folder).
+  ///
+  /// If the user has confirmed a preview from [#plan], `plannedMillis` is the time of the latest
+  /// deletion in that preview, and files deleted later are kept. Without a preview, a deleted file
+  /// is kept if a newer file has the same name. Folder markers (keys that end with `/`) are purged
+  /// too, but not counted.
   private Purged purge(Caller caller, Purge request) {
     KeyScope scope = request.scope();
     requirePurge(caller, scope);
     Page<KeyHistory> page = Page.first(versions.histories(scope, request.after()), BATCH_KEYS);
+    // `origin.call` attributes the deletions to the caller in the bucket's change feed.
     FeedOrigin origin = FeedOrigin.NONE.by(caller.name(), caller.address());
     List<Outcome> outcomes =
         page.entries().stream()

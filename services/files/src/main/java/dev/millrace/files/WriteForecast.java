@@ -30,6 +30,9 @@ import org.jspecify.annotations.Nullable;
 /// expire, what will be locked, and who gains access. Each method describes one planned change, and
 /// reports its consequences to the callback given to the constructor. This class doesn't check
 /// permissions or change anything. Not thread-safe.
+///
+/// The callback receives the kind of consequence and a description of what is affected. For
+/// example, `GAINS` with a user's name means that this user will be able to read the file.
 public final class WriteForecast {
   private final Catalog catalog;
   private final BucketName bucket;
@@ -39,11 +42,12 @@ public final class WriteForecast {
   /// Descriptions of the bucket's active share links, by the file or folder that they serve.
   private final Map<KeyScope, List<String>> links;
 
-  /// Whether to report that the bucket's policy or ACL may give other people access. It is never
-  /// reported when a deletion is being undone.
+  /// Whether to report that the bucket's policy or ACL may give other people access. This is false
+  /// if they give none, and also when a deletion is being undone.
   private final boolean hasPolicy;
 
-  /// Whether a write destroys the key's *null version*, which was stored without versioning.
+  /// Whether the bucket's versioning is off or suspended. A write then destroys the key's *null
+  /// version*, which is the version that was stored without versioning.
   private final boolean replacesNullVersion;
 
   private final BiConsumer<Consequence, String> onConsequence;
@@ -87,16 +91,15 @@ public final class WriteForecast {
     retention.reportWriteConsequences(
         key, added.stream().map(it -> Version.of(it, nowMillis)).toList(), onConsequence);
     linksTo(name).forEach(it -> onConsequence.accept(Consequence.GAINS, it));
+    // If the file is restored to the name that it already has, no person gains access.
     if (!origin.equals(Optional.of(name))) {
       addReaders(name, origin);
       addPolicy();
     }
   }
 
-  /// Adds the consequences of copying a version. A share link or person that can already read the
-  /// source gains nothing, and isn't reported. However, a link serves only the current version. If
-  /// `source` names a particular version, every link to the destination is therefore reported as
-  /// gaining access.
+  /// Adds the consequences of copying a version to `key`. A share link or person that can already
+  /// read the source gains nothing, and isn't reported.
   void copy(ObjectRef source, ObjectKey key) {
     KeyScope name = KeyScope.of(bucket, key);
     KeyScope origin = KeyScope.of(source.bucket(), source.key());
@@ -123,6 +126,8 @@ public final class WriteForecast {
             .anyMatch(it -> it.nullVersion() && !it.deleteMarker())) {
       onConsequence.accept(Consequence.OVERWRITTEN, name.toString());
     }
+    // The links that already serve the source. A link serves only a file's current version, so none
+    // counts if `source` names a particular version, which may be an earlier one.
     List<String> before = source.version().isEmpty() ? linksTo(origin).toList() : List.of();
     linksTo(name)
         .filter(it -> !before.contains(it))
@@ -137,13 +142,20 @@ public final class WriteForecast {
   /// @param sources the inputs of the results. A person who can read all of them gains nothing. If
   ///   the list is empty, everyone who can read the target is reported
   void storeResults(KeyScope target, List<KeyScope> sources) {
+    // The file names in a folder aren't known yet, so `*` stands in for one.
     var key = new ObjectKey(target.folder() ? target.path() + "*" : target.path());
     retention.reportWriteConsequences(
         key,
         List.of(
             new Version(
-                Optional.empty(), false, 0, nowMillis, nowMillis, () -> ObjectDetails.NONE)),
+                /* ref= */ Optional.empty(),
+                /* marker= */ false,
+                /* sizeBytes= */ 0,
+                /* createdMillis= */ nowMillis,
+                /* storedMillis= */ nowMillis,
+                () -> ObjectDetails.NONE)),
         onConsequence);
+    // Report the links that serve the target, or anything inside it.
     links.entrySet().stream()
         .filter(it -> it.getKey().covers(target) || target.covers(it.getKey()))
         .flatMap(it -> it.getValue().stream())
@@ -191,6 +203,8 @@ public final class WriteForecast {
     }
   }
 
+  /// Adds the consequences of deleting a file, which hides it behind a delete marker. The share
+  /// links that served it lose access.
   void delete(ObjectKey key) {
     if (KeyScope.of(bucket, key).folder()) {
       return;

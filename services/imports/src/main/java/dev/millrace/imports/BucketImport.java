@@ -45,7 +45,7 @@ public final class BucketImport {
   private volatile boolean sourceHasKeys;
 
   /// Prepares to import the source bucket `name` into `bucket`, and queries the source for its
-  /// versioning and lock settings.
+  /// versioning and lock settings. Only the keys that start with `prefix` are imported.
   public BucketImport(
       ImportRun run,
       S3Client server,
@@ -65,6 +65,8 @@ public final class BucketImport {
   /// `DRY_RUN` makes only the first, and counts the changes instead of making them. A `CHECK` makes
   /// only the second.
   public void run() {
+    // In a real import, create the bucket if it is missing, and enable versioning and object lock
+    // if the source has them.
     if (run.writes()) {
       var _ =
           run.target()
@@ -123,6 +125,8 @@ public final class BucketImport {
         Iterator<String> atSource = listed.sorted().iterator();
         Iterator<Listed> copies =
             run.listTargetVersions(bucket, source.listing().prefix()).iterator();
+        // For each version in Millrace, advance `sourceKey` until it reaches or passes that
+        // version's key. The two are then equal only if the source has the key.
         String sourceKey = "";
         String lastVisitedKey = "";
         while (copies.hasNext()) {
@@ -131,7 +135,8 @@ public final class BucketImport {
           while (order.compare(sourceKey, key) < 0 && atSource.hasNext()) {
             sourceKey = atSource.next();
           }
-          // Visit a key that the source lacks once, if any of its versions was imported.
+          // If the source lacks the key and this version was imported, visit the key. It is listed
+          // once per version, so `lastVisitedKey` prevents a second visit.
           if (!key.equals(sourceKey)
               && !key.equals(lastVisitedKey)
               && CopyIds.isImported(copy.version())) {
@@ -143,6 +148,8 @@ public final class BucketImport {
     }
   }
 
+  /// Runs `action` on one key, passing it the name `SOURCE-BUCKET/KEY` for use in messages. A
+  /// failure that affects only this key sets `incomplete`, and doesn't stop the import.
   private void visit(SourceKey listed, BiConsumer<String, KeyImport> action) {
     String name = source.name() + "/" + listed.key();
     Runnable work =
@@ -158,8 +165,11 @@ public final class BucketImport {
   }
 
   /// Sends the source bucket's settings to Millrace, and reports those that were refused or still
-  /// differ. Unless the run writes, the settings are only compared. `skipped` holds the settings to
-  /// leave alone.
+  /// differ. A `DRY_RUN` or `CHECK` only compares the settings.
+  ///
+  /// @param dialect whether the source's bucket policy has AWS or MinIO semantics; empty for AWS
+  /// @param skipped the settings to leave alone because they couldn't be read from the source. This
+  ///   method may add to the set
   private void importSettings(
       SourceSettings settings, Optional<Dialect> dialect, Set<BucketSetting> skipped) {
     if (!settings.lifecycle().isEmpty() && (incomplete || !source.locksKnown())) {
@@ -167,6 +177,8 @@ public final class BucketImport {
       source.reportOmitted(
           "lifecycle rules (they wait until all versions and their locks are imported)");
     }
+    // If the bucket also has files that weren't imported, Millrace won't copy a setting that could
+    // remove, lock or publish them.
     boolean hasNonImportedFiles =
         run.listTargetVersions(bucket, "")
             .anyMatch(it -> !it.deleteMarker() && !CopyIds.isImported(it.version()));
@@ -177,7 +189,7 @@ public final class BucketImport {
             new String(RecordJson.bytes(settings), UTF_8),
             skipped,
             hasNonImportedFiles,
-            !run.writes(),
+            /* dryRun= */ !run.writes(),
             dialect);
     ImportOperations.SettingDifferences found =
         run.target().call(ImportOperations.SET_SETTINGS, request);
@@ -190,6 +202,7 @@ public final class BucketImport {
               () -> reportOutdatedSetting(what));
     }
     // `versions()` and `locks()` say whether the bucket in Millrace has versioning and object lock.
+    // `source.versioning()` is empty if the access key isn't allowed to read that setting.
     if (source.hasVersioning() && !found.versions()) {
       reportOutdatedSetting("versioning");
     } else if (source.versioning().isPresent() && !source.hasVersioning() && found.versions()) {
@@ -201,6 +214,8 @@ public final class BucketImport {
     }
   }
 
+  /// Reports that a setting differs from the source's, but only in a `CHECK`. The other modes don't
+  /// report it, because importing removes the difference.
   private void reportOutdatedSetting(String setting) {
     if (run.mode() == ImportRun.Mode.CHECK) {
       run.listener()

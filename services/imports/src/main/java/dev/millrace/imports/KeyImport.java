@@ -33,9 +33,11 @@ import java.util.Optional;
 /// needs no change. Otherwise the version is copied, or its existing copy is *promoted* to be the
 /// newest version.
 ///
-/// A *null version* is S3's term for an object written without versioning. Its version id is empty
-/// here. The calls of `listener().received(0)` report no progress, but give the listener a chance
-/// to stop the import. If `run.writes()` is false, changes are reported but not made.
+/// A *null version* is S3's term for an object written without versioning. Its id at the source is
+/// the text `null`, or empty if the bucket never had versioning.
+///
+/// The calls of `listener().received(0)` report no progress, but give the listener a chance to stop
+/// the import. If `run.writes()` is false, changes are reported but not made.
 final class KeyImport implements AutoCloseable {
   private final ImportRun run;
   private final SourceBucket source;
@@ -72,8 +74,9 @@ final class KeyImport implements AutoCloseable {
     return new Page<>(page.entries(), page.last());
   }
 
-  /// Returns whether an entry was imported from this bucket. A server may have several addresses,
-  /// so only the bucket name is compared.
+  /// Returns whether an entry was imported from the source bucket. A server may have several
+  /// addresses, so only the bucket name is compared. If the entry has no recorded origin, the
+  /// layout of its id shows whether an import created it.
   private boolean isImported(HistoryEntry entry) {
     return entry
         .origin()
@@ -112,6 +115,8 @@ final class KeyImport implements AutoCloseable {
             localEntry.id());
   }
 
+  /// Runs `work`, and adds the version's id, if it has one, to the message of any failure other
+  /// than a cancellation.
   private void withVersionInErrors(ListedVersion version, Runnable work) {
     run.listener().received(0);
     try {
@@ -125,13 +130,15 @@ final class KeyImport implements AutoCloseable {
   }
 
   /// Carries out one step. A step that isn't in place is either copied or, if it already has a
-  /// copy, promoted. A copy without an origin was imported by release 0.2.
+  /// copy, promoted.
   private void applyStep(VersionHistoryDiff.Step step) {
     if (!step.inPlace() && step.copy().isEmpty()) {
       add(step.version());
       return;
     }
     run.listener().count(Count.PRESENT);
+    // A copy without an origin was imported by release 0.2, which kept fewer details. Add those to
+    // the list of things that the import reports as not carried over.
     if (step.copy().filter(it -> it.origin().isEmpty()).isPresent()) {
       source.reportOmitted(
           "dates, ids and multipart ETags of the versions that release 0.2 has imported");
@@ -146,7 +153,10 @@ final class KeyImport implements AutoCloseable {
     }
   }
 
+  /// Copies a source version or delete marker, and makes the copy the key's newest entry.
   private void add(ListedVersion version) {
+    // Clients can normally keep using a source's version id, as an alias of the copy's id. Report
+    // it if this id has a form that can't be an alias.
     if (!version.isNullVersion() && ImportOrigin.alias(version.id()).isEmpty()) {
       source.reportOmitted("version ids (they have an unknown form)");
     }
@@ -171,7 +181,7 @@ final class KeyImport implements AutoCloseable {
   }
 
   /// Returns the source's tags and lock if they differ from the copy's. Listings don't include
-  /// them, so they are requested separately.
+  /// them, so they are requested separately. If they can't be read, they count as unchanged.
   private Optional<ImportedDetails> changedTagsAndLock(VersionHistoryDiff.Step step) {
     return step.copy()
         .filter(copy -> !copy.deleteMarker())
@@ -209,10 +219,13 @@ final class KeyImport implements AutoCloseable {
     }
   }
 
-  /// Whether this run may remove a surplus copy. A superseded copy may be removed unless it is
-  /// locked. Any other version is removed only with `--mirror`, and only if the source confirms
-  /// that the original is gone or has replaced it. A delete marker is removed with `--mirror`, or
-  /// if the source still has the key.
+  /// Whether this run may remove a surplus copy. The first rule that applies decides:
+  ///
+  /// 1. A copy for which `reasonToKeep` finds a reason is kept.
+  /// 2. A copy that another copy of the same original supersedes is removed unless it is locked.
+  /// 3. A delete marker is removed with `--mirror`, or if the source still has the key.
+  /// 4. Any other version is removed only with `--mirror`, and only if the source confirms that the
+  ///    original is gone, or has a different version under the original's id.
   private boolean mayRemove(VersionHistoryDiff.Surplus surplus) {
     HistoryEntry copy = surplus.copy();
     if (reasonToKeep(copy).isPresent()) {
@@ -250,6 +263,7 @@ final class KeyImport implements AutoCloseable {
           "it came from %s: import from that address with --mirror"
               .formatted(Text.printable(origin.source())));
     }
+    // A listing without versions can't show whether an original with a version id still exists.
     return origin.versionId().isEmpty() || source.listing().versioned()
         ? Optional.empty()
         : Optional.of("the source lists no versions: use a key that may list them");
@@ -261,6 +275,7 @@ final class KeyImport implements AutoCloseable {
     if (diff.wouldUndoLocalChange()) {
       return Optional.of(explainLocalChange());
     }
+    // In check mode, `repair` hasn't counted the versions that are already present.
     if (run.mode() == ImportRun.Mode.CHECK) {
       diff.steps()
           .filter(it -> it.inPlace() || it.copy().isPresent())
@@ -305,8 +320,8 @@ final class KeyImport implements AutoCloseable {
   /// Whether a copy is an old version that only Millrace has kept. This happens when an object is
   /// overwritten in an unversioned source bucket, while the bucket in Millrace is versioned.
   private boolean isKeptByLocalVersioning(HistoryEntry copy) {
-    // The original had no version id, but its copy has one. If the origin isn't recorded, assume
-    // the same whenever the source lists no versions.
+    // The copy isn't current, and it has a version id although its original had none. If the origin
+    // isn't recorded, assume that the original had none whenever the source lists no versions.
     return !current.equals(Optional.of(copy.id()))
         && copy.origin()
             .map(it -> it.versionId().isEmpty() && !copy.nullVersion())

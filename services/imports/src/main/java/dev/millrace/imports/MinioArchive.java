@@ -54,6 +54,9 @@ public record MinioArchive(
     }
   }
 
+  /// Parses the JSON files in the archive. Each is one object whose keys are the names of users,
+  /// groups, policies or access keys. The `*_mappings.json` files assign policies to users and
+  /// groups, and `svcaccts.json` holds the service accounts.
   private static final class Contents {
     private final ZipFile zip;
     private final JsonNode policies;
@@ -71,6 +74,7 @@ public record MinioArchive(
       JsonNode groupPolicyMappings = required("group_mappings.json");
       reportExternalIdentities("user", userPolicyMappings, users);
       reportExternalIdentities("group", groupPolicyMappings, groups);
+      // This optional file covers users who sign in with temporary credentials (STS).
       entry("stsuser_mappings.json").ifPresent(it -> reportExternalIdentities("user", it, users));
       JsonNode keys = required("svcaccts.json");
       return new MinioArchive(
@@ -93,6 +97,7 @@ public record MinioArchive(
       return new MinioGroup(name, policiesOf("group '" + name + "'", mapping));
     }
 
+    /// Builds a user, whose groups are those that list the user among their `members`.
     private MinioUser user(String name, JsonNode user, JsonNode mapping, JsonNode groups) {
       return new MinioUser(
           name,
@@ -131,13 +136,17 @@ public record MinioArchive(
           id,
           key.path("secretKey").asText(""),
           parent,
-          users.has(parent),
+          /* ofUser= */ users.has(parent),
           (key.path("name").asText("") + " " + key.path("description").asText("")).strip(),
           enabled(key),
           end,
           inheritsParentPolicies ? Optional.empty() : Optional.of(policy.toString()));
     }
 
+    /// Returns the JSON text of each policy that a user or group has, by policy name.
+    ///
+    /// @param holder describes the user or group in messages
+    /// @param mapping has a comma-separated list of names, as in `{"policy": "readonly,audit"}`
     private Map<String, String> policiesOf(String holder, JsonNode mapping) {
       Map<String, String> texts = new TreeMap<>();
       for (String name : mapping.path("policy").asText("").strip().split("\\s*,\\s*", -1)) {
@@ -166,8 +175,8 @@ public record MinioArchive(
     }
 
     /// Returns the keys of a JSON object, such as the user names. Names that are already valid in
-    /// Millrace come first. The import has to change the other names, and this order keeps a
-    /// changed name from taking the place of a valid one.
+    /// Millrace come first. The import has to change the other names, and this order ensures that a
+    /// changed name never takes a name that a later entry could have kept.
     private static Stream<String> names(JsonNode table) {
       return table
           .propertyStream()
@@ -183,6 +192,7 @@ public record MinioArchive(
       return entry(name).orElseThrow(() -> new ZipException(name + " is missing"));
     }
 
+    /// Reads the JSON file with this name, in whichever folder of the archive it is.
     private Optional<JsonNode> entry(String name) throws IOException {
       List<? extends ZipEntry> found =
           zip.stream()
@@ -202,6 +212,7 @@ public record MinioArchive(
     private JsonNode json(String name, ZipEntry entry) throws IOException {
       try (var in = new CheckedInputStream(zip.getInputStream(entry), new CRC32())) {
         byte[] bytes = in.readNBytes(MAX_ENTRY_MIB << 20);
+        // The checksum also differs if the file is too large, because only part of it was read.
         if (in.getChecksum().getValue() != entry.getCrc()) {
           throw new ZipException(name + " is damaged, or has more than " + MAX_ENTRY_MIB + " MiB");
         }

@@ -40,6 +40,7 @@ final class SettingsReader {
   private final SourceBucket source;
   private final Set<BucketSetting> unreadableSettings = EnumSet.noneOf(BucketSetting.class);
 
+  /// Whether the source is a MinIO server, as its response to the policy request shows.
   private boolean isMinio;
 
   SettingsReader(SourceBucket source) {
@@ -64,6 +65,8 @@ final class SettingsReader {
   /// Reads the settings, adapted to the bucket's name in Millrace.
   SourceSettings read(BucketName target) {
     reportUnsupportedSettings();
+    // `setting` returns empty if a setting can't be read, and the result then has the default. Two
+    // parsers return an `Optional` themselves, which `flatMap(it -> it)` unwraps.
     return new SourceSettings(
         setting(BucketSetting.SUSPENDED_VERSIONING, source::versioning, this::suspended)
             .orElse(false),
@@ -97,8 +100,8 @@ final class SettingsReader {
             .orElse(List.of()));
   }
 
-  /// Requests and parses a setting. Returns empty if that fails, and adds it to [#unknown]. A
-  /// setting that merely isn't configured is no failure: `parse` then gets an empty element.
+  /// Requests and parses a setting. If that fails, adds the setting to [#unknown] and returns
+  /// empty. A setting that merely isn't configured is no failure: `parse` gets an empty element.
   ///
   /// @param parameter the S3 query parameter that selects the setting, as in `GET /BUCKET?cors`
   /// @param root the name of the root element of the XML response
@@ -131,6 +134,8 @@ final class SettingsReader {
     }
   }
 
+  /// Returns whether versioning is suspended, and reports the versioning options that Millrace
+  /// can't import.
   private boolean suspended(XmlElement xml) {
     if (!xml.all("ExcludedPrefixes").isEmpty()
         || xml.text("ExcludeFolders").orElse("").equals("true")) {
@@ -192,6 +197,8 @@ final class SettingsReader {
     if (!statements.isArray()) {
       return Optional.of(json);
     }
+    // Replace the statements with those that are kept. Each gets the principal `{"AWS": ["*"]}`,
+    // which means everyone, and drops any users that it also named.
     ArrayNode kept = policy.putArray("Statement");
     for (int i = 0; i < statements.size(); i++) {
       if (statements.get(i) instanceof ObjectNode statement
@@ -207,13 +214,14 @@ final class SettingsReader {
     return kept.isEmpty() ? Optional.empty() : Optional.of(policy.toString());
   }
 
+  /// Whether a principal is `"*"` or contains it at any depth, as `{"AWS": ["*"]}` does.
   private static boolean includesEveryone(JsonNode principal) {
     return principal.asText().equals("*")
         || principal.valueStream().anyMatch(SettingsReader::includesEveryone);
   }
 
-  /// Parses the lifecycle rules. Omitting a rule or a transition is safe, because it never deletes
-  /// more than the source does.
+  /// Parses the lifecycle rules. It omits unsupported rules, and all transitions (moves to another
+  /// storage class). That is safe, because Millrace then never deletes more than the source does.
   private List<LifecycleRule> lifecycle(XmlElement xml) {
     List<LifecycleRule> rules = new ArrayList<>();
     int number = 0;
@@ -238,6 +246,7 @@ final class SettingsReader {
     reportIfSet("default encryption", "encryption", "ServerSideEncryptionConfiguration", any);
     reportIfSet("website", "website", "WebsiteConfiguration", any);
     reportIfSet("access logging", "logging", "BucketLoggingStatus", any);
+    // A default ACL has one grant, for the owner, so only further grants are worth reporting.
     reportIfSet(
         "ACL of the bucket",
         "acl",
@@ -250,6 +259,8 @@ final class SettingsReader {
         xml -> !xml.all("Upload").isEmpty());
   }
 
+  /// Requests a setting by its query `parameter`, and reports `what` as omitted if `isSet` accepts
+  /// the response's `root` element.
   private void reportIfSet(
       String what, String parameter, String root, Predicate<XmlElement> isSet) {
     attempt(what, () -> source.read(source.request(parameter), root, what).filter(isSet))

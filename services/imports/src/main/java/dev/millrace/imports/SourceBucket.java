@@ -32,6 +32,7 @@ final class SourceBucket {
 
   /// Queries the bucket's versioning and object lock settings.
   ///
+  /// @param prefix only objects whose keys start with this are imported
   /// @param omissionListener receives a description of anything that can't be imported, possibly
   ///   many times
   SourceBucket(S3Client server, String name, String prefix, Consumer<String> omissionListener) {
@@ -54,13 +55,16 @@ final class SourceBucket {
     this.allLocksReadable = objectLock.isPresent();
   }
 
+  /// Whether the listing shows that versioning has been used: it has a delete marker, or a version
+  /// other than the *null version* that an unversioned write creates.
   private boolean listingHasVersions(String prefix) {
     return mayListVersions(prefix)
-        && new ObjectListing(server::response, name, prefix, true)
+        && new ObjectListing(server::response, name, prefix, /* versioned= */ true)
             .entries()
             .anyMatch(it -> it.deleteMarker() || !it.isNullVersion());
   }
 
+  /// Tests whether the source lets the access key list versions, and reports an omission if not.
   private boolean mayListVersions(String prefix) {
     Request first =
         Request.get(
@@ -118,6 +122,7 @@ final class SourceBucket {
     omissionListener.accept(what);
   }
 
+  /// Builds the request for a bucket setting, such as `GET /bucket?versioning`.
   Request request(String setting) {
     return Request.get(name, Map.of(setting, ""));
   }
@@ -128,6 +133,8 @@ final class SourceBucket {
 
   /// Reads a setting. If it isn't set, the returned element has no children.
   ///
+  /// @param root the name of the response's root element
+  /// @param what describes the setting if it has to be reported as omitted
   /// @return empty if the access key may not read it
   Optional<XmlElement> read(Request request, String root, String what) {
     BufferedResponse response = server.response(request);

@@ -30,10 +30,11 @@ import java.util.Optional;
 /// its ETag can be recomputed from the content, the copy is verified against the ETag. Otherwise,
 /// the version is downloaded twice and the two MD5s are compared.
 ///
+/// @param run the options of the import, its target store and its progress listener
 /// @param bucket the Millrace bucket that receives the copy
 /// @param id the id for the copy
-/// @param order the version's identity and time at the source, and the version that must be the
-///   key's newest in Millrace when the copy is stored
+/// @param order where the copy belongs in its key's history. It holds the version's id and time at
+///   the source, and names the version that must be the newest in Millrace when the copy is stored
 record VersionCopy(
     ImportRun run,
     SourceBucket source,
@@ -44,12 +45,19 @@ record VersionCopy(
   private static final String METADATA = "x-amz-meta-";
   private static final int BLOCK_BYTES = (int) (64 * ByteUnits.KIB);
 
-  /// Downloads, verifies and stores the version. The part sizes of a multipart upload are sent to
-  /// Millrace in a header. If there are too many to fit, the first download only verifies the ETag,
-  /// and a second download is stored without them.
+  /// Downloads, verifies and stores the version. There are three cases:
+  ///
+  /// - Normally, a single download is verified against the ETag while it is stored. The part sizes
+  ///   of a multipart upload are sent to Millrace in a header.
+  /// - If the part sizes don't fit in that header, the first download only verifies the ETag. A
+  ///   second download is then stored without the sizes.
+  /// - If the ETag can't be used, the first download only computes an MD5, which a second download
+  ///   must match.
   ObjectInfo store() {
     Map<String, String> tags = source.tags(version).orElse(Map.of());
     Optional<ObjectLock> lock = source.lock(version);
+    // The ETag and the part sizes from which it can be recomputed, if that is possible. Reporting 0
+    // received bytes before each request gives the listener a chance to stop the import.
     Optional<Expected> etag =
         run.ignoreEtags()
             ? Optional.empty()
@@ -80,6 +88,7 @@ record VersionCopy(
     return new SourceBody(source.server(), source.name(), version);
   }
 
+  /// Reads `body` to its end, closes it, and returns its MD5 in hexadecimal.
   private String md5(InputStream body) {
     byte[] block = new byte[BLOCK_BYTES];
     try (body) {
@@ -98,7 +107,7 @@ record VersionCopy(
     try (SourceBody again = open()) {
       ObjectInfo copy = put(again, new Expected(md5, List.of()), tags, lock);
       // Tell the user what this fallback didn't carry over. Either the source's ETag was replaced,
-      // or it was kept, but without the part sizes from which it could be recomputed.
+      // or a multipart ETag (`isEtag`) was kept without the part sizes needed to recompute it.
       if (!copy.etag().equalsIgnoreCase(version.etag())) {
         source.reportOmitted("ETags that are not the MD5 of their object");
       } else if (PartsDigest.isEtag(copy.etag())) {
@@ -108,10 +117,12 @@ record VersionCopy(
     }
   }
 
+  /// Stores a download in Millrace, and fails unless its content matches `expected`.
   private ObjectInfo put(
       SourceBody from, Expected expected, Map<String, String> tags, Optional<ObjectLock> lock) {
     Map<String, String> headers = new HashMap<>(from.headers());
     headers.keySet().retainAll(S3Attributes.HEADERS);
+    // Without part sizes, the expected ETag is a plain MD5, which Millrace can check too.
     Optional<Bytes> md5 =
         expected.partBytes().isEmpty()
             ? Optional.of(Bytes.copyOf(HexFormat.of().parseHex(expected.etag())))
@@ -137,6 +148,7 @@ record VersionCopy(
     try {
       return run.target().files().put(request, body);
     } catch (MillraceException e) {
+      // If the download failed, the put reports only that its body failed. Throw the real cause.
       throw body.failure().orElse(e);
     }
   }

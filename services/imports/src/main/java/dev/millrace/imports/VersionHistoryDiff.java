@@ -28,7 +28,8 @@ final class VersionHistoryDiff implements AutoCloseable {
   /// A source version or delete marker, and its state in Millrace.
   ///
   /// @param place its position in the history, counted from the oldest
-  /// @param copy empty if the copy is missing or lost, or if another delete marker stands in for it
+  /// @param copy its imported copy. Empty if there is none, if the copy's bytes can't be read, or
+  ///   if a stand-in takes its place
   /// @param inPlace whether the target needs no change for it
   record Step(long place, ListedVersion version, Optional<HistoryEntry> copy, boolean inPlace) {}
 
@@ -41,11 +42,13 @@ final class VersionHistoryDiff implements AutoCloseable {
   /// An imported version in Millrace, with its position in the key's history.
   ///
   /// @param depth the number of newer entries, which is 0 for the current version
-  /// @param standIns the number of consecutive delete markers that were written directly after this
-  ///   version and were not imported
+  /// @param standIns the number of possible stand-ins: consecutive delete markers that were written
+  ///   directly after this version and were not imported
   record Copy(HistoryEntry entry, long depth, long standIns) {}
 
   /// A version of the source, with its newest readable copy.
+  ///
+  /// @param place its position in the source's history, counted from the oldest
   record Pair(long place, long fingerprint, ListedVersion version, Optional<Copy> copy) {}
 
   private final ExternalSort<Step> steps = sort(Step.class, Step::place);
@@ -54,9 +57,9 @@ final class VersionHistoryDiff implements AutoCloseable {
   private long sourceCount;
   private long targetCount;
 
-  /// The number of consecutive delete markers at the oldest end of Millrace's history that were not
-  /// imported. While the constructor reads that history, it counts such markers at the oldest end
-  /// of the part read so far.
+  /// A running count of consecutive delete markers that were not imported, kept while the
+  /// constructor reads Millrace's history from newest to oldest. Any other entry resets it to 0. In
+  /// the end, it is the number of possible stand-ins at the oldest end of that history.
   private long oldestStandIns;
 
   private boolean wouldUndoLocalChange;
@@ -68,6 +71,7 @@ final class VersionHistoryDiff implements AutoCloseable {
   /// @param imported tests whether an entry was written by an import of this bucket
   VersionHistoryDiff(
       Stream<ListedVersion> source, Stream<HistoryEntry> target, Predicate<HistoryEntry> imported) {
+    // Sort both sides by fingerprint, join them, and sort the pairs back into the source's order.
     try (var copies = sort(Copy.class, it -> CopyIds.fingerprint(it.entry().id()));
         var originals = sort(Pair.class, Pair::fingerprint);
         var pairs = sort(Pair.class, Pair::place)) {
@@ -83,9 +87,9 @@ final class VersionHistoryDiff implements AutoCloseable {
         targetCount++;
       });
       boolean anyCopy = copies.sorted().findAny().isPresent();
-      // The import would override a current entry that someone wrote in Millrace. A local delete
-      // marker counts only if the key has imported copies. `planSteps` clears the flag if the
-      // marker turns out to stand in for one at the source.
+      // If the current entry wasn't imported, someone wrote it in Millrace, and the import would
+      // override it. A delete marker counts as such a change only if the key has imported copies.
+      // `planSteps` clears the flag if the marker turns out to be a stand-in.
       wouldUndoLocalChange =
           sourceCount > 0
               && current
@@ -109,6 +113,7 @@ final class VersionHistoryDiff implements AutoCloseable {
     while (originals.hasNext()) {
       Pair original = originals.next();
       Optional<Copy> found = Optional.empty();
+      // Consume the copies up to this fingerprint. Those with a smaller one have no original.
       for (;
           copy != null && CopyIds.fingerprint(copy.entry().id()) <= original.fingerprint();
           copy = next(copies)) {
@@ -122,7 +127,7 @@ final class VersionHistoryDiff implements AutoCloseable {
       pairs.add(new Pair(original.place(), original.fingerprint(), original.version(), found));
     }
     for (; copy != null; copy = next(copies)) {
-      surplus.add(new Surplus(copy.entry(), false));
+      surplus.add(new Surplus(copy.entry(), /* superseded= */ false));
     }
   }
 
@@ -166,6 +171,7 @@ final class VersionHistoryDiff implements AutoCloseable {
         inPlace = false;
         standIns = 0;
       }
+      // The source's last entry is in place only if its match is the current version in Millrace.
       inPlace &= pairs.hasNext() || depth == 0;
       steps.add(new Step(pair.place(), pair.version(), pair.copy().map(Copy::entry), inPlace));
     }

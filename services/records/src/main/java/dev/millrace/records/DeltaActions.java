@@ -15,8 +15,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 
-/// The parsed actions of one commit or checkpoint in a Delta Lake table's transaction log. The JSON
-/// is streamed, because a tree would need many times as much memory.
+/// Parses one file of a Delta Lake table's transaction log: a commit, or a checkpoint that
+/// summarizes earlier commits. Such a file is a sequence of JSON objects, each with one *action*:
+///
+/// ```
+/// {"protocol": {"minReaderVersion": 1}}
+/// {"add": {"path": "ward=A/part-1.parquet", "partitionValues": {"ward": "A"}}}
+/// {"remove": {"path": "ward=A/part-0.parquet"}}
+/// ```
+///
+/// The JSON is streamed, because a tree would need many times as much memory.
 final class DeltaActions {
   private static final JsonFactory JSON = new JsonFactory();
 
@@ -35,9 +43,11 @@ final class DeltaActions {
     this.files = files;
   }
 
-  /// Parses a log file, or returns empty if its JSON is malformed.
+  /// Parses a log file. Returns empty if its JSON is malformed, or if it gives a data file's path
+  /// in absolute form.
   ///
-  /// @param files receives the relative path of each data file that is added or removed
+  /// @param files receives the relative path and the new state of each data file that is added or
+  ///   removed
   static Optional<DeltaActions> parse(byte[] bytes, BiConsumer<String, State> files) {
     var actions = new DeltaActions(files);
     try (JsonParser json = JSON.createParser(bytes)) {
@@ -49,6 +59,7 @@ final class DeltaActions {
           json.skipChildren();
         }
       }
+      // If a token is left, the loop stopped at something other than an object or the file's end.
       return json.hasCurrentToken() ? Optional.empty() : Optional.of(actions);
     } catch (IOException | IllegalArgumentException _) {
       return Optional.empty();
@@ -75,8 +86,9 @@ final class DeltaActions {
   }
 
   /// Reads the fields of a `protocol` or `metaData` action, and returns whether Millrace supports
-  /// them all. It calls itself for the nested `configuration` object, in which the column mapping
-  /// mode must be `none` or empty.
+  /// them all. It calls itself for the nested `configuration` object. Column mapping, which gives
+  /// columns other names in the data files, isn't supported, so its mode must be `none` or empty. A
+  /// `readerFeatures` or `configuration` of another JSON type, such as null, is ignored.
   private static boolean isSupported(JsonParser json) throws IOException {
     boolean all = true;
     for (String field = json.nextFieldName(); field != null; field = json.nextFieldName()) {
@@ -114,8 +126,10 @@ final class DeltaActions {
       if (field.equals("path")) {
         path = DeltaNames.decode(json.getText());
       } else if (value != JsonToken.VALUE_NULL && field.equals("deletionVector")) {
+        // A deletion vector marks some of the file's rows as deleted.
         added = State.PARTLY_DELETED;
       } else if (value == JsonToken.START_OBJECT && field.equals("partitionValues")) {
+        // For a partition column `ward`, collect `/ward=`, which the file's path must contain.
         while (json.nextFieldName() != null) {
           partitionFolderPrefixes.add("/" + json.currentName() + "=");
           json.nextToken();

@@ -29,7 +29,11 @@ import java.util.stream.Stream;
 /// input. It checks no permissions. Thread-safe. See `docs/design/programs.md`.
 ///
 /// The log consists of numbered *commits*, each a list of *actions* such as adding or removing a
-/// data file. A *checkpoint* sums up all commits up to one version, so that they can be cleaned up.
+/// data file. A *checkpoint* sums up all commits up to one version of the table, so that those
+/// commits can be deleted. Such a log has been *cleaned up*.
+///
+/// @param versions finds the log's files in the store
+/// @param reader parses the log's files
 public record DeltaTables(
     UncheckedVersionLookup versions, DeltaLogReader reader, BucketName bucket) {
   /// A data file's state according to its table's log. If one commit has two actions for a file,
@@ -94,11 +98,13 @@ public record DeltaTables(
       return Map.of();
     }
     // The segment is the log files that make up the table's newest version: all commits, or a
-    // checkpoint and the commits after it. It is empty if one of them is missing. The commits that
-    // do exist are then replayed, and `refusal` is `UNKNOWN` unless they give another reason.
+    // checkpoint and the commits after it. There is no segment if one of them is missing.
     Optional<DeltaSegment<Listed>> segment = DeltaSegment.of(root, log, DeltaTables::key);
     Map<String, State> statesByKey = new HashMap<>();
     Set<String> usedFolders = new HashSet<>();
+    // Replay the segment or, without one, the commits that do exist. `refusal` says why the log
+    // can't be relied on: either a problem that the replay found, or `UNKNOWN` for lack of a
+    // segment. It is empty if the log is fine.
     Optional<State> refusal =
         replay(
                 segment
@@ -116,8 +122,8 @@ public record DeltaTables(
       if (DeltaNames.isInUsualFolder(root, key)
           || usedFolders.contains(DeltaNames.subfolder(root, key))) {
         // The file is in the table's own folder, in a partition, or in a subfolder that the log
-        // mentions. If the log can't be used, `refusal` says why, and becomes the state of a live
-        // or unmentioned file. A file that the log is known to have removed stays `ABSENT`.
+        // mentions. If the replay found no action for it, it is `ABSENT`. If there is a `refusal`,
+        // it overrides that default and `LIVE`. Any other state that the replay found is kept.
         statesByKey.merge(
             key,
             refusal.orElse(State.ABSENT),
@@ -152,11 +158,14 @@ public record DeltaTables(
       if (foundAll && supported.size() == DeltaActions.Setting.values().length) {
         break;
       }
+      // Once only the settings are missing, a log file whose settings are cached needn't be read.
       var cached = reader.cachedSettings(file);
       if (foundAll && cached.isPresent()) {
         cached.get().forEach(supported::putIfAbsent);
         continue;
       }
+      // The states according to this one log file. If it has two actions for a key, the `State`
+      // that is declared later wins.
       Map<String, State> statesByKey = new HashMap<>();
       BiConsumer<String, State> recordAction =
           (key, state) -> {
@@ -169,6 +178,7 @@ public record DeltaTables(
       if (actions.isEmpty()) {
         return Optional.of(State.UNREADABLE);
       }
+      // A checkpoint may keep actions in sidecar files. Read them if any key is still unresolved.
       if (!foundAll
           && !actions.get().sidecars().stream()
               .allMatch(name -> readSidecar(root, name, recordAction))) {
@@ -197,11 +207,13 @@ public record DeltaTables(
 
   /// Passes each data file that a new log file adds or removes to `actions`.
   ///
-  /// @return false if other data files may be affected too. That is the case for a table's first
-  ///   commit (version 0), for a commit that changes the protocol or the metadata, and for a log
-  ///   file that can't be read
+  /// @return true if no other data files are affected. It is false for a table's first commit
+  ///   (version 0), for a commit that changes the protocol or the metadata or can't be read, and
+  ///   for a checkpoint that may stand in for missing commits
   public boolean forEachAffectedFile(ObjectKey logFile, BiConsumer<String, State> actions) {
     if (DeltaNames.tableOfCommit(logFile.value()).isPresent()) {
+      // A commit is named after its version, padded to 20 digits. `supportedSettings` has an entry
+      // for each setting that the commit changes.
       return !logFile.value().endsWith("0".repeat(20) + ".json")
           && reader
               .read(ObjectRef.current(bucket, logFile), actions)

@@ -19,12 +19,15 @@ import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
 /// A secondary index from a file's name or content to the catalog records of one kind that refer to
-/// that file. Thread-safe.
+/// that file. A *kind* is like a database table: for example, analyses are one kind of record.
+/// Thread-safe.
 ///
-/// An entry's key is a search term followed by a hash of the record's key. Each hit is checked
-/// against its record, so stale entries are harmless. Release 0.2 wrote no entries, so the index is
-/// built by the first search after the store has been upgraded to data format 9. Until then, every
-/// search reads all records.
+/// Each record has *search terms*, made from the names or contents of its files. The index has one
+/// entry per term, whose key is the term followed by a hash of the record's key. A search lists the
+/// entries by prefix, and checks each hit against its record, so stale entries are harmless.
+///
+/// Release 0.2 wrote no entries, so the index is built by the first search after the store has been
+/// upgraded to data format 9. Until then, every search reads all records.
 ///
 /// @param kind the kind of the indexed records
 /// @param entries the kind under which the index entries are stored
@@ -51,16 +54,19 @@ public record FileIndex<T extends Record>(
     return name + "\0";
   }
 
+  /// Returns the term for a file's content fingerprint. The `=` sets it apart from names.
   public static String term(ContentTag content) {
     return "=" + content + "\0";
   }
 
-  /// Returns the prefix of the terms of all names that a scope covers.
+  /// Returns the search prefix for a scope, which is either one file or everything in a folder.
   public static String termPrefix(KeyScope scope) {
     return scope.folder() ? scope.toString() : term(scope);
   }
 
-  /// A cheap test of whether a search within the scope may find something. It parses no JSON.
+  /// A cheap test of whether a search within the scope may find something. It looks only at keys,
+  /// and parses no records. If the index isn't built yet, any record at all counts as a possible
+  /// hit.
   public static boolean mayFind(
       Records records, Kind<?> kind, Kind<Entry> entries, KeyScope scope) {
     return records.any(entries, BUILT_MARKER)
@@ -68,7 +74,10 @@ public record FileIndex<T extends Record>(
         : records.any(kind, "");
   }
 
-  /// Returns the changes that write and index a record, replacing `before`, whose key may differ.
+  /// Returns the changes that write a record and its index entries.
+  ///
+  /// @param before the record to replace, if any. It is deleted with its entries, and may have
+  ///   another key
   public List<RecordChange> write(Optional<Row<T>> before, String key, T value) {
     List<RecordChange> changes = new ArrayList<>();
     before.ifPresent(row -> changes.addAll(delete(row)));
@@ -77,7 +86,8 @@ public record FileIndex<T extends Record>(
     return changes;
   }
 
-  /// The changes that delete a record, unless it has changed since it was read.
+  /// Returns the changes that delete a record and its index entries. They fail if the record has
+  /// changed since it was read.
   public List<RecordChange> delete(Row<T> row) {
     return Stream.concat(Stream.of(kind.delete(row)), deleteEntries(row).stream()).toList();
   }
@@ -97,6 +107,7 @@ public record FileIndex<T extends Record>(
     if (!records.any(kind, "")) {
       return List.of();
     }
+    // If there is no index and none can be built, scan all records.
     if (!records.any(entries, BUILT_MARKER) && !build()) {
       return records.stream(kind, "")
           .map(this::complete)
@@ -115,8 +126,9 @@ public record FileIndex<T extends Record>(
         .toList();
   }
 
-  /// Finds records without building the index first. Use it only for terms that every release has
-  /// indexed. The stream reads records lazily, and ends after `maxEntries` index entries.
+  /// Finds records without building the index first. This misses records that have no entries, so
+  /// use it only for terms that records have never had without being indexed. The stream reads
+  /// records lazily, and ends after `maxEntries` index entries.
   public Stream<Row<T>> findWithoutBuilding(List<String> prefixes, int maxEntries) {
     return prefixes.stream()
         .flatMap(prefix -> records.stream(entries, prefix))
@@ -150,6 +162,7 @@ public record FileIndex<T extends Record>(
         });
   }
 
+  /// Rewrites a record together with its index entries, unless it has been deleted meanwhile.
   private Optional<Row<T>> reindex(String key) {
     Optional<Row<T>> row = records.get(kind, key);
     row.ifPresent(it -> records.change(write(row, key, completed.apply(it.value()))));

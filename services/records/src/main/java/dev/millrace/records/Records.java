@@ -24,7 +24,8 @@ import java.util.stream.Stream;
 public final class Records {
   private final Catalog catalog;
 
-  /// The highest data format version that the cluster is known to have been upgraded to.
+  /// The highest data format version that the cluster is known to have been upgraded to. It starts
+  /// at the format that introduced records. [FeatureFormat] names each format after a feature.
   private final AtomicInteger confirmedFormat = new AtomicInteger(FeatureFormat.RECORDS);
 
   public Records(Catalog catalog) {
@@ -60,7 +61,7 @@ public final class Records {
   /// Whether any record's key starts with `prefix`. It parses no JSON.
   public boolean any(Kind<?> kind, String prefix) {
     return !catalog
-        .query(new CatalogQuery.ListRecords(kind.name(), prefix, Optional.empty(), 1))
+        .query(new CatalogQuery.ListRecords(kind.name(), prefix, Optional.empty(), /* limit= */ 1))
         .entries()
         .isEmpty();
   }
@@ -72,12 +73,13 @@ public final class Records {
     if (format <= confirmedFormat.get()) {
       return;
     }
+    // The command `RequireFormat` is available from format 10 (`MOVES`) on.
     if (format >= FeatureFormat.MOVES) {
       catalog.execute(new CatalogCommand.RequireFormat(format));
     } else if (catalog.query(new CatalogQuery.CountJobs(Optional.empty())).isEmpty()) {
-      // Masters of release 0.3 don't have `RequireFormat`, so the older formats are tested
-      // indirectly. If the catalog has no job counts yet, send `IndexJobs`, which those masters
-      // reject before format 9.
+      // That leaves format 9, which must be tested indirectly, because masters of release 0.3 don't
+      // have `RequireFormat`. Format 9 added job counts, so if they exist, the test has passed.
+      // Otherwise send `IndexJobs`, which the masters reject before format 9.
       catalog.execute(new CatalogCommand.IndexJobs());
     }
     confirmedFormat.accumulateAndGet(format, Math::max);
@@ -89,8 +91,8 @@ public final class Records {
     return Failures.tolerating(ErrorCode.UNSUPPORTED, () -> requireFormat(format));
   }
 
-  /// Returns the failure in a form that may be stored. Before data format 13, its error code and
-  /// details are removed.
+  /// Returns the failure in a form that may be stored. Until the cluster has been upgraded to data
+  /// format 13 (`RELEASE_07`), only the text is kept, without the error code and details (`info`).
   public ErrorMessage storable(ErrorMessage failure) {
     return failure.info().isEmpty() || isFormatEnabled(FeatureFormat.RELEASE_07)
         ? failure
@@ -100,7 +102,9 @@ public final class Records {
   /// The first key of a kind after `key`. Its record is not parsed.
   public Optional<String> keyAfter(Kind<?> kind, String key) {
     return catalog
-        .query(new CatalogQuery.ListRecords(kind.name(), "", Optional.of(key), 1))
+        .query(
+            new CatalogQuery.ListRecords(
+                kind.name(), /* prefix= */ "", Optional.of(key), /* limit= */ 1))
         .entries()
         .stream()
         .map(StoredRecord::key)

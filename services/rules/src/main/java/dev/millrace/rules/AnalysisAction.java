@@ -41,9 +41,10 @@ import java.util.stream.Stream;
 /// the `analyse` command does. A recording is a main file and its companion files, and its result
 /// is a folder with a report.
 ///
-/// The rule keeps a `TrackedFile` record for each main file. A file's `producer` is the job that
-/// wrote it.
+/// The rule keeps a `TrackedFile` record for each main file. The record's `output` is the name of
+/// its result folder, and its `producer` is the job that wrote that result.
 ///
+/// @param scope the rule's input and output folders
 /// @param owner the account with whose permissions the jobs run
 /// @param template the settings of the analysis
 record AnalysisAction(
@@ -129,6 +130,8 @@ record AnalysisAction(
     return ObjectRef.of(found.get());
   }
 
+  /// Determines a queued recording's companion files and result folder, and returns its updated
+  /// record. The record waits if a companion is missing, and stays queued if it needs a job.
   @Override
   public TrackedFile plan(TrackedFile queued, StoredVersion current) {
     var main = new StoredSource(parts.engine().files(), ObjectRef.of(current), current.sizeBytes());
@@ -162,7 +165,7 @@ record AnalysisAction(
   }
 
   /// Names the result after the recording without its extension. The extension is kept if another
-  /// recording would get the same name.
+  /// recording would get the same name, as `a.csv` and `a.edf` would.
   @Override
   public String outputName(ObjectKey key) {
     String stem = Recordings.nameOf(key.value());
@@ -215,7 +218,8 @@ record AnalysisAction(
   }
 
   /// Whether an earlier job had the same template, script versions and inputs as a new job would.
-  /// The template is an argument of the program, and the script versions are in its settings.
+  /// The template is an argument of the program, so the programs are compared without their
+  /// settings. Of the settings, only the script versions (`withVersions()`) matter.
   private boolean matches(JobSpec spec, TrackedFile file, List<ObjectRef> inputs) {
     return spec.program()
             .with(ProgramSettings.NONE)
@@ -230,10 +234,14 @@ record AnalysisAction(
     return inputs.stream().map(ref -> KeyPaths.name(ref.key().value()) + ref.version()).toList();
   }
 
+  /// Whether a file in the result folder was deleted after this time, and is still deleted.
   private boolean hasDeletionSince(TrackedFile file, long millis) {
     return parts
         .versions()
-        .list(new KeyScope(scope.output().bucket(), resultKey(file) + "/"), true, Optional.empty())
+        .list(
+            new KeyScope(scope.output().bucket(), resultKey(file) + "/"),
+            /* allVersions= */ true,
+            /* after= */ Optional.empty())
         .anyMatch(it -> it.current() && it.deleteMarker() && it.createdMillis() > millis);
   }
 
@@ -244,7 +252,7 @@ record AnalysisAction(
         inputs(file)
             .map(ref ->
                 new AnalysisOperations.Input(
-                    ref.bucket(), ref.key(), ref.version(), Optional.empty()))
+                    ref.bucket(), ref.key(), ref.version(), /* name= */ Optional.empty()))
             .toList();
     var request =
         new AnalysisOperations.Start(
@@ -272,6 +280,8 @@ record AnalysisAction(
         .orElse(Map.of());
   }
 
+  /// Returns why the analysis failed according to its report, or empty if it succeeded. A missing
+  /// report counts as a failure too.
   private Optional<String> reportedFailure(TrackedFile file) {
     return report(file.output())
         .map(Report::failure)

@@ -34,8 +34,13 @@ import java.util.stream.Stream;
 /// The queue is part of the rule's *ledger* (`TrackedFileStore`), which holds a record with the
 /// state of each input file. Changes normally come from the bucket's change feed. A full scan of
 /// the input folder is started instead if the feed doesn't go back far enough, or if the scripts or
-/// environments that the rule runs (`software`) have changed. While a scan is in progress,
-/// `scanAfter` holds its position.
+/// environments that the rule runs have changed.
+///
+/// @param parts the services that all rules share
+/// @param trackedFiles the ledger
+/// @param action what the rule does with its inputs, and which files count as inputs
+/// @param ownership determines which output files belong to which input
+/// @param owner the account on whose behalf the rule runs
 record ChangedFileQueuer(
     RuleParts parts,
     StoredRule rule,
@@ -47,6 +52,7 @@ record ChangedFileQueuer(
   /// backlog is being read.
   private static final int MAX_PAGES_PER_STEP = 10;
 
+  /// Runs one step: reads the change feeds, and then continues the full scan if one is in progress.
   void run() {
     for (BucketName bucket : rule.buckets()) {
       int pages = 0;
@@ -54,13 +60,16 @@ record ChangedFileQueuer(
         pages++;
       }
       if (pages > 0) {
+        // Delete the feed entries that all subscribers have read.
         parts.feed(bucket).trim();
       }
     }
+    // Start a full scan if the rule's scripts or environments have changed.
     Optional<String> software = action.codeVersions();
     if (!software.equals(trackedFiles.progress().software())) {
       trackedFiles.commit(trackedFiles.progress().withSoftware(software).rescanning());
     }
+    // `scanAfter` is the last key that the scan has handled. It is absent if no scan is running.
     for (int page = 0;
         page < MAX_PAGES_PER_STEP && trackedFiles.progress().scanAfter().isPresent();
         page++) {
@@ -101,7 +110,8 @@ record ChangedFileQueuer(
                       .toList())
           .forEach(files::addAll);
     }
-    // Changes in the output folder count too, except for writes by the rule's running jobs.
+    // Also queue an input if its output was deleted, or was written by anything other than one of
+    // the rule's running jobs.
     List<FeedEntry> outputChanges =
         batch.entries().stream()
             .filter(entry -> scope.changesOutput(bucket, entry))
@@ -113,16 +123,19 @@ record ChangedFileQueuer(
     RuleParts.lookUpConcurrently(outputChanges, this::inputsWithChangedOutput)
         .forEach(files::addAll);
     queue(files);
+    // If the rule runs a query on the files of a Delta Lake table, a commit to the table's log can
+    // change which of them are inputs.
     List<FeedEntry> commits =
         batch.entries().stream().filter(entry -> scope.commitsToInput(bucket, entry)).toList();
     boolean deltaCommitsHandled =
         commits.isEmpty() || !rule.isQuery() || queueDeltaChanges(commits, bucket);
-    // Deleting an output makes the rule's summary files outdated. A full scan starts if the feed
-    // has dropped entries unread, or if the Delta commits couldn't be traced to their files.
+    // The rule's summary files cover all its inputs, so deleting an output makes them outdated.
     RuleProgress progress =
         outputChanges.stream().anyMatch(entry -> entry.type().deletes())
             ? trackedFiles.progress().withSummaryOutdated()
             : trackedFiles.progress();
+    // Advance the cursor. Start a full scan if the feed has dropped entries unread, or if the Delta
+    // commits couldn't be traced to their files.
     trackedFiles.commit(
         batch.missed() > 0 || !deltaCommitsHandled ? progress.rescanning() : progress,
         List.of(Feed.advance(cursor, batch.end())));
@@ -136,6 +149,7 @@ record ChangedFileQueuer(
   ///   is needed
   private boolean queueDeltaChanges(List<FeedEntry> commits, BucketName bucket) {
     Set<ObjectKey> changedKeys = new HashSet<>();
+    // Collects up to one page of input keys. A path that isn't a valid key is skipped.
     BiConsumer<String, DeltaTables.State> collectKey =
         (key, _) ->
             Failures.emptyOn(Failures.USER_ERRORS, () -> new ObjectKey(key))
@@ -175,6 +189,7 @@ record ChangedFileQueuer(
           .filter(file -> file.input().equals(key))
           .toList();
     }
+    // A delete marker has no content to process, and leaves the existing versions as they are.
     return entry.type() == FeedEntry.Type.DELETE_MARKER_CREATED ? List.of() : List.of(version);
   }
 
@@ -182,6 +197,8 @@ record ChangedFileQueuer(
   /// whose job failed is left out, so that such a change doesn't retry it.
   private List<TrackedFile> inputsWithChangedOutput(FeedEntry entry) {
     OutputNames names = ownership.names();
+    // Look the output up by its path within the output folder. An input's `producer` is the job
+    // that wrote its output, so a write by that job is the rule's own.
     return names
         .inputsOfFile(entry.key().value().substring(names.scope().output().path().length()))
         .filter(file -> file.state() != TrackedFile.State.FAILED || file.job().isEmpty())
@@ -190,17 +207,23 @@ record ChangedFileQueuer(
         .toList();
   }
 
+  /// Whether the job wrote the entry's version. A job derives its version ids from its own id.
   private static boolean wrote(JobId job, FeedEntry entry) {
     return JobVersions.isDerived(JobVersions.resultVersionId(job), entry.version());
   }
 
   /// Queues one page of a full scan. Files already in the ledger are included, because they may
   /// have been deleted.
+  ///
+  /// @param after the last key of the previous page, or an empty string for the first page
   private void scanPage(String after) {
     List<ObjectKey> listed =
         parts
             .versions()
-            .list(rule.scope().input(), false, Optional.of(after).filter(key -> !key.isEmpty()))
+            .list(
+                rule.scope().input(),
+                /* allVersions= */ false,
+                Optional.of(after).filter(key -> !key.isEmpty()))
             .map(Listed::key)
             .limit(Limits.PAGE_ENTRIES)
             .toList();
@@ -219,6 +242,7 @@ record ChangedFileQueuer(
             listed.stream().filter(page::contains).filter(action::isInput).flatMap(this::filesOf))
         .gather(Gatherers.windowFixed(2 * Limits.PAGE_ENTRIES))
         .forEach(this::queue);
+    // A page that isn't full ends the scan.
     trackedFiles.commit(
         trackedFiles
             .progress()
@@ -228,11 +252,15 @@ record ChangedFileQueuer(
                     : Optional.of(keys.getLast().value())));
   }
 
+  /// Returns new ledger records for a key: one for each version with `eachVersion`, otherwise one.
   private Stream<TrackedFile> filesOf(ObjectKey key) {
     return rule.options().eachVersion()
         ? parts
             .versions()
-            .list(KeyScope.of(rule.definition().bucket(), key), true, Optional.empty())
+            .list(
+                KeyScope.of(rule.definition().bucket(), key),
+                /* allVersions= */ true,
+                /* after= */ Optional.empty())
             .filter(version -> !version.deleteMarker())
             .map(version -> TrackedFile.of(key, version.version()))
         : Stream.of(TrackedFile.of(key));
@@ -241,18 +269,20 @@ record ChangedFileQueuer(
   /// Queues files, by storing a *transition* (the record before and after) for each in the ledger.
   ///
   /// A known file may have been moved, say from `a.csv` to `b.csv`. Its output and its record are
-  /// then moved first. That changes the ledger, so the transitions are computed again. If `a.csv`
-  /// is still part of a running job, the move has to wait. In that case `b.csv` is left out here,
-  /// and is queued later when the move is handled.
+  /// then moved first. If `a.csv` is still part of a running job, that has to wait. In that case
+  /// `b.csv` is left out here, and is queued later when the move is handled.
   ///
-  /// @param files the records to store for files that aren't in the ledger yet
+  /// @param files the files to queue. If a file is already in the ledger, its existing record is
+  ///   updated. Otherwise the given record is stored
   private void queue(List<TrackedFile> files) {
     Set<ObjectKey> seen = new HashSet<>();
     List<TrackedFileStore.Transition> transitions =
         transitions(files.stream().filter(file -> seen.add(file.key())).toList());
     var relocation = new OutputRelocation(parts, action, ownership, owner);
     if (relocation.followMoves(transitions.stream().flatMap(it -> it.before().stream()).toList())) {
-      // Like `seen.add` above, `seen.remove` lets each key through only once.
+      // The moves have changed the ledger, so compute the transitions again. `reset` makes a file
+      // count as new if its record has moved away. Like `seen.add` above, `seen.remove` lets each
+      // key through only once. The last filter drops the new names whose moves have to wait.
       transitions =
           transitions(
                   files.stream()

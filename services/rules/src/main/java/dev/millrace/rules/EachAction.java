@@ -47,6 +47,7 @@ record EachAction(RuleParts parts, RuleScope scope, Caller owner, JobRequest pat
 
   @Override
   public int maxFilesPerJob() {
+    // A job has a limit on its files, and each input counts together with its companions.
     return CatalogCommand.PublishFiles.FILES / companions().groupSize();
   }
 
@@ -64,8 +65,8 @@ record EachAction(RuleParts parts, RuleScope scope, Caller owner, JobRequest pat
         && !isUnrequestedDeltaFile(key);
   }
 
-  /// Returns whether a key is one of a Delta table's internal files. A query rule skips these,
-  /// unless its file selection asks for them.
+  /// Returns whether a key must be skipped as an internal file of a Delta Lake table. That applies
+  /// only if the program is a SQL query, and the rule's file selection doesn't ask for such files.
   private boolean isUnrequestedDeltaFile(ObjectKey key) {
     return pattern.program().isQuery()
         && DeltaNames.isInternal(key.value())
@@ -90,6 +91,7 @@ record EachAction(RuleParts parts, RuleScope scope, Caller owner, JobRequest pat
     };
   }
 
+  /// Returns true, because the program may write a file of any name into its output folder.
   @Override
   public boolean mayWrite(String path) {
     return true;
@@ -118,8 +120,9 @@ record EachAction(RuleParts parts, RuleScope scope, Caller owner, JobRequest pat
               .submit(
                   request(List.of(TrackedFile.of(new ObjectKey(scope.input().path() + absent)))));
     } catch (MillraceException e) {
-      // NO_SUCH_KEY is the expected outcome. It is a real error only if something else is missing
-      // too: the program's `--with` files, or its environment archive.
+      // NO_SUCH_KEY is the expected outcome, and is ignored. The exception is when something else
+      // is missing too: the extra files that the program reads (`--with`), or the archive with its
+      // software environment.
       ProgramSettings settings = pattern.program().settings();
       if (e.code() != ErrorCode.NO_SUCH_KEY
           || !settings.with().stream().allMatch(this::exists)
@@ -138,9 +141,9 @@ record EachAction(RuleParts parts, RuleScope scope, Caller owner, JobRequest pat
   @Override
   public Optional<String> codeVersions() {
     if (pattern.program().isQuery() && parts.records().isFormatEnabled(FeatureFormat.RELEASE_05)) {
-      // For a query, the value says whether the input folder is part of a Delta table. It changes
-      // when the table's log appears or disappears, and after an upgrade from a release that
-      // ignored the log.
+      // For a query, the value is present only if the input folder is part of a Delta table, which
+      // is recognized by its log folder. The value therefore changes when the log appears or
+      // disappears, and after an upgrade from a release before 0.5, which ignored the log.
       return DeltaNames.enclosingFolders(scope.input().path()).stream()
           .map(root -> new KeyScope(scope.bucket(), root + DeltaNames.LOG))
           .filter(log -> parts.versions().currentVersions(log).findAny().isPresent())
@@ -154,8 +157,9 @@ record EachAction(RuleParts parts, RuleScope scope, Caller owner, JobRequest pat
     }
     Optional<String> version =
         current.flatMap(found -> ObjectRef.of(found).version()).map(String::valueOf);
-    // Earlier releases killed a command's background processes. The suffix changes this value after
-    // the upgrade, so that the outputs of a command that starts such processes are checked again.
+    // Releases before 0.6 killed a command's background processes, so the outputs of a command that
+    // starts any may be incomplete. The suffix changes this value after the upgrade, so that those
+    // outputs are checked again.
     return pattern.program() instanceof Program.Executable command
             && BackgroundProcesses.usesBackgroundSyntax(command)
             && parts.records().isFormatEnabled(FeatureFormat.RELEASE_06)
@@ -176,7 +180,7 @@ record EachAction(RuleParts parts, RuleScope scope, Caller owner, JobRequest pat
   public TrackedFile plan(TrackedFile file, StoredVersion current) {
     List<ObjectKey> needed =
         companions().of(file.key().value()).stream().map(ObjectKey::new).toList();
-    TrackedFile planned = file.withPlan(needed, "");
+    TrackedFile planned = file.withPlan(needed, /* newOutput= */ "");
     return needed.stream()
         .filter(key -> parts.versions().find(scope.current(key)).isEmpty())
         .findFirst()
@@ -189,8 +193,9 @@ record EachAction(RuleParts parts, RuleScope scope, Caller owner, JobRequest pat
     var _ = parts.guard().jobs(owner, id).submit(request(files));
   }
 
-  /// Returns the options for the rule's jobs. They always run in the strictest sandbox, and never
-  /// overwrite a user's own file.
+  /// Returns the options for the rule's jobs. They always run in the strictest sandbox. Once the
+  /// cluster has the storage format of release 0.7, they may overwrite only unchanged files that a
+  /// job produced (`GENERATED`), and never a user's own file.
   JobOptions options() {
     return pattern
         .options()
@@ -206,14 +211,15 @@ record EachAction(RuleParts parts, RuleScope scope, Caller owner, JobRequest pat
     return new JobRequest(
         program.with(program.settings().withEach(true)),
         files.stream().map(file -> file.inputRef(scope.bucket())).toList(),
-        files.stream().map(file -> scope.path(file.key())).toList(),
+        /* labels= */ files.stream().map(file -> scope.path(file.key())).toList(),
         Optional.of(scope.output().bucket()),
         Optional.of(new ObjectKey(scope.output().path())),
         options(),
         JobRequest.Reuse.ALLOWED,
-        List.of());
+        /* prefixes= */ List.of());
   }
 
+  /// Returns the input files that caused a job's failures, each with its error.
   @Override
   public Map<ObjectKey, ErrorMessage> failures(JobInfo job, List<TrackedFile> files) {
     if (job.state() != JobState.FAILED) {
@@ -243,8 +249,10 @@ record EachAction(RuleParts parts, RuleScope scope, Caller owner, JobRequest pat
     return failures;
   }
 
-  /// Returns the errors by task number. The job record has full messages for the first failures,
-  /// and the job history has short messages for more.
+  /// Returns the errors by task number. The job history covers more failures, but has only short
+  /// messages. It is read first, and each task's last attempt decides. The job record's full
+  /// messages for the first failures then replace the short ones. `LOST` failures are left out,
+  /// because they come from an unavailable node or disk rather than from the input.
   private Map<Integer, ErrorMessage> failedTasks(JobInfo job) {
     Jobs jobs = parts.guard().jobs(owner);
     Map<Integer, ErrorMessage> reasons = new HashMap<>();

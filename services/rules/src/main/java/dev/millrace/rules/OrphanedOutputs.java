@@ -27,11 +27,14 @@ import java.util.stream.Stream;
 /// its inputs. It scans the output folder, because each output records which input it was made
 /// from. Each instance serves one request.
 ///
-/// An output is identified by its path relative to the rule's output folder. A *tracked* file is an
-/// input for which the rule keeps a record, and an output's *source* is the program and the input
-/// that produced it.
+/// A rule either runs a program on each input, runs the built-in analysis on each *recording* (a
+/// file of measurements), or writes one summary of all inputs. It keeps a record for each input
+/// that it has seen, which is then a *tracked* file. Outputs are identified by their paths relative
+/// to the rule's output folder.
 final class OrphanedOutputs {
-  /// The result of a recording that was moved out of the rule's folder.
+  /// An analysis result whose recording was moved out of the rule's input folder.
+  ///
+  /// @param recording the recording's current name
   record MovedRecording(String output, KeyScope recording) {}
 
   private record OrphanFile(String output, StoredVersion version) {}
@@ -68,7 +71,10 @@ final class OrphanedOutputs {
     return analyses.under(scope.output()).flatMap(analysis -> moved(analysis).stream());
   }
 
+  /// Returns an analysis's output and recording if they qualify for [#movedRecordings]. The
+  /// recording is the first input of the job that computed the result.
   private Optional<MovedRecording> moved(FileAnalyses.FileAnalysis analysis) {
+    // The output is the result folder's relative path, from which `stem` removes the final `/`.
     return Optional.of(analysis.result().path().substring(scope.output().path().length()))
         .filter(folder -> !folder.isEmpty())
         .map(KeyPaths::stem)
@@ -99,6 +105,8 @@ final class OrphanedOutputs {
   /// several files, so the page size limits the number of outputs and not the number of files.
   private RuleOrphans visitFirstPage(Consumer<StoredVersion> action) {
     Set<String> outputs = new LinkedHashSet<>();
+    // `allMatch` serves as a loop that can stop early: its lambda returns false at the first output
+    // that doesn't fit on the page.
     boolean reachedEnd =
         parts
             .versions()
@@ -120,8 +128,8 @@ final class OrphanedOutputs {
   /// outputs, so reading one page of the rule's tracked files shows that most outputs still have an
   /// input. Only the remaining outputs are looked up individually.
   private Stream<OrphanFile> findInPage(List<Listed> page) {
-    // Read the tracked inputs from the first output's stem (the part of its path that it shares
-    // with its input), and compute the output path of each.
+    // Read a page of tracked inputs, and compute the output path of each. Start at the stem of the
+    // first output, which is the part of its path that it shares with its input.
     Set<String> tracked =
         names
             .trackedFiles()
@@ -155,6 +163,11 @@ final class OrphanedOutputs {
                 .map(source -> new OrphanFile(source.output(), file)));
   }
 
+  /// Whether an output is an orphan. It must be one that this rule could have produced, and no
+  /// current input may claim its path. Its own input must have been deleted, or renamed and
+  /// processed again.
+  ///
+  /// @param source the output, with the program and the input that produced it
   private boolean isOrphan(OutputSource source) {
     // A deleted input has no current name, so `allMatch` is true for it.
     return couldBeFromThisRule(source)
@@ -170,7 +183,8 @@ final class OrphanedOutputs {
       return false;
     }
     var key = new ObjectKey(input.path());
-    // A source's label is the input's path in the input folder, or its file name for an analysis.
+    // A source's label is the input's name when the output was produced: its path in the input
+    // folder, or only its file name if the rule analyses recordings (`names.program()` is empty).
     // If the input would get a different label today, it has been renamed.
     return !source
             .label()
@@ -193,11 +207,14 @@ final class OrphanedOutputs {
   /// - A rule that writes one summary of all files has no outputs of individual inputs.
   /// - A rule that analyses recordings (`names.program()` is empty) could have produced any
   ///   analysis result.
-  /// - A rule that runs a program on each file could have produced the output of an `--each` job,
-  ///   if it selects the input's relative path and the input was in its folder. That folder may
-  ///   have been renamed since, so a matching program is accepted in place of a matching folder.
+  /// - A rule that runs a program on each file could have produced the output of an `--each` job
+  ///   (one output per input), on two conditions. First, the rule's pattern must match the input's
+  ///   relative path. Second, either the input was in the rule's input folder, or the job ran the
+  ///   rule's program. The program is enough because the folder may have been renamed since.
   private boolean couldBeFromThisRule(OutputSource source) {
     ObjectRef input = source.input();
+    // No rule reads a system bucket. The last test requires an `--each` job for a rule with a
+    // program, and any other job for a rule that analyses recordings.
     if (input.bucket().system()
         || action instanceof SummaryAction
         || source.program().settings().each() != names.program().isPresent()) {

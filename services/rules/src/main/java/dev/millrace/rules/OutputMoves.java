@@ -32,6 +32,10 @@ import java.util.stream.Stream;
 ///
 /// Some outputs are added to the user's move (`outputsToMove`). The rule moves the others itself
 /// afterwards (`laterMoves`).
+///
+/// A move consists of one or more `Renamed` pairs, each with the old and the new `KeyScope` (a
+/// bucket and a path) of a file or folder. A scope is *vacant* if it contains no files, not even
+/// deleted ones.
 final class OutputMoves {
   private final RuleParts parts;
   private final StoredRule rule;
@@ -66,7 +70,8 @@ final class OutputMoves {
                 .orElseGet(() -> renamesForFormerInputs(rename)));
   }
 
-  /// Counts the outputs of files that have left the rule, for which the move found no new name.
+  /// Counts the outputs of former inputs that stay where they are although their files move,
+  /// because the user's move includes neither the output nor its folder.
   long countOutputsLeftBehind() {
     return move.renames().stream()
         .filter(rename -> !isPartOfMove(outputFolderForFormerInputs(rename.from())))
@@ -112,12 +117,18 @@ final class OutputMoves {
             .filter(it -> !isPartOfMove(outputFolderOf(it.from())))
             .flatMap(rename -> eachFile(rename, this::renamesForInput));
     // Leave out the outputs that keep their names, and those that the user's move already covers.
-    // In the predicted moves, permissions follow the files (`false`), and an output stays in place
-    // if its new name is taken (`true`).
+    // In the predicted moves, permissions follow the files, and an output is skipped if its new
+    // name is taken.
     return Stream.concat(ofInputs, move.renames().stream().flatMap(this::renamesForPendingMoves))
         .filter(it -> !it.from().equals(it.to()) && move.newNameOf(it.from()).isEmpty())
         .gather(Gatherers.windowFixed(OutputRelocation.BATCH_OUTPUTS))
-        .map(renames -> new Move(owner, renames, false, true, Optional.empty()));
+        .map(renames ->
+            new Move(
+                owner,
+                renames,
+                /* leaveRights= */ false,
+                /* skips= */ true,
+                /* cutoff= */ Optional.empty()));
   }
 
   private boolean isPartOfMove(Optional<KeyScope> folder) {
@@ -156,12 +167,13 @@ final class OutputMoves {
         .filter(it -> versions.isVacant(it.to()) && !it.from().covers(it.to()))
         .filter(it ->
             lookUp(
-                    stored(it.from(), true),
+                    stored(it.from(), /* allVersions= */ true),
                     file ->
                         inputOf(file).filter(ref -> containsInput(rename.from(), ref)).isPresent())
                 .allMatch(Boolean::booleanValue));
   }
 
+  /// Whether an input is in a folder, after following any moves since its output was made.
   private boolean containsInput(KeyScope folder, ObjectRef input) {
     ObjectRef currentRef = MoveRecord.present(parts.catalog()::query, input);
     return folder.covers(KeyScope.of(currentRef.bucket(), currentRef.key()));
@@ -174,6 +186,7 @@ final class OutputMoves {
         .filter(it -> !it.deleteMarker() && !it.folderMarker());
   }
 
+  /// Returns the input version from which a job made this output, or empty if there is none.
   private Optional<ObjectRef> inputOf(Listed output) {
     return versions
         .find(output.in(scope.output().bucket()))
@@ -181,6 +194,7 @@ final class OutputMoves {
         .map(OutputSources.OutputSource::input);
   }
 
+  /// Given the rename of a file, returns the renames of its outputs if the file is an input.
   private Stream<Renamed> renamesForInput(Renamed file) {
     return ownership.isInput(file.from())
         ? outputVersions(file.from()).stream()
@@ -193,7 +207,8 @@ final class OutputMoves {
   private Stream<Renamed> renamesForPendingMoves(Renamed rename) {
     // Suppose that the input A was moved out of the rule to B, and B is being moved to C. Find the
     // move from A to B, check that the rule still tracks the file as A, and treat the two moves as
-    // one move from A to C.
+    // one move from A to C. `arriving` lists the earlier moves to B, and `whole()` means that one
+    // of them left no version behind at A.
     return MoveRecord.arriving(parts.catalog()::query, rename.from())
         .filter(it -> it.whole() && ownership.isInput(it.from()) && !ownership.isInput(it.to()))
         .filter(it ->
@@ -208,6 +223,7 @@ final class OutputMoves {
         .flatMap(this::renamesForInput);
   }
 
+  /// Given the rename of a file or folder, returns the renames of its outputs under `moved/`.
   private Stream<Renamed> renamesForFormerInputs(Renamed rename) {
     // Skip the lookups for each file if the relevant part of `moved/` contains no outputs.
     Optional<KeyScope> area =
@@ -228,10 +244,12 @@ final class OutputMoves {
     // file that had this name.
     Set<VersionId> versionsOfFile =
         versions
-            .list(file.from(), true, Optional.empty())
+            .list(file.from(), /* allVersions= */ true, /* after= */ Optional.empty())
             .takeWhile(it -> !it.deleteMarker())
             .map(Listed::version)
             .collect(Collectors.toSet());
+    // An output for one version must have been made from that version. An output for the file as a
+    // whole may have been made from any of `versionsOfFile`.
     return outputVersions(file.from()).stream()
         .flatMap(version ->
             outputRename(file, version)
@@ -251,7 +269,7 @@ final class OutputMoves {
     return numbered(defaultLocations.from())
         .takeWhile(place -> place.equals(defaultLocations.from()) || !versions.isVacant(place))
         .filter(place ->
-            stored(place, false)
+            stored(place, /* allVersions= */ false)
                 .flatMap(file -> inputOf(file).flatMap(ObjectRef::version).stream())
                 .anyMatch(inputs::contains))
         .findFirst()
@@ -279,7 +297,7 @@ final class OutputMoves {
   private List<Optional<VersionId>> outputVersions(KeyScope file) {
     List<Optional<VersionId>> each =
         rule.options().eachVersion()
-            ? stored(file, true).map(it -> Optional.of(it.version())).toList()
+            ? stored(file, /* allVersions= */ true).map(it -> Optional.of(it.version())).toList()
             : List.of();
     return each.isEmpty() ? List.of(Optional.empty()) : each;
   }
@@ -289,6 +307,9 @@ final class OutputMoves {
         new Renamed(outputLocation(file.from(), version), outputLocation(file.to(), version)));
   }
 
+  /// Returns where the output of a file with this name belongs, which is under `moved/` for a
+  /// former input. If `ownership` can't work out the location, as when the rule's program is
+  /// missing, the output's path is simply appended to the output folder.
   private KeyScope outputLocation(KeyScope file, Optional<VersionId> version) {
     var key = new ObjectKey(file.path());
     String name =
@@ -305,7 +326,7 @@ final class OutputMoves {
       return query.apply(rename);
     }
     return lookUp(
-            stored(rename.from(), false),
+            stored(rename.from(), /* allVersions= */ false),
             listed -> {
               KeyScope from = KeyScope.of(rename.from().bucket(), listed.key());
               return query
@@ -315,6 +336,7 @@ final class OutputMoves {
         .flatMap(List::stream);
   }
 
+  /// Applies `query` to each file, running the queries for one page of files concurrently.
   private static <T> Stream<T> lookUp(Stream<Listed> files, Function<Listed, T> query) {
     return files
         .gather(Gatherers.windowFixed(Limits.PAGE_ENTRIES))

@@ -24,11 +24,13 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Protects the files in an automation rule's output folder: the rule may replace only what it
-/// produced from the same input, never a user's file or another input's output. Ownership is
-/// decided from the rule's *ledger* and from the *producer*, which is the job that wrote the
-/// existing output. The ledger has one record, a [TrackedFile], for each input. Each instance
-/// serves one round of the rule's work. Thread-safe. See `docs/design/programs.md`.
+/// Protects the files in an automation rule's output folder. A rule processes each file in an input
+/// folder, and writes an output for it. It may replace only what it produced from the same input,
+/// never a user's file or another input's output. [#claim] makes that check.
+///
+/// Ownership is decided from the rule's *ledger*, which has a [TrackedFile] for each input, and
+/// from the *producer*, which is the job that wrote the existing output. Each instance serves one
+/// round of the rule's work. Thread-safe. See `docs/design/programs.md`.
 final class OutputOwnership {
   /// The subfolder for the outputs of inputs that were moved out of the rule's scope.
   static final String MOVED_OUT_FOLDER = "moved/";
@@ -97,6 +99,8 @@ final class OutputOwnership {
     if (isInput(KeyScope.of(bucket, file.input()))) {
       return action.outputName(file.key());
     }
+    // A rule that runs a program names the output as `--each` does. A rule without a program, such
+    // as one that analyses recordings, drops the file's extensions.
     String path = pathOutside(KeyScope.of(bucket, file.key()));
     return MOVED_OUT_FOLDER
         + names
@@ -158,8 +162,9 @@ final class OutputOwnership {
     }
     List<StoredVersion> ownedOutputs =
         existingOutputs.stream().filter(it -> belongsToInput(it, file)).toList();
-    // Look for a foreign file that is in the way. If this input has no output here yet, any file
-    // is. Otherwise, a foreign file is in the way only if a job would overwrite it.
+    // Fail if someone else's file is in the way. If this input has no output here yet, any such
+    // file is in the way. Otherwise, only one that a job would overwrite is. `queued(0)` resets the
+    // record's job and its count of failed jobs.
     return existingOutputs.stream()
         .filter(it -> !ownedOutputs.contains(it) && (ownedOutputs.isEmpty() || wouldBeReplaced(it)))
         .findFirst()
@@ -198,6 +203,7 @@ final class OutputOwnership {
   /// Describes another input or rule that has produced this output or is producing it.
   private Optional<String> competingProducer(
       TrackedFile file, List<StoredVersion> existingOutputs) {
+    // Another input owns the output if its job is running, or has written one of the files there.
     Predicate<TrackedFile> ownsOutput =
         other ->
             other.inJob()
@@ -206,6 +212,7 @@ final class OutputOwnership {
                         .anyMatch(it -> it.stored().producer().equals(other.producer())));
     String output = names.outputPathOf(file);
     String key = scope.output().path() + output;
+    // Check this rule's other inputs with the same output path, and then the other rules' inputs.
     return Stream.concat(
             names
                 .inputsOf(output)
@@ -238,10 +245,10 @@ final class OutputOwnership {
     // An input's label is its path within the input folder, or just its base name for an analysis.
     String label =
         names.program().isPresent() ? scope.path(file.key()) : KeyPaths.name(file.input().value());
-    // The second case has three tests. The output must have been made from an input with this
-    // label, or else have been moved along with this input. If the ledger has a producer for the
-    // file, the program must be the same too. Finally, the original input must either be deleted
-    // (so that `allMatch` sees nothing) or have this file's name.
+    // The second case has three tests:
+    // 1. The output was made from an input with this label, or was moved along with this input.
+    // 2. If the ledger has a producer for the file, the output came from this rule's program.
+    // 3. The original input has this file's name, or is deleted (so `allMatch` sees nothing).
     return source(output)
         .filter(source -> source.label().equals(label))
         .or(() -> sources.ofMoved(output).filter(source -> isMadeOf(source, file)))
@@ -255,20 +262,22 @@ final class OutputOwnership {
         .isPresent();
   }
 
+  /// Whether the input from which an output was made has this file's name, after following moves.
   private boolean isMadeOf(OutputSource source, TrackedFile file) {
     return sources
         .nameAfterMoves(source.input())
         .equals(Optional.of(KeyScope.of(scope.bucket(), file.input())));
   }
 
+  /// Looks up the input and the program from which an output was made.
   private Optional<OutputSource> source(StoredVersion output) {
     return sources.of(output, output.key().value().substring(scope.output().path().length()));
   }
 
   /// Returns whether a job would overwrite this file. Users may keep their own files in an output's
   /// folder, as long as the names differ from the job's files. A name counts as one of the job's if
-  /// a job wrote any version of it. For an analysis or a summary (`names.program()` is empty), this
-  /// is always true.
+  /// a job wrote any version of it. If the rule writes analyses or a summary (`names.program()` is
+  /// empty), every file counts as one that would be overwritten.
   private boolean wouldBeReplaced(StoredVersion other) {
     return names.program().isEmpty()
         || parts.versions().history(other.bucket(), other.key()).stream()

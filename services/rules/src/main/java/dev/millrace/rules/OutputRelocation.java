@@ -16,10 +16,15 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Moves an automation rule's outputs after their inputs were moved with their version history.
-/// Otherwise an output's history and share links would pass to the next file that gets the old
-/// name. The outputs move before the rule's *ledger* (its records of tracked files) changes, so an
-/// interrupted run can be repeated. Not thread-safe.
+/// Renames an automation rule's outputs to match their inputs, after the inputs have been moved.
+///
+/// A rule runs a job on each input file in a folder, and names each output after its input. If the
+/// input `a.csv` is moved to `b.csv`, its output must move too. Otherwise the output's history and
+/// share links would pass to the next file that is named `a.csv`.
+///
+/// The rule's *ledger* has one [TrackedFile] record for each input, whose `producer` is the job
+/// that wrote the output. Outputs are moved before the ledger is updated, so an interrupted run can
+/// be repeated. Not thread-safe.
 final class OutputRelocation {
   private static final Logger LOG = LoggerFactory.getLogger(OutputRelocation.class);
 
@@ -42,7 +47,8 @@ final class OutputRelocation {
 
   private final Set<ObjectKey> postponed = new HashSet<>();
 
-  // The current batch. No two of its moves touch the same input or output.
+  // The current batch: the outputs to move, the changes to the ledger, and the inputs' old and new
+  // keys. No two of its moves touch the same input or output.
   private final List<Renamed> renames = new ArrayList<>();
   private final List<TrackedFileStore.Transition> transitions = new ArrayList<>();
   private final Set<ObjectKey> keys = new HashSet<>();
@@ -84,8 +90,8 @@ final class OutputRelocation {
     return postponed.contains(key);
   }
 
-  /// Detects whether a file was moved. Records from release 0.3 have no version, so it is taken
-  /// from the output.
+  /// Detects whether a file was moved, by finding out where its recorded version is now. A record
+  /// from release 0.3 lacks the version, so `withSource` looks up which one the output came from.
   private Optional<Moved> detectMove(TrackedFile stored) {
     TrackedFile file =
         stored.version().isEmpty()
@@ -97,6 +103,7 @@ final class OutputRelocation {
         .map(next -> {
           KeyScope to = next.name();
           var key = new ObjectKey(to.path());
+          // `versionOf` is present if the rule has a separate record and output for each version.
           TrackedFile successor =
               file.versionOf().isPresent()
                   ? TrackedFile.of(key, file.version().orElseThrow())
@@ -120,8 +127,8 @@ final class OutputRelocation {
         || keys.contains(successor.key())) {
       flush();
     }
-    // If the old name isn't an input, the rule's whole folder was moved, and the relative paths are
-    // unchanged.
+    // The old name can only have stopped being an input if the rule moved along with its whole
+    // folder. The output's path, which is relative to the rule's output folder, then stays valid.
     boolean wasInput = action.isInput(file.input());
     String output =
         wasInput ? ownership.outputPathAfterMove(moved.to().bucket(), successor) : file.output();
@@ -139,16 +146,16 @@ final class OutputRelocation {
                 ? Optional.of(TrackedFile.of(file.key()))
                 : Optional.empty()));
     if (staysInput(moved)) {
-      // The new name's record takes over the output, unless the output couldn't get the expected
-      // name. An existing record for that name is kept if it has a running job or an output. Only
-      // an analysis stores its output path in the record.
       Optional<TrackedFile> existingRecord = trackedFiles.file(successor.key());
+      // The new name's record takes over the output, unless the output couldn't get the expected
+      // name. Only a rule that runs analyses stores the output's path in the record.
       TrackedFile next =
           outputHasExpectedName && file.producer().isPresent()
               ? successor
                   .withVersionAndProducer(file.version(), file.producer())
                   .withPlan(List.of(), action instanceof AnalysisAction ? output : "")
               : successor;
+      // Don't overwrite an existing record that has a running job or an output.
       if (existingRecord.filter(it -> it.inJob() || it.producer().isPresent()).isEmpty()) {
         transitions.add(new TrackedFileStore.Transition(existingRecord, Optional.of(next)));
       }
@@ -157,7 +164,9 @@ final class OutputRelocation {
 
   /// Adds the move of an output to the batch. If the new name is taken, a number is appended.
   ///
-  /// @return whether the output gets the requested name
+  /// @param stillAnInput whether the moved file is still an input of the rule. If it isn't, its
+  ///   output moves even if the path is unchanged, to a numbered name, which frees the path
+  /// @return false if the output gets a numbered name, or can't be moved
   private boolean moveOutput(TrackedFile file, String output, boolean stillAnInput) {
     KeyScope from = ownership.outputLocation(ownership.names().outputPathOf(file));
     try {
@@ -192,6 +201,7 @@ final class OutputRelocation {
         .anyMatch(it -> it.covers(place) || place.covers(it));
   }
 
+  /// Moves the batch's outputs, and then applies its changes to the ledger.
   private void flush() {
     if (!renames.isEmpty()) {
       // Commit the rule's unchanged progress record, only to detect a conflict. The commit fails if
@@ -220,7 +230,8 @@ final class OutputRelocation {
   }
 
   /// Logs that an output can't be moved, for example because it is locked. It stays in place, and
-  /// [OutputOwnership#claim] stops the next file with that name from overwriting it.
+  /// [OutputOwnership#claim] stops the next file with that name from overwriting it. A temporary
+  /// failure or a conflict is rethrown instead.
   private void logOrRethrow(MillraceException failure) {
     if (RuleDispatcher.isTransient(failure) || failure.code() == ErrorCode.PRECONDITION_FAILED) {
       throw failure;

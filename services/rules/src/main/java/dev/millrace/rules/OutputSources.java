@@ -22,12 +22,16 @@ import java.util.concurrent.ConcurrentHashMap;
 /// Finds the input file from which an output of an automation rule was produced, by reading the
 /// record of the job that wrote it. It caches every job that it reads, so don't keep an instance
 /// beyond one round of the rule's work. Thread-safe.
+///
+/// Files may have changed their names since, in two ways. A *whole* move takes the file's history
+/// with it, so the version keeps its id. A *rename*, by `mv` or the mount, copies one version to
+/// the new name.
 final class OutputSources {
   /// The program and the input that produced one output.
   ///
   /// @param output the path of the output file, or of the folder if the output has several files
-  /// @param label the input's path relative to the input folder; for an analysis, only its base
-  ///   name
+  /// @param label the input's path relative to the input folder. For an analysis (a job that runs
+  ///   the built-in analysis of a recording), it is only the file name
   /// @param input the main input, under the name that it had when the job ran
   record OutputSource(Program program, String output, String label, ObjectRef input) {}
 
@@ -88,7 +92,8 @@ final class OutputSources {
   }
 
   /// Returns the source of a file that was originally stored as `name`. The rule's output folder
-  /// may have been different then, so each parent folder of `name` is tried as the output folder.
+  /// may have been different then, so each parent folder of `name` is tried as the output folder,
+  /// until the rest of the path matches one of the job's outputs.
   private Optional<OutputSource> ofOriginalName(StoredVersion file, KeyScope name) {
     return name.withAncestors().reversed().stream()
         .filter(KeyScope::folder)
@@ -96,10 +101,11 @@ final class OutputSources {
         .findFirst();
   }
 
-  /// Follows a version's moves backwards to the name under which it was first stored. The loop ends
-  /// when a name repeats, which includes the case that no move led to the name.
+  /// Follows a version's whole moves backwards to the name under which it was first stored.
   private KeyScope originalName(StoredVersion file) {
     KeyScope name = KeyScope.of(file.bucket(), file.key());
+    // If no move led to `name`, it stays the same, so `seen.add` ends the loop. That also stops a
+    // cycle of moves.
     for (Set<KeyScope> seen = new HashSet<>(); seen.add(name); ) {
       name =
           MoveRecord.arriving(parts.catalog()::query, name)
@@ -121,17 +127,17 @@ final class OutputSources {
                 spec, spec.program().settings().each() ? InputGroup.byOutput(spec) : Map.of()));
   }
 
-  /// Returns an input's current name, following only moves that took the file's whole history.
-  /// Returns empty if the file is deleted.
+  /// Returns an input's current name, following only whole moves. Returns empty if the file is
+  /// deleted.
   Optional<KeyScope> nameAfterMoves(ObjectRef input) {
     return existing(MoveRecord.present(parts.catalog()::query, input));
   }
 
-  /// Returns an input's current name, following both kinds of move: those that take the file's
-  /// whole history, and renames by `mv` and the mount. Such a rename copies only one version to the
-  /// new name, and the output doesn't move with it.
+  /// Returns an input's current name, following both whole moves and renames, or empty if the file
+  /// is deleted. After a rename, the input's output keeps its old name.
   Optional<KeyScope> nameAfterMovesAndRenames(ObjectRef input) {
     ObjectRef last = input;
+    // `present` follows all whole moves. If the version was then renamed, continue with its copy.
     for (Optional<ObjectRef> next = Optional.of(input); next.isPresent(); next = renamed(last)) {
       last = MoveRecord.present(parts.catalog()::query, next.get());
     }

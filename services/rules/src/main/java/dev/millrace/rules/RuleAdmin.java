@@ -36,6 +36,7 @@ import java.util.stream.Stream;
 /// are outputs whose inputs no longer exist. A rule that the caller may not manage is reported as
 /// `NO_SUCH_RECORD`. Thread-safe.
 public final class RuleAdmin {
+  /// The empty value of [#DEFINITIONS_LOCK]. Only that record's revision matters.
   record Addition() {}
 
   /// A single record that acts as an optimistic lock. It is rewritten whenever a rule is added or
@@ -49,6 +50,8 @@ public final class RuleAdmin {
   private final Function<String, Optional<String>> accountIds;
   private final Records records;
   private final RuleViews views;
+
+  /// Serializes this process's updates of each rule.
   private final ContendedUpdates updates = new ContendedUpdates();
 
   /// Creates the handler of the rule operations.
@@ -73,11 +76,17 @@ public final class RuleAdmin {
     handlers.add(
         RuleOperations.GET_RULE,
         (caller, name) -> views.details(caller, find(caller, name).value()));
-    // The flag in `rule.with` says whether the rule is paused.
+    // A rule remembers the ids of its buckets, to detect a new bucket with the same name. Pausing
+    // keeps those ids, and resuming looks them up again.
     handlers.add(
         RuleOperations.PAUSE_RULE,
         (caller, name) ->
-            change(caller, name, "pause-rule", rule -> rule.with(rule.bucketIds(), true), false));
+            change(
+                caller,
+                name,
+                "pause-rule",
+                rule -> rule.with(rule.bucketIds(), /* nowPaused= */ true),
+                /* rescan= */ false));
     handlers.add(
         RuleOperations.RESUME_RULE,
         (caller, name) ->
@@ -85,11 +94,11 @@ public final class RuleAdmin {
                 caller,
                 name,
                 "resume-rule",
-                rule -> rule.with(parts.bucketIds(rule.definition()), false),
-                false));
+                rule -> rule.with(parts.bucketIds(rule.definition()), /* nowPaused= */ false),
+                /* rescan= */ false));
     handlers.add(
         RuleOperations.RETRY_RULE,
-        (caller, name) -> change(caller, name, "retry-rule", rule -> rule, true));
+        (caller, name) -> change(caller, name, "retry-rule", rule -> rule, /* rescan= */ true));
     handlers.add(RuleOperations.EDIT_RULE, this::edit);
     handlers.add(RuleOperations.LIST_ORPHANS, (caller, name) -> orphans(caller, name).list());
     handlers.add(
@@ -102,7 +111,8 @@ public final class RuleAdmin {
   private RuleStatus add(Caller caller, RuleDefinition definition) {
     var definitions = new RuleDefinitions(parts);
     StoredRule rule =
-        definitions.validatedRule(parts.ids().timeOrdered().toString(), caller, definition, false);
+        definitions.validatedRule(
+            parts.ids().timeOrdered().toString(), caller, definition, /* paused= */ false);
     return views.status(
         Records.retrying(() -> {
           List<RecordChange> changes = definitions.changesToAdmit(rule);
@@ -165,17 +175,18 @@ public final class RuleAdmin {
     return new OrphanedOutputs(parts, rule, parts.trackedFiles(rule), parts.action(rule, caller));
   }
 
-  /// Lists the rules that the caller manages in full. Any other rule is listed as a short summary,
-  /// provided that the caller may read a folder that concerns it.
+  /// Lists the rules, or only those that read from or write to the filter's folder. A rule that the
+  /// caller manages is listed with its full status. Any other rule is listed as a short summary,
+  /// provided that the caller may read one of the folders through which it matched.
   private RuleList list(Caller caller, RuleFilter filter) {
     List<RuleStatus> managedRules = new ArrayList<>();
     List<OtherRule> others = new ArrayList<>();
     for (StoredRule rule : parts.rules().toList()) {
       KeyScope input = rule.scope().input();
       KeyScope output = rule.scope().output();
-      // Without a filter, both of the rule's folders concern it. A filter's folder (`bucket/path/`)
-      // concerns the rule if it is inside the input folder or is exactly the output folder.
-      // Otherwise the list is empty, and the rule is left out.
+      // Find the folders through which the rule matches. Without a filter, these are its input and
+      // output folders. With a filter, it is the filter's folder (`bucket/path/`), if that is
+      // inside the input folder or is exactly the output folder. If none match, skip the rule.
       List<KeyScope> folders =
           filter
               .folder()
@@ -225,21 +236,24 @@ public final class RuleAdmin {
             }));
   }
 
+  /// Runs the rule's next step immediately, unless this process is already running one.
   private RuleStatus advance(Caller caller, RuleName name) {
     StoredRule rule = find(caller, name).value();
     runner.advance(rule);
     return views.status(rule);
   }
 
-  /// Removes a rule. Its cursor in the change feed is deleted first, because that stops the rule.
-  /// The rule's own record is deleted last, so that an interrupted removal can be repeated.
+  /// Removes a rule. It is first unsubscribed from the change feeds through which it learns of new
+  /// files, because that stops the rule. The rule's own record is deleted last, so that an
+  /// interrupted removal can be repeated.
   private void remove(Caller caller, RuleName name) {
     StoredRule rule = find(caller, name).value();
     rule.buckets().forEach(bucket -> parts.feed(bucket).unsubscribe(rule.feedSubscriberName()));
     // This leaves the rule as it is, but writes the audit entry and rewrites the progress record.
-    var _ = change(caller, name, "remove-rule", same -> same, false);
+    var _ = change(caller, name, "remove-rule", same -> same, /* rescan= */ false);
     parts.cancelJobs(rule, _ -> true);
 
+    // Delete the records of the files that the rule tracks, and their two indexes, in batches.
     for (Kind<?> kind :
         List.of(TrackedFileStore.BY_COMPANION, TrackedFileStore.BY_STATE, TrackedFileStore.FILES)) {
       records.stream(kind, rule.id() + "/")
@@ -247,6 +261,7 @@ public final class RuleAdmin {
           .gather(Gatherers.windowFixed(RecordChange.COMMAND_CHANGES))
           .forEach(records::change);
     }
+    // Compare the ids, in case the name already belongs to a new rule.
     records
         .get(StoredRule.KIND, rule.name())
         .filter(row -> row.value().id().equals(rule.id()))

@@ -20,11 +20,13 @@ import java.util.List;
 import java.util.Optional;
 
 /// Validates the definitions of automation rules, both individually and against the other rules,
-/// and stores edited definitions. Thread-safe.
+/// and stores edited definitions. A rule processes the files in a folder automatically, either with
+/// a job or with the built-in analysis, whose settings are its *template*. Thread-safe.
 record RuleDefinitions(RuleParts parts) {
   /// The number of rules is limited because each costs about ten catalog reads per second.
   private static final int MAX_RULES = 100;
 
+  /// The limit for a rule's quiet time: how long a file must be unchanged before it is processed.
   private static final Duration MAX_QUIET_TIME = Duration.ofDays(7);
 
   /// Builds a rule from a definition, and fails if it could never work for this owner.
@@ -65,6 +67,7 @@ record RuleDefinitions(RuleParts parts) {
       throw invalid(
           definition, "its query does not read the rule's files: use '{}' as the table name");
     }
+    // A rule that writes one summary of all its files must have the default options (`USUAL`).
     if (rule.summaryName().isPresent() && !options.equals(RuleOptions.USUAL)) {
       throw invalid(
           definition,
@@ -107,10 +110,12 @@ record RuleDefinitions(RuleParts parts) {
     }
   }
 
-  /// Returns the record changes to commit with a new definition. They subscribe the rule to the
-  /// change feeds of its buckets. They fail if another definition is committed first, because the
-  /// check for conflicts would then be out of date. To detect that, every definition rewrites the
-  /// single record `DEFINITIONS_LOCK`, and expects the revision that it had before the check.
+  /// Checks a new definition against the other rules, and returns the record changes to commit with
+  /// it. These changes subscribe the rule to the change feeds of its buckets.
+  ///
+  /// If another definition were committed in between, the check would be out of date. To detect
+  /// that, the changes also rewrite the shared record `DEFINITIONS_LOCK`, and fail unless it still
+  /// has the revision that was read before the check.
   ///
   /// @throws MillraceException if the rule conflicts with other rules
   List<RecordChange> changesToAdmit(StoredRule rule) {
@@ -153,6 +158,8 @@ record RuleDefinitions(RuleParts parts) {
       // tracking the files that the rule no longer selects.
       parts.records().requireFormat(FeatureFormat.MOVES);
     }
+    // For a changed definition, scan the input folder again, and forget what the old definition
+    // left behind: when the next quiet time ends, and whether analysis results were skipped.
     trackedFiles.commit(
         onlyOwnerChanged
             ? progress

@@ -32,6 +32,11 @@ import java.util.stream.Stream;
 /// outcomes in the rule's `TrackedFileStore`, which holds the state of each input file. A job's id
 /// is committed together with its files before the job is submitted, so a process that takes over
 /// submits the same job. Not thread-safe.
+///
+/// @param parts the services that all rules share
+/// @param action what the rule does with its inputs, and which files count as inputs
+/// @param ownership determines which output files belong to which input
+/// @param owner the account on whose behalf the rule runs
 record RuleDispatcher(
     RuleParts parts,
     StoredRule rule,
@@ -55,13 +60,16 @@ record RuleDispatcher(
   void collect() {
     for (RuleProgress.Batch batch : trackedFiles.progress().jobs()) {
       if (batch.submitted()) {
+        // Read the job's state with the owner's permissions, without waiting.
         Optional<JobInfo> job =
             unlessMissing(
                 () -> parts.guard().jobs(owner).await(batch.job(), 0, Duration.ZERO).job());
         // If the job's record no longer exists, its outcome is unknown, so queue its files again.
-        // The argument of `queued` is the file's number of setbacks.
         if (job.isEmpty()) {
-          recordOutcomes(batch.job(), trackedFiles.files(batch.job()), file -> file.queued(0));
+          recordOutcomes(
+              batch.job(),
+              trackedFiles.files(batch.job()),
+              file -> file.queued(/* newSetbacks= */ 0));
         } else if (job.get().state().ended()) {
           collect(job.get());
         }
@@ -95,8 +103,12 @@ record RuleDispatcher(
   }
 
   /// Returns a file's record after its job has failed without blaming any input. Normally the file
-  /// is queued again with one more setback. A file that was alone in its job instead waits for free
-  /// space if the job exceeded a quota, and otherwise fails once it reaches `MAX_SETBACKS`.
+  /// is queued again with one more setback. There are two exceptions for a file that was alone in
+  /// its job:
+  ///
+  /// - If the job exceeded a quota, the file waits for free space. This state can only be stored
+  ///   once the data format `RELEASE_05` is enabled.
+  /// - Otherwise the file fails once it reaches `MAX_SETBACKS`.
   private TrackedFile setBack(TrackedFile file, int filesOfJob, ErrorMessage why) {
     if (filesOfJob == 1
         && Quota.neededSpace(why).isPresent()
@@ -118,15 +130,17 @@ record RuleDispatcher(
             file -> {
               TrackedFile after =
                   file.state() == TrackedFile.State.OUTDATED || !action.isInput(file.input())
-                      ? file.queued(0)
+                      ? file.queued(/* newSetbacks= */ 0)
                       : outcome.apply(file);
               return new TrackedFileStore.Transition(file, withProducer(file, after));
             }));
     trackedFiles.commit(trackedFiles.progress().without(job));
   }
 
-  /// Records which job produced the output. Even a job that failed, or whose input has changed, may
-  /// have written one.
+  /// Returns the record `after` with its *producer*, which is the job that wrote the file's
+  /// existing output. Even a job that failed, or whose input has changed, may have written one. A
+  /// `DONE` record already got its producer in `finished`, and a file that is no longer an input is
+  /// left as it is.
   private TrackedFile withProducer(TrackedFile before, TrackedFile after) {
     return after.state() == TrackedFile.State.DONE || !action.isInput(after.input())
         ? after
@@ -137,6 +151,7 @@ record RuleDispatcher(
   /// previous job left there. The balancer (job scheduler) doesn't remove them if that job had a
   /// different name or owner.
   private TrackedFile finished(TrackedFile file) {
+    // `claim` looks up the producer of the output that exists now. `file` still has the old one.
     TrackedFile claimed = ownership.claim(file.done());
     if (file.producer().isPresent()
         && !file.producer().equals(claimed.producer())
@@ -146,9 +161,10 @@ record RuleDispatcher(
     return claimed;
   }
 
-  /// Requeues the files whose results exceeded a quota but would now fit, and does the same for the
-  /// rule's summary. Returns the quota error of a file or summary that still doesn't fit, if there
-  /// is one. Files with smaller results continue to be processed in the meantime.
+  /// Requeues the files whose results exceeded a quota but would now fit. Likewise, it has the
+  /// rule's summary (a result that covers all inputs) written again if that would now fit. Returns
+  /// the quota error of a file or summary that still doesn't fit, if there is one. Files with
+  /// smaller results continue to be processed in the meantime.
   Optional<ErrorMessage> resumeAfterQuota() {
     List<TrackedFile> waiting =
         trackedFiles.progress().hasFilesWaitingForQuota()
@@ -222,14 +238,16 @@ record RuleDispatcher(
             .filter(plan -> !ownership.wasMovedOut(plan.queued()))
             .forEach(plan -> ownership.delete(plan.queued(), parts.guard().files(owner)));
       }
+      // Update the files that need no job. `queued` is a file's current record, and `planned` is
+      // its next one, or empty if the rule should stop tracking the file.
       trackedFiles.apply(
           plans.stream()
               .filter(plan -> !plan.needsJob())
               .map(plan ->
                   new TrackedFileStore.Transition(Optional.of(plan.queued()), plan.planned()))
               .toList());
-      // Start a separate job for each `Finding`, which puts empty input files in a job of their
-      // own. Otherwise an empty file would share another file's task, and make that file fail too.
+      // Grouping by the planner's `Finding` puts empty input files in a job of their own.
+      // Otherwise an empty file would share another file's task, and make that file fail too.
       plans.stream()
           .filter(Plan::needsJob)
           .collect(Collectors.groupingBy(Plan::finding))
@@ -245,6 +263,8 @@ record RuleDispatcher(
   /// has skipped any file because it is an analysis result.
   private void recordQuietPeriods(List<Plan> plans) {
     RuleProgress before = trackedFiles.progress();
+    // `quietMillis` is the time at which a quiet period ends. `leavesResults` is the current value
+    // of the flag that `withSkippedResults` sets.
     RuleProgress after =
         before
             .withQuiet(
@@ -262,8 +282,8 @@ record RuleDispatcher(
     }
   }
 
-  /// Requeues the files whose quiet period has ended, and records when the next one ends.
-  /// `afterChange` queues any file that isn't in a job.
+  /// Requeues the files whose quiet period has ended, and records when the next one ends. A waiting
+  /// file has the state `INCOMPLETE`, which `afterChange` turns into `QUEUED`.
   private void endQuietPeriods() {
     long now = parts.clock().currentMillis();
     if (trackedFiles.progress().quietMillis().filter(end -> end <= now).isPresent()) {
@@ -320,9 +340,12 @@ record RuleDispatcher(
   /// running. Only after that is it submitted.
   private void start(List<Plan> plans) {
     QuotaCheck.requireWithinQuota(
-        parts.catalog(), rule.definition().outputBucket(), () -> StorageUse.ofVersions(1, 1));
+        parts.catalog(),
+        rule.definition().outputBucket(),
+        () -> StorageUse.ofVersions(/* bytes= */ 1, /* files= */ 1));
     var job = new JobId(parts.ids().timeOrdered());
-    trackedFiles.commit(trackedFiles.progress().with(new RuleProgress.Batch(job, false)));
+    trackedFiles.commit(
+        trackedFiles.progress().with(new RuleProgress.Batch(job, /* submitted= */ false)));
     var transitions =
         plans.stream()
             .map(plan ->
@@ -342,13 +365,14 @@ record RuleDispatcher(
       if (isTransient(e)) {
         throw e;
       }
-      // If no job at all could run, this throws and blocks the rule. Otherwise the files are the
-      // cause, and each gets a setback.
+      // If the rule can't run any job, whatever its files, `requireRunnable` throws and blocks the
+      // rule. Otherwise these files are the cause, and each gets a setback.
       action.requireRunnable();
       recordOutcomes(job, files, file -> setBack(file, files.size(), ErrorMessage.of(e)));
       return;
     }
-    trackedFiles.commit(trackedFiles.progress().with(new RuleProgress.Batch(job, true)));
+    trackedFiles.commit(
+        trackedFiles.progress().with(new RuleProgress.Batch(job, /* submitted= */ true)));
   }
 
   /// Returns whether a failure may be temporary, so that the same job should be submitted again

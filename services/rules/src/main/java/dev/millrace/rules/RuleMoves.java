@@ -26,7 +26,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /// Keeps rules working when files are moved. A rule is an automation that runs a program on the
-/// files in a folder. Its *results* and its *outputs* are the same thing. Thread-safe.
+/// files in an input folder, and writes its outputs ("results" in messages) to an output folder.
+/// Thread-safe.
 ///
 /// If a rule's input or output folder is moved, the rule's definition is updated before the first
 /// file moves. The rule then waits until the last file has moved.
@@ -45,6 +46,9 @@ public final class RuleMoves implements MoveParticipant {
     this.audit = audit;
   }
 
+  /// Describes how a move would affect each rule, for the preview that the user sees. An effect's
+  /// outcome says whether the rule or its results move along (`FOLLOWS`), keep the old name
+  /// (`STAYS`), or will behave differently (`DIFFERS`).
   @Override
   public List<Effect> plan(Move move) {
     List<Effect> effects = new ArrayList<>();
@@ -58,7 +62,8 @@ public final class RuleMoves implements MoveParticipant {
         effects.addAll(effectsOnResults(move, rule));
       }
       // A rule can also depend on stored files other than its inputs: `--with` files, an
-      // environment archive, or a template's script. These references don't follow a move.
+      // environment archive, or a template's script. These references aren't updated by a move, so
+      // the rule can't run afterwards. `newNameOf` is present for anything that moves.
       if (rule.job().stream()
           .flatMap(job -> job.program().settings().with().stream())
           .anyMatch(
@@ -90,12 +95,15 @@ public final class RuleMoves implements MoveParticipant {
     return effects;
   }
 
+  /// Describes what happens to the outputs of a rule whose own folders stay where they are.
   private List<Effect> effectsOnResults(Move move, StoredRule rule) {
     List<Effect> effects = new ArrayList<>();
     var results = new OutputMoves(parts, rule, move);
     RuleScope scope = rule.scope();
+    // Check whether the move may include any of the rule's inputs.
     if (move.sources().stream()
         .anyMatch(it -> it.folder() ? scope.mayRead(it) : scope.selects(it))) {
+      // `stayingFolder` is a folder of outputs that keeps its name although its inputs move.
       String rest =
           results
               .stayingFolder()
@@ -130,6 +138,7 @@ public final class RuleMoves implements MoveParticipant {
     return effects;
   }
 
+  /// Returns the outputs that can be moved together with their inputs, as part of the same move.
   @Override
   public Stream<Renamed> derivedRenames(Move move) {
     return parts
@@ -151,7 +160,8 @@ public final class RuleMoves implements MoveParticipant {
         .flatMap(rule -> new OutputMoves(parts, rule, move).laterMoves());
   }
 
-  /// Whether the rule has outputs that can follow their inputs.
+  /// Whether the rule may have outputs that can follow their inputs. The store's data format must
+  /// support that, the rule must have started work, and its buckets must not have been replaced.
   private boolean hasResults(StoredRule rule) {
     return parts.records().isFormatEnabled(FeatureFormat.MOVES)
         && parts.records().get(RuleProgress.KIND, rule.id()).isPresent()
@@ -172,6 +182,8 @@ public final class RuleMoves implements MoveParticipant {
     return Stream.of(scope.input(), scope.output());
   }
 
+  /// Returns the rule's definition with the new names of its folders. Any pattern that follows the
+  /// input folder is kept, so `in/*.csv` becomes `new/*.csv`.
   private static RuleDefinition moved(Move move, StoredRule rule) {
     RuleDefinition old = rule.definition();
     RuleScope scope = rule.scope();
@@ -208,6 +220,8 @@ public final class RuleMoves implements MoveParticipant {
       if (from.equals(scope.input()) ? KeyPattern.isIn(to.path()) : to.path().isEmpty()) {
         return Optional.of("a rule can’t have the new name as its folder");
       }
+      // A user who doesn't manage the rule can take it along only within the same bucket, and only
+      // to a folder that they can read.
       if (!rule.isManagedBy(move.caller())
           && !(to.bucket().equals(from.bucket())
               && parts.guard().may(move.caller(), Right.READ, to.bucket(), to.path()))) {
@@ -261,6 +275,8 @@ public final class RuleMoves implements MoveParticipant {
         "The rule " + rule.name() + " of " + rule.owner().name() + " " + what + ".");
   }
 
+  /// Runs before the first file moves. It cancels jobs that would write to a subfolder of outputs
+  /// that is being moved, and then updates the rules whose own folders are being moved.
   @Override
   public void begin(Move move) {
     parts
@@ -277,8 +293,9 @@ public final class RuleMoves implements MoveParticipant {
   }
 
   /// Cancels the running jobs whose inputs are being moved, and that would write their outputs into
-  /// a folder that is being moved too. Those outputs would appear under the old folder name, which
-  /// a bucket policy's `Deny` statement no longer protects once the move has finished.
+  /// a folder that is being moved too. Those outputs would appear under the folder's old name. That
+  /// could expose them, because a `Deny` statement that protects the folder in a bucket policy no
+  /// longer covers the old name after the move.
   private void cancelJobsOfMovedOutputs(Move move, StoredRule rule) {
     var names = new OutputNames(rule, parts.trackedFiles(rule));
     RuleScope scope = names.scope();

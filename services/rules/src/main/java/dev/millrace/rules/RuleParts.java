@@ -38,15 +38,16 @@ import java.util.stream.Stream;
 /// The dependencies and common lookups of the classes that run automation rules. A rule runs a
 /// program on the files in a folder, on behalf of its owner.
 ///
-/// @param records a shared instance, because it caches the cluster's storage format version, which
-///   costs a write to determine
+/// @param records reads and writes catalog records. All rules share one instance, because it caches
+///   the cluster's storage format version, which costs a write to determine
 /// @param engine gives access to files and jobs without permission checks
 /// @param guard gives access to files and jobs as a particular caller, with permission checks
 /// @param accounts returns the current caller for an account id, or empty if the account is
 ///   disabled or removed
 /// @param erasing tests whether an erasure (the permanent removal of files and of the results
 ///   derived from them) is in progress
-/// @param mover supplied lazily, because rules are themselves participants in moves
+/// @param mover the service that moves files and folders. It is supplied lazily, because that
+///   service in turn depends on the rules, which take part in each move
 public record RuleParts(
     Catalog catalog,
     Records records,
@@ -74,6 +75,7 @@ public record RuleParts(
     return new DeltaTables(versions(), guard.deltaLogs(), bucket);
   }
 
+  /// Returns the bucket's change feed, which lists the changes to its files in commit order.
   Feed feed(BucketName bucket) {
     return new Feed(catalog, bucket);
   }
@@ -130,13 +132,15 @@ public record RuleParts(
                 BuiltIn.fromNameOrJson(rule.definition().template().orElseThrow())));
   }
 
+  /// Returns the current ids of the rule's input and output buckets. A bucket that is deleted and
+  /// recreated under the same name gets a new id.
   List<Long> bucketIds(RuleDefinition rule) {
     return Stream.of(rule.bucket(), rule.outputBucket())
         .map(name -> catalog.query(new CatalogQuery.GetBucket(name)).id())
         .toList();
   }
 
-  /// Returns the caller that a rule currently acts as.
+  /// Returns the rule's owner, as whom it acts, after checking that the rule may still run.
   ///
   /// @throws MillraceException of kind `USER` if the rule must not run
   Caller owner(StoredRule rule) {
@@ -169,6 +173,7 @@ public record RuleParts(
     require(owner, Right.READ, scope.input());
     require(owner, Right.READ, scope.output());
     require(owner, Right.WRITE, scope.output());
+    // With `prune`, the rule deletes an output when its input is deleted.
     if (options.prune()) {
       require(owner, Right.DELETE, scope.output());
     }

@@ -25,16 +25,23 @@ import java.util.stream.Stream;
 /// Decides what a rule (a folder automation) should do with each of its queued files: run a job,
 /// wait, mark the file as failed, or stop tracking it. It changes nothing. Thread-safe.
 ///
-/// A rule's *quiet time* is how long a file must remain unchanged before it is processed.
-/// *Companions* are other files that a job needs together with the input. In a `TrackedFile`,
-/// `producer` is present if a job has already written an output for the file, and `versionOf` is
-/// present if the record stands for one specific version.
+/// A rule watches an input folder, and runs a job for each new or changed file. It keeps a record
+/// of each file, a [TrackedFile], and planning a file means computing its next record.
+///
+/// A file isn't processed until it has been unchanged for the rule's *quiet time*, because it may
+/// still be growing. It also waits for its *companions*, the other files that its job needs, such
+/// as an index.
+///
+/// @param parts gives access to the catalog, stored files and the clock
+/// @param action what the rule does with an input, such as running a program or an analysis
+/// @param ownership decides whether an input may write to its output path
 record RulePlanner(
     RuleParts parts,
     StoredRule rule,
     TrackedFileStore trackedFiles,
     RuleAction action,
     OutputOwnership ownership) {
+  /// What a queued file turned out to be.
   enum Finding {
     INPUT,
     EMPTY_INPUT,
@@ -55,6 +62,7 @@ record RulePlanner(
   ///   next record is still `QUEUED`, the file needs a job
   /// @param finding what the file turned out to be
   record Plan(TrackedFile queued, Optional<TrackedFile> planned, Finding finding) {
+    /// Returns this plan with a different next record.
     Plan to(TrackedFile other) {
       return new Plan(queued, Optional.of(other), finding);
     }
@@ -69,6 +77,8 @@ record RulePlanner(
   List<Plan> plan(List<TrackedFile> files) {
     Map<String, TrackedFile> fileByOutputName = new HashMap<>();
     List<Plan> plans = new ArrayList<>();
+    // For a rule that runs an SQL query on each file separately, look up which of the files are
+    // data files of a Delta Lake table. Other files get no entry.
     Map<String, DeltaTables.State> deltaStates =
         rule.isQuery() && !rule.summarizes()
             ? parts
@@ -80,6 +90,7 @@ record RulePlanner(
       Optional<TrackedFile> refused = Optional.empty();
       if (plan.planned().isPresent() && plan.needsJob()) {
         TrackedFile file = plan.planned().get();
+        // `winner` is the earlier file that already has this output path, or null if it was free.
         TrackedFile winner =
             fileByOutputName.putIfAbsent(ownership.names().outputPathOf(file), file);
         refused = winner == null ? Optional.empty() : Optional.of(ownership.refused(file, winner));
@@ -99,7 +110,10 @@ record RulePlanner(
       return plan;
     }
     TrackedFile file = plan.planned().orElseThrow();
+    // The producer is the job that wrote the file's output.
     boolean hasOutput = file.producer().isPresent();
+    // An `ABSENT` file isn't part of the table, so it is treated as deleted. But if it has an
+    // output, and the rule may not delete outputs (no `--prune`), the user is told to do that.
     return switch (state) {
       case LIVE -> plan;
       case UNKNOWN -> hasOutput ? plan : plan.to(file.waitingForLog());
@@ -117,7 +131,10 @@ record RulePlanner(
     };
   }
 
+  /// Plans one file, without regard to the other queued files or to Delta logs.
   private Plan plan(TrackedFile file) {
+    // Drop the record if the rule doesn't select the file, if the record doesn't fit the rule's
+    // `--each-version` setting, or if the file is a companion of another input.
     if (!action.isInput(file.input())
         || !matchesVersionMode(file)
         || (action.hasCompanions()
@@ -139,6 +156,8 @@ record RulePlanner(
       if (isSkippedAnalysisResult(file.input().value())) {
         return new Plan(file, Optional.empty(), Finding.RESULT);
       }
+      // With `--each-version`, skip a version that has no output yet and was only an intermediate
+      // state of a file that was still being written.
       if (file.versionOf().isPresent()
           && file.producer().isEmpty()
           && wasSupersededInQuietTime(version)) {
@@ -157,9 +176,11 @@ record RulePlanner(
   }
 
   /// Returns whether a file's record matches the rule's `--each-version` setting, which an edit may
-  /// have changed. With that setting the rule has one record per version, except for a file whose
-  /// key can't be combined with a version id. Otherwise it has one record per file.
+  /// have changed. Without that setting, the rule has one record per file. With it, the rule has
+  /// one record per version, and `versionOf` is present in each.
   private boolean matchesVersionMode(TrackedFile file) {
+    // A per-version record adds a suffix to the key. A key that is too long for the suffix keeps a
+    // per-file record. To detect that case, try to create a record for a dummy version.
     return rule.options().eachVersion()
         ? file.versionOf().isPresent()
             || TrackedFile.of(file.key(), VersionId.NULL).versionOf().isEmpty()
@@ -170,6 +191,7 @@ record RulePlanner(
   /// or until the quiet time has passed for both the file and its companions. It then claims its
   /// output path, and is marked as failed if that path is taken.
   private TrackedFile planVersion(TrackedFile queued, StoredVersion version) {
+    // When the version arrived in this store. For an imported version, that is the import time.
     long storedMillis =
         version.origin().map(ImportOrigin::importedMillis).orElse(version.createdMillis());
     TrackedFile file =
@@ -180,6 +202,7 @@ record RulePlanner(
     if (quietEndMillis(version) > parts.clock().currentMillis()) {
       return file.waitingUntil(quietEndMillis(version));
     }
+    // Find the companions. The record becomes `INCOMPLETE` if one of them is missing.
     TrackedFile planned = action.plan(file, version);
     if (!TrackedFileStore.companionsFitInRecord(planned)) {
       return file.failed("its set has too many files for a rule: run its job manually");
@@ -190,6 +213,7 @@ record RulePlanner(
     if (quietMillis() <= 0) {
       return ownership.claim(planned);
     }
+    // The time at which the last companion's quiet time ends.
     long quiet =
         planned.companions().stream()
             .flatMap(key -> parts.versions().find(scope().current(key)).stream())
@@ -205,6 +229,7 @@ record RulePlanner(
     return Duration.ofSeconds(rule.options().quietSeconds()).toMillis();
   }
 
+  /// Returns when a version's quiet time ends, or 0 if the rule has no quiet time.
   private long quietEndMillis(StoredVersion version) {
     return quietMillis() == 0 ? 0 : version.createdMillis() + quietMillis();
   }
@@ -216,21 +241,27 @@ record RulePlanner(
     return quietMillis() > 0
         && parts
             .versions()
-            .list(KeyScope.of(version.bucket(), version.key()), true, Optional.empty())
+            .list(
+                KeyScope.of(version.bucket(), version.key()),
+                /* allVersions= */ true,
+                /* after= */ Optional.empty())
             .takeWhile(newer -> !newer.version().equals(version.id()))
             .reduce((_, older) -> older)
             .filter(next -> !next.deleteMarker() && next.createdMillis() < quietEndMillis(version))
             .isPresent();
   }
 
-  /// Whether a key is part of an analysis result that the rule should skip. A result counts as an
-  /// input in only two cases:
+  /// Whether a key is an *analysis result* that the rule should skip. Those are the files that
+  /// Millrace writes when it analyses a medical recording. A result counts as an input in only two
+  /// cases:
   ///
   /// - One of the rule's patterns selects it explicitly.
   /// - The rule runs a program rather than an analysis, and the analysed recording is outside the
   ///   rule's input folder. This lets one rule process the results of another.
   private boolean isSkippedAnalysisResult(String key) {
     RuleScope scope = scope();
+    // Don't skip a file that isn't a result, or that the rule's input pattern or one of its include
+    // patterns selects explicitly.
     if (!AnalysisResults.includes(key, this::head)
         || Stream.concat(
                 Stream.of(scope.selection().path(scope.selection().name())),
@@ -238,8 +269,9 @@ record RulePlanner(
             .anyMatch(pattern -> AnalysisResults.isNamed(pattern, key))) {
       return false;
     }
-    // The second case doesn't apply if the result is in an `analyses/` folder below the input
-    // folder, or if the recorded analysis is of a recording in the input folder.
+    // Skip the result if this rule is itself an analysis, or if the recording is inside the input
+    // folder. The latter shows in one of two ways: the result is in an `analyses/` folder below the
+    // input folder, or the catalog's record of the analysis refers to a recording there.
     return action instanceof AnalysisAction
         || ("/" + scope.selection().path(key)).contains("/" + AnalysisResults.FOLDER)
         || new FileAnalyses(parts.catalog())

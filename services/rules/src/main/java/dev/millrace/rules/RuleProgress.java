@@ -30,7 +30,8 @@ import java.util.stream.Stream;
 /// @param software the versions of the scripts and environments that the outputs depend on
 ///   ([RuleAction#codeVersions]), at the start of the last scan
 /// @param programDigest the version of the built-in program that the rule last saw
-/// @param recomputing present while outputs from an earlier program version may remain
+/// @param recomputing how far the rule has got in recomputing the outputs of an earlier program
+///   version. It is absent if no such outputs remain
 /// @param errorInfo the code and details of `problem`, stored from data format 13 on
 record RuleProgress(
     String writer,
@@ -48,16 +49,17 @@ record RuleProgress(
   static final Kind<RuleProgress> KIND =
       new Kind<>("rule-progress", RuleProgress.class, Kind.Access.NONE);
 
+  /// The progress of a new rule, which starts with a full scan of its input folder.
   static final RuleProgress NEW =
       new RuleProgress(
-          "",
+          /* writer= */ "",
           Map.of(),
-          0,
+          /* outcomes= */ 0,
           List.of(),
-          Optional.of(""),
+          /* scanAfter= */ Optional.of(""),
           Optional.empty(),
           Optional.empty(),
-          false,
+          /* leavesResults= */ false,
           Optional.empty(),
           Optional.empty(),
           Optional.empty(),
@@ -70,7 +72,8 @@ record RuleProgress(
               "a node is not responding, so the rule will retry: see 'millrace health'")
           .with(ErrorInfo.REASON, "outage");
 
-  /// The key in `counts` for incomplete files that are waiting for quota, from format 11 on.
+  /// An extra key in `counts`, from data format 11 on, for the files that are waiting for free
+  /// quota. These files are also counted under their state, `INCOMPLETE`.
   private static final String WAITING_FOR_QUOTA = "NO_ROOM";
 
   /// A job to which the rule has assigned files, and whether it has been submitted yet.
@@ -115,6 +118,7 @@ record RuleProgress(
     });
   }
 
+  /// Adds a batch, replacing any earlier one for the same job.
   RuleProgress with(Batch batch) {
     List<Batch> next = Stream.concat(without(batch.job()).jobs.stream(), Stream.of(batch)).toList();
     return edit(it -> it.jobs = next);

@@ -22,8 +22,10 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Gives alerts, retention and erasures access to the catalog records of rules, the automations
-/// that run a program on the files in a folder. Thread-safe.
+/// Lets other services use the catalog records of rules. A rule is an automation that runs a
+/// program on the files in a folder, and works in repeated *steps*. Alerts use this class to find
+/// failing rules, retention uses it to find the files that rules need, and erasure uses it to
+/// remove the traces of erased files. Thread-safe.
 public record RuleRecords(Records records) {
   /// The number of a rule's failed files that get an alert of their own. Any others share one
   /// alert.
@@ -40,8 +42,8 @@ public record RuleRecords(Records records) {
         SummaryWriter.KIND);
   }
 
-  /// A rule that was blocked in its last step. A rule that is only waiting for a node doesn't
-  /// count.
+  /// A rule that couldn't work in its last step because of an error. A paused rule doesn't count,
+  /// and neither does one that is only waiting for an unresponsive node (an *outage*).
   ///
   /// @param outcomes a counter that increases as the rule processes files
   public record BlockedRule(
@@ -79,16 +81,18 @@ public record RuleRecords(Records records) {
         "rule " + rule + " is blocked: " + Text.printable(why, Limits.KEY_BYTES),
         "fix the cause, and the rule will continue automatically while a node is running. To pause it instead, run 'millrace rules pause %s'"
             .formatted(rule),
-        false);
+        /* reminder= */ false);
   }
 
-  /// Returns how much detail about its findings the named rule sends to alert recipients.
+  /// Returns how much detail the named rule includes when it notifies people of a *finding* (an
+  /// abnormality in a medical recording): either only a link, or also what was found.
   public Optional<RuleOperations.FindingDetail> findings(String name) {
     return records.get(StoredRule.KIND, name).flatMap(row -> row.value().options().findings());
   }
 
-  /// Returns the active alerts, by key. They omit a file's error message, which may quote its
-  /// content.
+  /// Returns the texts of the active alerts, by key. The key is `rule/NAME` for a problem with the
+  /// rule itself, `rule/NAME/HASH` for a failed file, and `rule/NAME/more` for any further failed
+  /// files. A file's error message is omitted, because it may quote the file's content.
   public Map<String, String> alerts() {
     Map<String, String> alerts = new TreeMap<>();
     rules()
@@ -102,8 +106,9 @@ public record RuleRecords(Records records) {
   private void addAlerts(StoredRule rule, RuleProgress progress, Map<String, String> alerts) {
     String key = "rule/" + rule.name();
     String hint = ": see 'millrace rules show " + rule.name() + "'";
-    // The rule's own alert says why it is blocked, or else why its summary couldn't be written. If
-    // the summary is a query result (`summaryName`), the alert leaves out the error message.
+    // The rule's own alert says why it is blocked, or else why its summary (an output that covers
+    // all its files) couldn't be written. `summaryName` is present if the summary is the result of
+    // a query. The alert then only says that it is out of date, without the error message.
     Optional<String> problem =
         progress
             .problem()
@@ -146,7 +151,8 @@ public record RuleRecords(Records records) {
     }
   }
 
-  /// Returns the files that are shipped with rules' commands, which must not expire.
+  /// Returns the versions of the extra files that rules' commands need, such as shipped scripts.
+  /// These must not expire.
   public Stream<VersionId> shippedFiles() {
     return rules()
         .flatMap(rule -> rule.job().stream())
@@ -160,21 +166,24 @@ public record RuleRecords(Records records) {
     for (StoredRule rule : rules().filter(it -> it.buckets().contains(bucket)).toList()) {
       Records.retry(() -> {
         var trackedFiles = new TrackedFileStore(records, rule, ids);
-        // Mark the summary as out of date. An erased recording that was moved out of the rule's
-        // folder is no longer tracked, but still has a row in the summary. Also reset the position
-        // of any recomputation, because that could be the name of an erased file.
+        // Always mark the summary as out of date, because it can still have a row for an erased
+        // file that was moved out of the rule's folder and is no longer tracked.
+        //
+        // A rule that is recomputing its outputs or scanning its folder stores its position as a
+        // file name, which could be that of an erased file. Both therefore start again.
         RuleProgress progress =
             trackedFiles
                 .progress()
                 .withSummaryOutdated()
                 .withRecomputing(
                     trackedFiles.progress().recomputing().map(_ -> Recomputation.Cursor.START));
-        // This commit aborts any step in progress. A running scan is restarted, because its stored
-        // position could be the name of an erased file.
+        // This commit aborts any step in progress. `scanAfter` is present while a scan is due.
         trackedFiles.commit(progress.scanAfter().isPresent() ? progress.rescanning() : progress);
+        // Only the rule's input bucket has tracked files.
         if (!rule.definition().bucket().equals(bucket)) {
           return;
         }
+        // Go through all tracked files. A transition to an empty value deletes the file's record.
         trackedFiles.apply(
             trackedFiles
                 .filesAfter("")

@@ -24,6 +24,8 @@ public final class RuleRunner {
   private static final Logger LOG = LoggerFactory.getLogger(RuleRunner.class);
 
   private final RuleParts parts;
+
+  /// The scheduler of background tasks.
   private final Duties duties;
 
   /// Rules that share an output folder take turns, so that each sees the jobs of the others.
@@ -81,8 +83,8 @@ public final class RuleRunner {
   /// problem if nothing does. `trackedFiles` holds the state of each of the rule's input files.
   private void step(StoredRule rule) {
     TrackedFileStore trackedFiles = parts.trackedFiles(rule);
-    // If the rule is edited from now on, the commits of `trackedFiles` will fail. This check
-    // catches an edit made before `trackedFiles` was created.
+    // Stop if the rule has been edited or removed since it was read. A later edit needs no check
+    // here, because it makes the commits of `trackedFiles` fail.
     if (!parts
         .records()
         .get(StoredRule.KIND, rule.name())
@@ -94,9 +96,8 @@ public final class RuleRunner {
     try {
       problem = work(rule, trackedFiles);
     } catch (MillraceException e) {
-      // These errors end only this step: for example, another process has committed first. Any
-      // other error is recorded as the rule's problem. All retryable errors are recorded with the
-      // same message, `OUTAGE`, which says that the rule will retry.
+      // These three errors aren't the rule's problem, and only end this step. For example, another
+      // process may have committed first.
       if (e.code() == ErrorCode.PRECONDITION_FAILED
           || e.code() == ErrorCode.INTERRUPTED
           || e.code() == ErrorCode.BUSY) {
@@ -105,6 +106,8 @@ public final class RuleRunner {
       if (e.code().isOutage()) {
         DutyRun.failed(e);
       }
+      // Any other error becomes the rule's problem. All retryable errors share the message
+      // `OUTAGE`, which says that the rule will retry.
       problem =
           Optional.of(
               e.code().kind() == ErrorCode.Kind.RETRYABLE
@@ -139,17 +142,18 @@ public final class RuleRunner {
     var ownership = new OutputOwnership(parts, rule, trackedFiles, action);
     var dispatcher = new RuleDispatcher(parts, rule, trackedFiles, action, ownership, owner);
     var recomputation = new Recomputation(parts, rule, trackedFiles, action);
-    // Even a paused rule notes that an upgrade has changed its program, queues changed files and
-    // records finished jobs. Only an active rule goes on to queue the outputs of the old program
-    // version for recomputation, and to submit jobs.
+    // Even a paused rule does three things. It notes whether an upgrade has changed its program,
+    // queues changed files, and records finished jobs.
     recomputation.begin();
     new ChangedFileQueuer(parts, rule, trackedFiles, action, ownership, owner).run();
     dispatcher.collect();
     if (rule.paused()) {
       return Optional.empty();
     }
+    // Queue the files whose outputs came from the old program version.
     recomputation.advance();
-    // Neighbours are the other rules that share this rule's output folder.
+    // Submit jobs. If this rule has work to do (`busy`) and shares its output folder with other
+    // rules (`neighbours`), it takes turns with them.
     if (trackedFiles.progress().busy() && !ownership.neighbours().isEmpty()) {
       synchronized (sharedOutputLock) {
         dispatcher.dispatch();

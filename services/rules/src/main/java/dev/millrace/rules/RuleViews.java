@@ -30,8 +30,8 @@ import java.util.function.Predicate;
 /// A rule learns of new files from a bucket's change feed, and then tracks a state for each one.
 /// Besides `QUEUED`, `RUNNING`, `DONE` and `FAILED`, a file can be `INCOMPLETE` (it must wait, for
 /// example for a companion file or for quota) or `OUTDATED` (it changed while its job was running).
-/// The status counts as waiting both the `QUEUED` and `INCOMPLETE` files, and the inputs in the
-/// feed that the rule hasn't read yet.
+/// The number of waiting files in a rule's status is the sum of the `QUEUED` files, the
+/// `INCOMPLETE` files, and the inputs in the feed that the rule hasn't read yet.
 record RuleViews(RuleParts parts) {
   RuleStatus status(StoredRule rule) {
     // Read the change feed before the rule's progress. A change that the rule is processing right
@@ -43,8 +43,10 @@ record RuleViews(RuleParts parts) {
     var summaryWriter = new SummaryWriter(parts, rule);
     RuleScope scope = rule.scope();
     Optional<ErrorMessage> problem = progress.error().or(() -> summaryWriter.quotaError(progress));
-    // A user error in this block, such as a missing permission, means that the rule is blocked.
-    // Otherwise the rule is also behind if its scripts or its built-in program have changed.
+    // Load the rule's action. A user error here, such as a missing permission, means that the rule
+    // is blocked. If the action loads, it decides which files are inputs. The rule is then also
+    // behind if its scripts have changed since its last scan (`software`), or if a new version of
+    // its built-in program requires results to be recomputed.
     Predicate<ObjectKey> isInput = scope::selects;
     try {
       RuleAction action = parts.action(rule, parts.owner(rule));
@@ -67,7 +69,8 @@ record RuleViews(RuleParts parts) {
                       "store: it was restored from a backup, and is paused: run 'millrace backup resume'")
                   .with(ErrorInfo.REASON, "store-paused"));
     }
-    // A file that may still be growing waits for a quiet period. This is when the first one ends.
+    // A file that may still be growing isn't processed until a *quiet period* has passed. This is
+    // the earliest time at which any file's quiet period ends.
     Optional<Long> quietEndMillis =
         progress.count(State.INCOMPLETE) > 0 ? progress.quietMillis() : Optional.empty();
     // The rule counts as working if it is waiting for a move in its folders or for quota, or has
@@ -99,6 +102,8 @@ record RuleViews(RuleParts parts) {
         displayedError.flatMap(ErrorMessage::info));
   }
 
+  /// Returns a remark to show with the rule's status. `leavesResults` is true if the rule has
+  /// skipped an analysis result that it found among its input files.
   private static Optional<String> note(RuleProgress progress, boolean moving) {
     if (progress.recomputing().isPresent()) {
       return Optional.of("it is recomputing the results of an earlier version of Millrace");
@@ -127,7 +132,9 @@ record RuleViews(RuleParts parts) {
   }
 
   /// Whether a bucket's change feed may have unread changes that concern the rule. Only one page is
-  /// examined, so this is also true if entries were dropped unread or more pages follow.
+  /// examined, so this is also true if entries were dropped unread or more pages follow. A change
+  /// concerns the rule if it affects an input or an output, or is a commit to a Delta Lake table
+  /// that overlaps the input folder.
   private boolean isBehind(StoredRule rule, BucketName bucket) {
     Feed.Batch unread = unreadChanges(rule, bucket);
     RuleScope scope = rule.scope();
@@ -159,8 +166,8 @@ record RuleViews(RuleParts parts) {
     };
   }
 
-  /// Returns a rule's details. File names are omitted if the caller may no longer read the input
-  /// folder.
+  /// Returns a rule's details. The lists of failed and incomplete files are empty if the caller may
+  /// no longer read the input folder.
   RuleDetails details(Caller caller, StoredRule rule) {
     TrackedFileStore trackedFiles = parts.trackedFiles(rule);
     KeyScope input = rule.scope().input();

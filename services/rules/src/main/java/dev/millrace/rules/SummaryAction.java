@@ -35,7 +35,8 @@ import java.util.stream.Collectors;
 /// stores the result as a single *summary* file. Individual files have no job or output. A file is
 /// done as soon as the rule has seen it, and [SummaryWriter] calls [#write] after each change.
 ///
-/// @param each the action that would run the same query on each file
+/// @param each the action that would run the same query on each file. It supplies the rule's
+///   folders (`scope`), its program (`pattern`) and the shared services (`parts`)
 record SummaryAction(EachAction each) implements RuleAction {
   /// One more file than a query accepts, so that the job rejects a list that is too long instead of
   /// summarising only part of it.
@@ -93,14 +94,15 @@ record SummaryAction(EachAction each) implements RuleAction {
     return each.codeVersions();
   }
 
+  /// Marks the file as done at once, with no related files and no output of its own.
   @Override
   public TrackedFile plan(TrackedFile file, StoredVersion current) {
-    return file.withPlan(List.of(), "").done();
+    return file.withPlan(/* newCompanions= */ List.of(), /* newOutput= */ "").done();
   }
 
   /// Does nothing, because this action has no jobs for individual files. It can only be called for
-  /// a job that is left over from the rule's previous program. That job is then not found, and its
-  /// files are requeued.
+  /// a job that was planned before the rule was changed to a summary. Since nothing is submitted,
+  /// the caller then finds no such job, and requeues its files.
   @Override
   public void submit(JobId id, List<TrackedFile> files) {}
 
@@ -142,12 +144,14 @@ record SummaryAction(EachAction each) implements RuleAction {
             .limit(MAX_FILES)
             .map(file -> new ObjectRef(scope.bucket(), file.input(), file.version()))
             .toList();
-    // A list that was cut off at the limit isn't filtered, so that it stays too long for the job.
+    // If the list was cut off at `MAX_FILES`, the job must reject it. Filtering could shorten it
+    // enough to be accepted, and the summary would then silently miss files.
     List<ObjectRef> inputs = files.size() < MAX_FILES ? withoutRemoved(files) : files;
     if (inputs.isEmpty() && existingSummary.isPresent()) {
       throw invalid("the rule has no files left: delete the summary, or store a file");
     }
     Program program = each.pattern().program();
+    // Whether another version of the program computed the existing summary.
     boolean outdated =
         new ProgramVersions(each.parts())
             .isOutdated(rule, existingSummary.flatMap(it -> it.stored().producer()));
@@ -161,18 +165,22 @@ record SummaryAction(EachAction each) implements RuleAction {
           new JobRequest(
               program,
               inputs,
-              inputs.stream().map(it -> "mr://" + it.bucket() + "/" + it.key()).toList(),
+              /* labels= */ inputs.stream()
+                  .map(it -> "mr://" + it.bucket() + "/" + it.key())
+                  .toList(),
               Optional.of(output.bucket()),
               Optional.of(output.key()),
               each.options(),
               JobRequest.Reuse.ALLOWED,
-              List.of()));
+              /* prefixes= */ List.of()));
     }
   }
 
-  /// Drops the data files that have been removed from their Delta table. If a table's transaction
-  /// log is among the inputs, the query applies the log itself. Only the other tables are checked
-  /// here.
+  /// Drops the data files that are no longer part of their Delta Lake table. Such a table is a
+  /// folder of data files, with a transaction log that says which of them are current.
+  ///
+  /// If a table's log is among the inputs, the query applies the log itself, so all of that table's
+  /// files are kept. Only the other tables are checked here.
   private List<ObjectRef> withoutRemoved(List<ObjectRef> files) {
     List<String> keys = files.stream().map(file -> file.key().value()).toList();
     Set<String> tablesWithLogs =
@@ -180,6 +188,7 @@ record SummaryAction(EachAction each) implements RuleAction {
             .flatMap(key -> DeltaNames.tableOfLogFile(key).stream())
             .collect(Collectors.toSet());
     DeltaTables tables = each.parts().deltaTables(each.scope().bucket());
+    // Look up only the keys outside `tablesWithLogs`. A key without a state counts as `LIVE`.
     Map<String, DeltaTables.State> states =
         tables.states(
             keys.stream()
@@ -191,8 +200,8 @@ record SummaryAction(EachAction each) implements RuleAction {
           String key = file.key().value();
           DeltaTables.State state = states.getOrDefault(key, DeltaTables.State.LIVE);
           return switch (state) {
-            // `each.isInput` rejects a table's internal files, but the query needs them if it is
-            // to apply that table's log.
+            // `each.isInput` rejects a table's internal files, such as its log. Keep those anyway
+            // for the tables whose logs the query applies.
             case LIVE ->
                 each.isInput(file.key()) || tablesWithLogs.stream().anyMatch(key::startsWith);
             case ABSENT -> false;
@@ -204,12 +213,13 @@ record SummaryAction(EachAction each) implements RuleAction {
   }
 
   /// Runs the summary's job and waits for it. The job is cancelled if the rule is changed or
-  /// removed, or if an erasure begins.
+  /// removed, or if an erasure (the permanent removal of files and their derived results) begins.
   private void run(StoredRule rule, JobRequest request) {
     Jobs jobs = each.parts().guard().jobs(each.owner());
     var progress = jobs.submit(request);
     JobInfo job = progress.job();
     while (!job.state().ended()) {
+      // Cancel if the stored rule no longer equals `rule`, or if an erasure is in progress.
       if (!each.parts()
               .records()
               .get(StoredRule.KIND, rule.name())
@@ -224,12 +234,13 @@ record SummaryAction(EachAction each) implements RuleAction {
     }
     if (job.state() != JobState.SUCCEEDED) {
       ObjectRef output = ObjectRef.current(job.spec().outputBucket(), job.spec().outputKey());
+      // The job may not overwrite a file that was stored after its `cutoff`, a sequence number in
+      // the catalog's order of commits.
       long cutoff =
           job.spec().options().overwrite().flatMap(Overwrite::cutoff).orElse(Long.MAX_VALUE);
       if (each.parts().versions().find(output).filter(it -> it.sequence() > cutoff).isPresent()) {
-        // Another file was stored under the summary's name after the job's cutoff, the catalog
-        // position from which changes count as conflicts. The next attempt will find out whether
-        // that file is a summary or a user's own file.
+        // Such a file has been stored under the summary's name. The next attempt will find out
+        // whether it is a summary or a user's own file.
         throw new MillraceException(
             ErrorCode.UNAVAILABLE, "rule: its summary has changed: try again");
       }

@@ -35,7 +35,10 @@ import java.util.function.Predicate;
 
 /// Keeps the summary files of a rule (a folder automation) up to date. For an analysis rule these
 /// are `cohort.csv`, a table of all recordings, and `report.json`, both stored next to the results.
-/// For a [SummaryAction] it is that action's result. Thread-safe.
+/// For a [SummaryAction], which runs one query over all of the rule's files, the summary file is
+/// the query's result. Thread-safe.
+///
+/// @param parts the services that all rules share
 record SummaryWriter(RuleParts parts, StoredRule rule) {
   /// The record of the last attempt to write the summary files.
   ///
@@ -68,8 +71,8 @@ record SummaryWriter(RuleParts parts, StoredRule rule) {
     return rule.summarizes() && lastWritten().outcomes() != progress.outcomes();
   }
 
-  /// Returns the quota error that prevented the summary from being written, if the last attempt is
-  /// still current. The prefix "NAME is out of date: " is removed from the message.
+  /// Returns the error of the last attempt to write the summary, if it was a quota error and no new
+  /// attempt is due. The prefix "NAME is out of date: ", which `writeNow` adds, is removed.
   Optional<ErrorMessage> quotaError(RuleProgress progress) {
     return !rule.summarizes() || isDue(progress)
         ? Optional.empty()
@@ -79,7 +82,8 @@ record SummaryWriter(RuleParts parts, StoredRule rule) {
             .filter(why -> Quota.neededSpace(why).isPresent());
   }
 
-  /// Writes the summary files if they are out of date and the rule has no queued files.
+  /// Writes the summary files if they are out of date, unless the rule has a problem or is still
+  /// scanning or processing files.
   void writeIfDue() {
     TrackedFileStore trackedFiles = parts.trackedFiles(rule);
     RuleProgress progress = trackedFiles.progress();
@@ -98,9 +102,12 @@ record SummaryWriter(RuleParts parts, StoredRule rule) {
       switch (current) {
         case AnalysisAction action -> write(trackedFiles, action);
         case SummaryAction action -> action.write(rule, trackedFiles);
+        // This action writes one output per input file, and has no summary.
         case EachAction _ -> {}
       }
     } catch (MillraceException e) {
+      // After a temporary failure, or one with an unknown outcome, record nothing, so that the
+      // summary stays due. Any other failure is recorded as the result of this attempt.
       if (e.code().kind() == ErrorCode.Kind.RETRYABLE || Catalog.mayHaveExecuted(e)) {
         throw e;
       }
@@ -137,9 +144,10 @@ record SummaryWriter(RuleParts parts, StoredRule rule) {
     var table = new CohortTable();
     var sum = new Totals.Sum();
     trackedFiles.filesAfter("").forEach(file -> add(file, action, table, sum));
-    moved.forEach(one -> add(one.output(), one.recording(), false, action, table, sum));
-    // If the outcome counter has changed or an erasure is in progress, the table may include an
-    // erased file. Leave the summary to the next run in that case.
+    moved.forEach(
+        one -> add(one.output(), one.recording(), /* outdated= */ false, action, table, sum));
+    // Store the files only if the outcome counter is unchanged and no erasure is in progress.
+    // Otherwise the table may include an erased recording, so leave the summary to the next run.
     if (parts.trackedFiles(rule).progress().outcomes() == outcomes
         && !parts.erasing().getAsBoolean()) {
       put(action.owner(), CohortTable.FILE, table.toCsv(), CohortTable::isCohortTable);
@@ -154,9 +162,11 @@ record SummaryWriter(RuleParts parts, StoredRule rule) {
   }
 
   /// Adds a row for a recording that is done or has failed. A recording that has changed, and is
-  /// waiting until it stops growing (`quietMillis`), keeps its earlier result, marked as outdated.
+  /// waiting until it stops growing (`quietMillis`), is added too if a job (its `producer`) has
+  /// analysed it before. That earlier result is marked as outdated.
   private static void add(
       TrackedFile file, AnalysisAction action, CohortTable table, Totals.Sum sum) {
+    // Name the row after the result's path, or after the input if that path isn't known yet.
     String name = file.output().isEmpty() ? action.scope().path(file.key()) : file.output();
     KeyScope recording = KeyScope.of(action.scope().bucket(), file.input());
     if (file.state() == TrackedFile.State.FAILED) {
@@ -165,7 +175,13 @@ record SummaryWriter(RuleParts parts, StoredRule rule) {
           table, name, recording, Summaries.failed(KeyPaths.name(recording.path()), file.reason()));
     } else if (file.state() == TrackedFile.State.DONE
         || (file.quietMillis().isPresent() && file.producer().isPresent())) {
-      add(name, recording, file.state() != TrackedFile.State.DONE, action, table, sum);
+      add(
+          name,
+          recording,
+          /* outdated= */ file.state() != TrackedFile.State.DONE,
+          action,
+          table,
+          sum);
     }
   }
 
@@ -194,6 +210,7 @@ record SummaryWriter(RuleParts parts, StoredRule rule) {
         summary);
   }
 
+  /// Whether a file begins like a `report.json` that Millrace wrote.
   private static boolean isReport(Source file) {
     return AnalysisResults.includes(
         Report.FILE, _ -> new String(file.bytes(0, AnalysisResults.HEAD_BYTES), UTF_8));

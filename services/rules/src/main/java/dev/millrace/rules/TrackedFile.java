@@ -39,13 +39,15 @@ import java.util.function.Consumer;
 ///   it is known
 /// @param job the job that is processing the file or last did so; cleared when the file is queued
 /// @param reason why the file is `INCOMPLETE` or `FAILED`
-/// @param setbacks how many of its jobs have failed without identifying an input as the cause
+/// @param setbacks how many of its jobs have failed without identifying an input as the cause. It
+///   limits how often the file is retried
 /// @param version the version that the rule last saw, used to detect moves
 /// @param versionOf the file's real key, if each version has its own output
 /// @param producer the job that produced the output
 /// @param quietMillis the end of the quiet time that the file is waiting for
 /// @param seenMillis when `version` was stored, or was moved to this name. If that version no
-///   longer exists, this time shows whether a move happened before or after the rule saw it
+///   longer exists, a move's time is compared with this to tell whether the move came before or
+///   after the rule saw the version
 /// @param errorInfo the code and details of `reason`, stored from data format 13 on
 record TrackedFile(
     ObjectKey key,
@@ -61,6 +63,7 @@ record TrackedFile(
     Optional<Long> quietMillis,
     Optional<Long> seenMillis,
     Optional<ErrorInfo> errorInfo) {
+  /// The length to which a failure's reason is truncated.
   private static final int REASON_CHARACTERS = 1000;
 
   enum State {
@@ -73,7 +76,7 @@ record TrackedFile(
   }
 
   static TrackedFile of(ObjectKey key) {
-    return of(key, Optional.empty(), Optional.empty());
+    return of(key, /* version= */ Optional.empty(), /* versionOf= */ Optional.empty());
   }
 
   /// Creates the record for one version of a file, with the version's timestamp added to the key.
@@ -93,20 +96,21 @@ record TrackedFile(
     return new TrackedFile(
         key,
         State.QUEUED,
-        List.of(),
-        "",
-        Optional.empty(),
-        "",
-        0,
+        /* companions= */ List.of(),
+        /* output= */ "",
+        /* job= */ Optional.empty(),
+        /* reason= */ "",
+        /* setbacks= */ 0,
         version,
         versionOf,
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty());
+        /* producer= */ Optional.empty(),
+        /* quietMillis= */ Optional.empty(),
+        /* seenMillis= */ Optional.empty(),
+        /* errorInfo= */ Optional.empty());
   }
 
-  /// Returns this input as if the rule had never seen it.
+  /// Returns a new, queued record for this input, as if the rule had never seen it. `version` is
+  /// kept only if the record stands for one specific version.
   TrackedFile reset() {
     return of(key, versionOf.flatMap(_ -> version), versionOf);
   }
@@ -135,7 +139,7 @@ record TrackedFile(
 
   /// Returns the record after a change to the file, to one of its companions or to its output.
   TrackedFile afterChange() {
-    return inJob() ? to(State.OUTDATED, job, "", setbacks) : queued(0);
+    return inJob() ? to(State.OUTDATED, job, "", setbacks) : queued(/* newSetbacks= */ 0);
   }
 
   TrackedFile queued(int newSetbacks) {
@@ -165,12 +169,13 @@ record TrackedFile(
         State.INCOMPLETE, job, "it is waiting for " + KeyPaths.name(missing.value()), setbacks);
   }
 
-  /// Returns this record for a Delta table's data file that has to wait until the table's log shows
-  /// whether the file is part of the table.
+  /// Makes a data file in a Delta Lake table's folder wait until the table's transaction log shows
+  /// whether the file is part of the table. The reason is a fixed message that says so.
   TrackedFile waitingForLog() {
     return to(State.INCOMPLETE, job, DeltaTables.State.UNKNOWN.refusal(), setbacks);
   }
 
+  /// Whether the record is already in the state that [#waitingForLog] produces.
   boolean waitsForLog() {
     return equals(waitingForLog());
   }
@@ -205,6 +210,8 @@ record TrackedFile(
     return failed(why.text()).edit(it -> it.errorInfo = why.info());
   }
 
+  /// Returns a copy in the state `next`, with `why` as its reason ("" for none). The error details
+  /// and the quiet time are cleared.
   private TrackedFile to(State next, Optional<JobId> nextJob, String why, int nextSetbacks) {
     return edit(it -> {
       it.state = next;
@@ -235,6 +242,7 @@ record TrackedFile(
         it.errorInfo);
   }
 
+  /// A mutable copy of the fields that [#edit] can change, initialized from this record.
   private final class Builder {
     State state = state();
     List<ObjectKey> companions = companions();

@@ -24,21 +24,24 @@ import java.util.stream.Stream;
 ///
 /// A commit fails with `PRECONDITION_FAILED` if another instance of this class has committed to the
 /// same rule since this one was opened. Any number of processes may therefore work on a rule at
-/// once, and none acts on an outdated view. Several threads may read, but only one may commit.
+/// once, and none acts on an outdated view. This works because every commit also replaces the
+/// rule's progress record, on the condition that its revision is unchanged. Within one instance,
+/// several threads may read, but only one may commit.
 final class TrackedFileStore {
   /// An index entry that points from a companion to the file that needs it.
   record Dependent(ObjectKey key) {}
 
-  /// The key is `RULE/KEY`.
+  /// The record of each tracked file. Its key is `RULE/KEY`: the rule's id, and the file's key.
   static final Kind<TrackedFile> FILES =
       new Kind<>("rule-file", TrackedFile.class, Kind.Access.NONE);
 
-  /// A copy of each file record that isn't done. The key is `RULE/JOB/KEY` while a job is
-  /// processing the file, and `RULE/STATE/KEY` otherwise.
+  /// An index by state, which holds a copy of each file record whose state isn't `DONE`. The key is
+  /// `RULE/JOB/KEY` while a job is processing the file, and `RULE/STATE/KEY` otherwise.
   static final Kind<TrackedFile> BY_STATE =
       new Kind<>("rule-file-by-state", TrackedFile.class, Kind.Access.NONE);
 
-  /// The key is `RULE/DIGEST OF THE COMPANION'S KEY/KEY`.
+  /// An index by companion. The key is `RULE/DIGEST/KEY`, where `DIGEST` is the SHA-256 of the
+  /// companion's key, and `KEY` is the file that needs the companion.
   static final Kind<Dependent> BY_COMPANION =
       new Kind<>("rule-file-by-companion", Dependent.class, Kind.Access.NONE);
 
@@ -59,6 +62,7 @@ final class TrackedFileStore {
   /// The rule's id, which is `RULE` in the keys above.
   private final String id;
 
+  /// Is written into the progress record, to tell this instance's commits from those of others.
   private final String instanceId;
 
   /// The rule's progress record, as this instance last read it.
@@ -99,7 +103,7 @@ final class TrackedFileStore {
         .map(Row::value);
   }
 
-  /// The files after a key, in the order of a listing.
+  /// Returns the files after a key, in key order. An empty key gives all files.
   Stream<TrackedFile> filesAfter(String key) {
     return Page.<Row<TrackedFile>>stream(last ->
             records.list(
@@ -127,7 +131,11 @@ final class TrackedFileStore {
     return progress().count(TrackedFile.State.QUEUED) == 0
         ? Optional.empty()
         : records
-            .list(BY_STATE, statePrefix(id, TrackedFile.State.QUEUED), Optional.empty(), 1)
+            .list(
+                BY_STATE,
+                statePrefix(id, TrackedFile.State.QUEUED),
+                /* after= */ Optional.empty(),
+                /* limit= */ 1)
             .entries()
             .stream()
             .map(Row::value)
@@ -139,8 +147,8 @@ final class TrackedFileStore {
     return records.stream(BY_COMPANION, companionPrefix(companion)).map(it -> it.value().key());
   }
 
-  /// Applies transitions, using as many commands as needed. Each file's record changes atomically
-  /// with the counts.
+  /// Applies transitions, using as many catalog commands as needed. Each file's record changes
+  /// atomically with the progress record's counts of files in each state.
   void apply(List<Transition> transitions) {
     List<RecordChange> changes = new ArrayList<>();
     RuleProgress next = progress();
@@ -150,6 +158,8 @@ final class TrackedFileStore {
         continue;
       }
       List<RecordChange> transitionChanges = changes(transition);
+      // Commit what has been collected if this transition might not fit into the same command,
+      // which also needs space for the progress record.
       if (changes.size() + transitionChanges.size() >= RecordChange.COMMAND_CHANGES
           || bytes > RecordChange.COMMAND_BYTES / 2) {
         commit(next, changes);
@@ -167,8 +177,8 @@ final class TrackedFileStore {
     }
   }
 
-  /// Returns the record changes for a transition. The catalog applies changes in order, so a record
-  /// that is deleted and then put remains.
+  /// Returns the record changes for a transition: it deletes all old index entries, and then puts
+  /// the new ones. The catalog applies changes in order, so an entry that is in both sets remains.
   private List<RecordChange> changes(Transition transition) {
     List<RecordChange> changes = new ArrayList<>();
     transition

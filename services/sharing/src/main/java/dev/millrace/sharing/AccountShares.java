@@ -56,6 +56,7 @@ public final class AccountShares {
     this.findAccount = findAccount;
   }
 
+  /// Registers the API operations for sharing, and for listing colleagues and received shares.
   public void addTo(Handlers handlers) {
     handlers.add(LinkOperations.SHARE_WITH, this::share);
     handlers.add(LinkOperations.LIST_COLLEAGUES, this::colleagues);
@@ -67,7 +68,7 @@ public final class AccountShares {
                     .map(row -> links.view(caller, row))
                     .filter(link -> link.state() == LinkOperations.State.ACTIVE)
                     .toList(),
-                Optional.empty()));
+                /* next= */ Optional.empty()));
   }
 
   /// Returns the permissions that an account has through folders shared with it.
@@ -82,6 +83,9 @@ public final class AccountShares {
   /// Returns the individual files that a caller can read only through shares. The result is empty
   /// if the caller uses a restricted token or access key, which is one that has a `limit` or a
   /// `policy`.
+  ///
+  /// @param denials checks the `Deny` statements of policies. A file that one of them may forbid is
+  ///   left out
   public List<FindOperations.Match> sharedSingleFiles(Caller caller, DenyCheck denials) {
     if (caller.limit().isPresent() || caller.policy().isPresent()) {
       return List.of();
@@ -136,10 +140,13 @@ public final class AccountShares {
                     .collect(Collectors.joining(", or "))));
   }
 
+  /// Returns the words of a name in sorted order, in lower case and without accents.
   private static List<String> words(String name) {
     return Stream.of(NameQuery.fold(name).strip().split("[ ,-]+")).sorted().toList();
   }
 
+  /// Lists the other accounts that the caller could share `scope` with. Only a caller who may share
+  /// and read `scope` gets to see them.
   private LinkOperations.Colleagues colleagues(Caller caller, KeyScope scope) {
     links.requireRights(caller, scope, Set.of(Right.READ));
     return new LinkOperations.Colleagues(
@@ -159,11 +166,14 @@ public final class AccountShares {
         .toList();
   }
 
+  /// Shares a file or folder with an account. If the caller has already shared the same path with
+  /// that account, the new share replaces the old one.
   private Link share(Caller caller, LinkOperations.ShareWith request) {
     var scope = new KeyScope(request.bucket(), request.path());
     Set<Right> rights = EnumSet.of(Right.READ);
     rights.addAll(request.rights());
     links.requireRights(caller, scope, rights);
+    // A recipient may never share the files further, and may only read a single shared file.
     if (rights.contains(Right.SHARE) || (rights.size() > 1 && !scope.folder())) {
       throw MillraceException.invalid(
           "permissions: a share can't grant these: use read, or for a folder, also write and delete");
@@ -199,12 +209,12 @@ public final class AccountShares {
             new LinkOperations.CreateLink(
                 request.bucket(),
                 request.path(),
-                Optional.empty(),
-                Optional.of(0L),
-                Optional.empty(),
-                Optional.empty()),
+                /* version= */ Optional.empty(),
+                /* lifeMillis= */ Optional.of(0L),
+                /* limit= */ Optional.empty(),
+                /* password= */ Optional.empty()),
             Optional.of(new StoredLink.Recipient(recipient.id(), recipient.name(), rights)),
-            Optional.empty());
+            /* uploads= */ Optional.empty());
     links
         .parts()
         .audit()

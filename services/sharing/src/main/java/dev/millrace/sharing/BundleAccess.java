@@ -36,14 +36,15 @@ final class BundleAccess implements PublicLinks.OpenLink {
   /// real folder contains other files.
   private final Set<String> parents = new HashSet<>(Set.of(""));
 
-  /// An arbitrary member, used for the expiry, download limit and download count, which are the
-  /// same for all members.
+  /// An arbitrary member, used for what all members have in common, such as the expiry, download
+  /// limit and download count.
   private final LinkAccess anyMember;
 
   BundleAccess(List<LinkAccess> all) {
     anyMember = all.stream().findFirst().orElseThrow(LinkErrors::unknownLink);
     Map<String, Integer> numbers = new HashMap<>();
-    // Collect all virtual folders first, so that no member can take one of their paths.
+    // Collect all virtual folders first, so that no member can take one of their paths. A member's
+    // `name()` is its path in the bundle, without a trailing `/`.
     for (LinkAccess member : all) {
       for (String folder = KeyPaths.parent(member.about().name() + "/");
           !folder.isEmpty();
@@ -66,7 +67,12 @@ final class BundleAccess implements PublicLinks.OpenLink {
   public About about() {
     About one = anyMember.about();
     return new About(
-        one.sharedBy(), "Shared files", true, one.expiresMillis(), one.limit(), one.downloads());
+        one.sharedBy(),
+        "Shared files",
+        /* folder= */ true,
+        one.expiresMillis(),
+        one.limit(),
+        one.downloads());
   }
 
   @Override
@@ -79,6 +85,7 @@ final class BundleAccess implements PublicLinks.OpenLink {
     return member(path).preview(pathWithinMember(path));
   }
 
+  /// Returns a token that is accepted instead of the link's password for a few hours.
   @Override
   public String pass() {
     return anyMember.pass();
@@ -94,6 +101,8 @@ final class BundleAccess implements PublicLinks.OpenLink {
     return withPrefix(memberPath(path), member(path).stat(pathWithinMember(path)));
   }
 
+  /// Lists one page of a folder. A virtual folder's entries are derived from the members' paths.
+  /// Any other folder belongs to a member, which lists it itself.
   @Override
   public Listing list(String path, Optional<String> after) {
     if (parents.contains(path)) {
@@ -130,6 +139,7 @@ final class BundleAccess implements PublicLinks.OpenLink {
 
   @Override
   public void zip(String path, Consumer<Consumer<OutputStream>> sender) {
+    // A virtual folder's archive has one part for each member in it, named relative to the folder.
     if (parents.contains(path)) {
       anyMember.zip(
           usableMembers(path, "")
@@ -141,8 +151,10 @@ final class BundleAccess implements PublicLinks.OpenLink {
     }
   }
 
+  /// Returns the paths of the members under `folder` that sort after `after`, leaving out those
+  /// whose links no longer work.
   private Stream<String> usableMembers(String folder, String after) {
-    return members.tailMap(after, false).entrySet().stream()
+    return members.tailMap(after, /* inclusive= */ false).entrySet().stream()
         .filter(it -> it.getKey().startsWith(folder) && it.getValue().isUsable())
         .map(Map.Entry::getKey);
   }
@@ -153,7 +165,8 @@ final class BundleAccess implements PublicLinks.OpenLink {
         .orElseThrow(LinkErrors::noFile);
   }
 
-  /// The entry directly in `folder` that is or contains `path`.
+  /// The entry directly in `folder` that is or contains `path`. For example, the folder `a/` and
+  /// the path `a/b/c.txt` give `a/b/`.
   private static String child(String folder, String path) {
     int slash = path.indexOf('/', folder.length());
     return slash < 0 ? path : path.substring(0, slash + 1);
@@ -161,6 +174,7 @@ final class BundleAccess implements PublicLinks.OpenLink {
 
   /// Returns the path of the member folder that contains `path`, or `path` itself if there is none.
   private String memberPath(String path) {
+    // Members aren't nested, so only the last one that doesn't sort after `path` can contain it.
     String name = members.floorKey(path);
     return name != null && name.endsWith("/") && path.startsWith(name) ? name : path;
   }

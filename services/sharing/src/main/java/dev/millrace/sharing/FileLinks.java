@@ -36,10 +36,11 @@ import java.util.stream.Stream;
 /// Stores share links, finds them by file or folder, and updates them when their files are moved,
 /// deleted, restored or erased. It doesn't check permissions. Thread-safe.
 ///
-/// A link points either to a pinned version, or to a name, in which case it serves whatever is
-/// stored under that name. A link to a name is *suspended* when its files are deleted, so that it
-/// doesn't serve other files that are later stored there. Its `suspendedOver` field then holds a
-/// digest of the files that it served.
+/// A link points either to one fixed (*pinned*) version of a file, or to a *name*, which is the
+/// path of a file or folder (a [KeyScope]). A link to a name serves whatever is stored there. It is
+/// *suspended* when its files are deleted, so that it doesn't serve other files that are later
+/// stored under that name. Its `suspendedOver` field then holds a digest of the deleted files, so
+/// that the link can be resumed if the same files are restored.
 ///
 /// A bundle is a link to several files, stored as a head record and one member record per file. All
 /// of these records share one token, so `secret().id()` is the id of the head.
@@ -64,6 +65,8 @@ public final class FileLinks {
     this.catalog = catalog;
     this.records = new Records(catalog);
     this.versions = new UncheckedVersionLookup(catalog);
+    // Index each link by the path that it points to. A bundle's head points to no file, so only
+    // its members are indexed.
     this.index =
         new FileIndex<>(
             records,
@@ -86,10 +89,10 @@ public final class FileLinks {
     return find(scopes.stream().map(FileIndex::termPrefix).toList());
   }
 
-  /// Describes a bucket's active links that serve whatever is stored under a name, grouped by that
-  /// name. Upload links and links to a pinned version are omitted.
+  /// Returns descriptions of a bucket's active links, such as "the link of ann to lab/a.txt",
+  /// grouped by the name that they point to. Upload links and pinned links are omitted.
   public Map<KeyScope, List<String>> describeActiveLinks(BucketName bucket, long nowMillis) {
-    return describeActiveLinks(bucket, nowMillis, 0);
+    return describeActiveLinks(bucket, nowMillis, /* sinceMillis= */ 0);
   }
 
   /// Describes the same links as the other overload, but only those created at or after
@@ -123,8 +126,9 @@ public final class FileLinks {
                             id, row.revision(), row.value().withTermsAndUsageOf(head.value()))));
   }
 
-  /// Removes the names of the people who uploaded these versions from all upload links. Call it
-  /// before the versions are erased, because the names are read from their metadata.
+  /// Makes all upload links forget who uploaded the `erased` versions. An upload link records the
+  /// names that its visitors enter, in its `arrivals` field. Call this before the versions are
+  /// erased, because each sender's name is read from the version's metadata.
   public void forgetSenders(Stream<ObjectRef> erased) {
     List<String> ids =
         records.stream(StoredLink.KIND, "")
@@ -155,8 +159,9 @@ public final class FileLinks {
     return find(names.stream().map(FileIndex::term).toList());
   }
 
-  /// Looks up links in the index. Links into an earlier bucket with the same name are omitted, so
-  /// that a move can't revive them.
+  /// Returns the links whose indexed path starts with one of `terms`. If a bucket was deleted and
+  /// created again, links into the old bucket are omitted. Otherwise moving a file in the new
+  /// bucket would update such a link and make it work again.
   private List<FileLink> find(List<String> terms) {
     return index.find(terms).stream()
         .filter(row ->
@@ -188,12 +193,13 @@ public final class FileLinks {
   boolean isDeleted(StoredLink link) {
     Target target = link.target();
 
-    // A link has nothing to serve if its name has no current file, or if it is suspended. A link
-    // pinned to an older version also has nothing if the file was deleted in between.
+    // A link has nothing to serve if its name has no current file, or if it is suspended.
     Optional<Listed> current = versions.currentVersions(target.scope()).findFirst();
     if (current.isEmpty() || target.suspendedOver().isPresent()) {
       return true;
     }
+    // If the link is pinned to an older version, the file may have been deleted since then, and a
+    // different file stored under its name.
     return target
         .version()
         .filter(id -> !id.equals(current.get().version()))
@@ -214,8 +220,9 @@ public final class FileLinks {
   /// @param history the key's versions, newest first
   private static boolean wasDeleted(List<Listed> history, VersionId id, long sharedMillis) {
     Set<ContentTag> newerContents = new HashSet<>();
-    // The loop goes back in time. `deleted` is set while it is below a deletion that it hasn't
-    // found to be undone. `newerContents` holds the contents seen above that deletion.
+    // Walk from the newest version back to the shared one. A delete marker from after the sharing
+    // sets `deleted`. It is cleared again if an older version has the same content as a version
+    // newer than the marker (`newerContents`), which means that the deletion was undone.
     boolean deleted = false;
     for (Listed entry : history) {
       if (entry.deleteMarker()) {
@@ -234,7 +241,8 @@ public final class FileLinks {
   }
 
   /// Suspends a link whose files are about to be deleted. Links to a pinned version are left
-  /// unchanged. Fails with `UNSUPPORTED` in a cluster whose upgrade isn't finished.
+  /// unchanged. Fails with `UNSUPPORTED` until the store has been upgraded to a data format that
+  /// can record suspensions.
   public void suspend(FileLink link) {
     if (link.version().isEmpty() && !link.suspended()) {
       Optional<String> digest = Optional.of(digest(link.scope()));
@@ -255,6 +263,8 @@ public final class FileLinks {
   /// Returns a digest of the names and contents of the current files. Suspended links store this
   /// digest, so the way it is computed must never change.
   private String digest(KeyScope scope) {
+    // Chain the hashes: each step hashes the digest so far together with the next file. The fold
+    // emits a single value, which is "" if there are no files.
     return versions
         .currentVersions(scope)
         .map(file -> file.key() + "\0" + ContentTag.of(file))
@@ -272,9 +282,11 @@ public final class FileLinks {
 
   /// Returns the record changes that make a link follow its file.
   ///
-  /// A deleted file can be moved too, in which case `key.live()` is false. The link is then
-  /// suspended, unless it has a pinned version, because it could otherwise serve a different file
-  /// that has the new name. If the move copied a pinned version, the link is pinned to the copy.
+  /// A deleted file can be moved too, in which case `key.live()` is false. A link to its name is
+  /// then suspended, so that it can't serve a different file that has the new name.
+  ///
+  /// A pinned link is never suspended. If the move copied its version and so gave it a new id, the
+  /// link is pinned to the copy.
   List<RecordChange> changesForMove(FileLink link, MovedKey key) {
     Optional<Row<StoredLink>> row = records.get(StoredLink.KIND, link.id());
     if (row.isEmpty()) {
@@ -292,9 +304,12 @@ public final class FileLinks {
     return index.write(row, link.id(), row.get().value().with(target));
   }
 
-  /// Returns a link's target after a move. The name that visitors see is kept if only the folder
-  /// changes. If the file is renamed, visitors see the new file name, under the same folder path
-  /// within a bundle.
+  /// Returns a link's target after a move. `Target.name`, if present, is a display name that
+  /// visitors see instead of the file's own name. It is kept if the file only changes folders.
+  ///
+  /// If the file is renamed, visitors should see the new name. For example, after a rename to
+  /// `b.txt`, the display name `2024/a.txt` becomes `2024/b.txt`. A display name without a folder
+  /// is simply dropped.
   Target movedTarget(Target before, KeyScope to, Optional<VersionId> version) {
     return new Target(
         to.bucket(),
@@ -311,6 +326,8 @@ public final class FileLinks {
         before.suspendedOver());
   }
 
+  /// Applies `change` to a link's stored target. Does nothing if the link has been revoked or
+  /// pointed at another name since `link` was read.
   private void retarget(FileLink link, UnaryOperator<Target> change) {
     Records.retry(() -> {
       Optional<Row<StoredLink>> row =
@@ -320,6 +337,7 @@ public final class FileLinks {
       if (row.isPresent()) {
         Target target = change.apply(row.get().value().target());
         List<RecordChange> changes = index.write(row, link.id(), row.get().value().with(target));
+        // Storing a suspension requires at least this version of the data format.
         if (target.suspendedOver().isPresent()) {
           records.requireFormat(FeatureFormat.INDEXES);
         }
@@ -332,6 +350,7 @@ public final class FileLinks {
   List<RecordChange> changesToCreate(String id, StoredLink link) {
     List<RecordChange> changes = new ArrayList<>(index.write(Optional.empty(), id, link));
     changes.add(StoredLink.KIND.create(id, link));
+    // A bundle appears only once in the index of its creator's links, as its head.
     if (!link.hasRole(BundleRole.MEMBER)) {
       changes.add(StoredLink.BY_USER.put(link.indexKey(id), new StoredLink.OfUser(id)));
     }
@@ -342,13 +361,15 @@ public final class FileLinks {
     return changes;
   }
 
-  /// Returns a bundle's member records, as they are stored.
+  /// Returns the stored member records of the bundle that `link` belongs to. A member's id is the
+  /// head's id followed by `-` and a number.
   Stream<Row<StoredLink>> members(StoredLink link) {
     return records.stream(StoredLink.KIND, link.secret().id() + "-");
   }
 
-  /// Deletes a link. The deletion is unconditional, so that concurrent downloads can't delay it. A
-  /// bundle is deleted together with its last member.
+  /// Deletes a link. Deleting a bundle's head also deletes its members, and deleting the last
+  /// member also deletes the head. The record's revision isn't checked, so that concurrent
+  /// downloads, which update the record, can't delay the deletion.
   public void revoke(String id) {
     records
         .get(StoredLink.KIND, id)

@@ -39,8 +39,9 @@ import org.slf4j.LoggerFactory;
 
 /// Serves one visitor's request to a share link: file details, a listing, a preview, a download or
 /// a ZIP archive. `LinkGuard` creates an instance after it has checked the link's token, password
-/// and expiry. This class audits each action, counts downloads against the link's limit, and keeps
-/// names from the store out of error messages. Not thread-safe.
+/// and expiry. This class audits each action, and counts downloads against the link's limit. It
+/// wraps calls to the store in `LinkErrors.hidingNames`, so that error messages don't reveal bucket
+/// or file names to the visitor. Not thread-safe.
 ///
 /// `link.terms().limit()` is the link's download limit, if it has one. `link.uploads()` is present
 /// only for an upload link, which never serves files.
@@ -51,18 +52,28 @@ final class LinkAccess implements PublicLinks.OpenLink {
   private final Links links;
   private final Files files;
   private final SharedReads reads;
+
+  /// Runs operations of other services. They are called as `Caller.HOME`, the built-in
+  /// administrator, because the visitor has no permissions.
   private final Handlers handlers;
+
   private final String id;
+
+  /// The link as it was when this request began.
   private final StoredLink link;
+
+  /// The shared file or folder.
   private final Target target;
+
   private final Caller visitor;
 
   /// A temporary token that the visitor can send instead of the link's password, or an empty string
   /// if the link has no password.
   private final String pass;
 
-  /// Adds a range request to the store's download count for a version. The store counts requests
-  /// for a whole version itself. This count is separate from the link's own download count.
+  /// The store keeps a download count for each file version, separate from the link's count. It
+  /// counts requests for a whole version itself. This callback counts a download that begins with a
+  /// range request.
   private final Consumer<ObjectInfo> partialDownloadCounter;
 
   LinkAccess(
@@ -89,6 +100,8 @@ final class LinkAccess implements PublicLinks.OpenLink {
   public About about() {
     String fullPath = target.bucket() + "/" + target.path();
     String name = target.folder() ? fullPath.substring(0, fullPath.length() - 1) : fullPath;
+    // The sharer is left out if it is the built-in administrator. The name shown defaults to the
+    // last segment of the shared path.
     return new About(
         link.userId().equals(Caller.HOME.id()) ? Optional.empty() : Optional.of(link.userName()),
         target.name().orElse(name.substring(name.lastIndexOf('/') + 1)),
@@ -109,8 +122,8 @@ final class LinkAccess implements PublicLinks.OpenLink {
                 .fullName());
   }
 
-  /// Returns the time until which the retention settings keep the file, if that is before the link
-  /// expires.
+  /// Returns when the shared file expires under the bucket's retention settings, if that is before
+  /// the link itself expires.
   @Override
   public Optional<Long> fileEndMillis() {
     if (target.folder()) {
@@ -173,6 +186,8 @@ final class LinkAccess implements PublicLinks.OpenLink {
     return new ObjectRef(target.bucket(), key, target.version());
   }
 
+  /// Resolves a visitor's path to a folder's key prefix. The link must share a folder, and the path
+  /// must be empty or end with a slash.
   private String prefix(String path) {
     if (link.uploads().isPresent() || !target.folder() || !(path.isEmpty() || path.endsWith("/"))) {
       throw LinkErrors.noFile();
@@ -183,11 +198,19 @@ final class LinkAccess implements PublicLinks.OpenLink {
   @Override
   public Listing list(String path, Optional<String> after) {
     String prefix = prefix(path);
+    // The visitor sees only paths relative to the shared folder, so this much is cut off each key.
     int rootLength = target.path().length();
     var cursor = after.map(it -> new ListRequest.Cursor(target.path() + it, Optional.empty()));
     ListPage page =
         LinkErrors.hidingNames(() ->
-            files.list(new ListRequest(target.bucket(), prefix, "/", false, cursor, PAGE_ENTRIES)));
+            files.list(
+                new ListRequest(
+                    target.bucket(),
+                    prefix,
+                    /* delimiter= */ "/",
+                    /* allVersions= */ false,
+                    cursor,
+                    PAGE_ENTRIES)));
     audit("link-view", path);
     return new Listing(
         page.commonPrefixes().stream().map(it -> it.substring(rootLength)).toList(),
@@ -203,6 +226,7 @@ final class LinkAccess implements PublicLinks.OpenLink {
   @Override
   public OpenObject open(String path, Function<ObjectInfo, ByteRange> rangeSelector) {
     ObjectRef ref = ref(path);
+    // Set by the callback below, to whether the visitor asked for the whole file.
     var whole = new AtomicBoolean();
     OpenObject object =
         LinkErrors.hidingNames(() ->
@@ -229,8 +253,9 @@ final class LinkAccess implements PublicLinks.OpenLink {
     ObjectRef ref = ref(path);
     ObjectInfo info = LinkErrors.hidingNames(() -> files.stat(ref));
     LinkPlan relayed = LinkPlan.relayed(name, info.sizeBytes(), info.etag());
+    // A link with a download limit is always relayed, because storage nodes don't count downloads.
     LinkPlan plan =
-        link.terms().limit().isPresent() // Storage nodes don't count downloads.
+        link.terms().limit().isPresent()
             ? relayed
             : LinkErrors.hidingNames(() -> reads.plan(info, name, from));
     if (!plan.chunks().isEmpty() && !mayHaveTokens()) {
@@ -272,7 +297,10 @@ final class LinkAccess implements PublicLinks.OpenLink {
     zip(List.of(new FolderZip.Part("", folder, Optional.empty())), sender);
   }
 
-  /// Sends an archive as one download.
+  /// Sends a ZIP archive of `parts`, which counts as one download.
+  ///
+  /// @param sender receives a function that writes the archive to a stream. The download is counted
+  ///   when `sender` calls that function
   void zip(List<FolderZip.Part> parts, Consumer<Consumer<OutputStream>> sender) {
     requireDownloadsLeft();
     try (FolderZip zip = LinkErrors.hidingNames(() -> FolderZip.of(files, parts))) {
@@ -299,11 +327,14 @@ final class LinkAccess implements PublicLinks.OpenLink {
   }
 
   private static Admission countUnresumableDownload(LinkUsage usage) {
-    return new Admission(usage.withOneMoreDownload(), 0, false);
+    return new Admission(usage.withOneMoreDownload(), /* number= */ 0, /* resumed= */ false);
   }
 
   /// Counts a request in the link's record. The update is conditional, so the download limit holds
   /// even if several gateways count concurrently.
+  ///
+  /// @param charge given the link's current usage, returns the new usage and whether the request
+  ///   resumes an earlier download
   private Admission countRequest(Function<LinkUsage, Admission> charge) {
     return links.update(
         id,
@@ -326,9 +357,9 @@ final class LinkAccess implements PublicLinks.OpenLink {
         });
   }
 
-  /// Records that a request has ended. Each download has a byte budget for resuming, and a
-  /// request's full length is charged to it in advance (see `LinkUsage`). This refunds the bytes
-  /// that were not sent.
+  /// Records that a request has ended. Resuming a download doesn't count as a new one, as long as
+  /// its requests stay within a byte budget (see `LinkUsage`). Each request's full length is
+  /// charged to that budget in advance, so this method refunds the bytes that were not sent.
   private void refundUnsentBytes(long downloadNumber, long unsentBytes) {
     try {
       var _ =
@@ -384,8 +415,9 @@ final class LinkAccess implements PublicLinks.OpenLink {
     @Override
     public void writeTo(OutputStream sink) {
       if (link.terms().limit().isEmpty()) {
-        // A request that starts after the first byte resumes a download, and isn't counted. For any
-        // other request, the right side of `||` counts a new download and evaluates to false.
+        // The argument is `resumed`. A request that starts after the first byte is a resumption,
+        // and isn't counted. Otherwise, `countRequest` counts a new download, and its `resumed()`
+        // is always false.
         begin(part().offset() > 0 || countRequest(LinkAccess::countUnresumableDownload).resumed());
         write(object::writeTo, sink);
         return;
@@ -400,7 +432,7 @@ final class LinkAccess implements PublicLinks.OpenLink {
         refundUnsentBytes(admission.number(), Math.max(1, part().length() - counted.bytes));
         throw e;
       }
-      refundUnsentBytes(admission.number(), 0);
+      refundUnsentBytes(admission.number(), /* unsentBytes= */ 0);
     }
 
     private void begin(boolean resumed) {

@@ -18,8 +18,11 @@ import java.util.function.Consumer;
 
 /// Decides whether a visitor may use a share link, by checking its token, expiry, download limit
 /// and password, and its creator's current permissions. A visitor who has entered the password
-/// receives a pass, which is a temporary token that replaces it. Nothing is cached, so a change
-/// takes effect at once. Thread-safe.
+/// receives a *pass*: a temporary token that later requests send instead of the password. Nothing
+/// is cached, so a change takes effect at once. Thread-safe.
+///
+/// Visitors are anonymous, so calls to the store are wrapped in `LinkErrors.hidingNames`, which
+/// replaces any error message that could reveal the name of a file.
 public final class LinkGuard implements PublicLinks {
   private final Links links;
   private final PasswordThrottle throttle;
@@ -30,6 +33,9 @@ public final class LinkGuard implements PublicLinks {
 
   /// @param partialDownloadCounter counts a download that doesn't ask for the whole version. The
   ///   store counts whole downloads itself
+  /// @param reads reads the shared files, without checking permissions
+  /// @param denials applies the `Deny` statements of S3 policies to a share's recipient
+  /// @param handlers lets an opened link call API operations, for example to look up a user's name
   public LinkGuard(
       Links links,
       PasswordThrottle throttle,
@@ -69,6 +75,7 @@ public final class LinkGuard implements PublicLinks {
       throw refusal.get();
     }
     Optional<String> passwordHash = link.terms().passwordHash();
+    // A visitor without a valid pass must give the link's password, if it has one.
     if (passwordHash.isPresent()
         && visitor
             .pass()
@@ -77,9 +84,9 @@ public final class LinkGuard implements PublicLinks {
       checkPassword(row, visitor);
     }
     String pass = passwordHash.map(it -> token.pass(it, now)).orElse("");
-    // A bundle (a link to several files) has a head record, which the token opens, and one member
-    // for each file. Any other link is its own only member. Each member gets the head's id, so that
-    // its downloads are counted in the head's record.
+    // A link to several files (a *bundle*) is stored as a head record, which the token finds, plus
+    // a member record for each file. For any other link, `members` returns just the link itself.
+    // Each member is given the head's key, so that its downloads are counted in the head's record.
     List<LinkAccess> members =
         LinkErrors.hidingNames(() ->
             links
@@ -97,6 +104,8 @@ public final class LinkGuard implements PublicLinks {
     return link.hasRole(BundleRole.HEAD) ? new BundleAccess(members) : members.getFirst();
   }
 
+  /// Opens a share for the signed-in user who received it. A restricted token, which has fewer
+  /// permissions than its account, can't open shares.
   @Override
   public OpenLink openReceived(Caller caller, String id) {
     caller.requireUnlimited("shares");
@@ -109,12 +118,14 @@ public final class LinkGuard implements PublicLinks {
                     && !links.isDeleted(it.value()))
             .orElseThrow(LinkErrors::unknownLink);
     denials.require(caller, S3Action.GET_OBJECT, row.value().target().scope(), "shared file");
-    return new LinkAccess(links, row, caller, "", partialDownloadCounter, reads, handlers);
+    return new LinkAccess(
+        links, row, caller, /* pass= */ "", partialDownloadCounter, reads, handlers);
   }
 
   /// Returns the reason why a link can't be used at present, if there is one. A link that has
   /// reached its download limit stays open to a visitor who may be resuming a download.
   private Optional<MillraceException> refusal(StoredLink link, Visitor visitor, long now) {
+    // If its creator would no longer be allowed to create it, treat the link as nonexistent.
     if (!links.isStillPermitted(link)) {
       return Optional.of(LinkErrors.unknownLink());
     }

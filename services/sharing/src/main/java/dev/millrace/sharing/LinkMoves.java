@@ -32,6 +32,10 @@ import java.util.stream.Stream;
 /// follows. If it already contains files, the link is suspended, because following would expose
 /// those files too. An existing download link to `final/` stays in place, and the plan warns that
 /// it will give access to the moved files.
+///
+/// A `StoredLink` is a link's full record. A `FileLink` holds the link's id and the file or folder
+/// (its `scope()`) that it points to, and is how links are found by path. A path is *vacant* if it
+/// contains no files, not even deleted ones.
 public final class LinkMoves implements MoveParticipant {
   private final Links links;
   private final FileLinks fileLinks;
@@ -48,6 +52,8 @@ public final class LinkMoves implements MoveParticipant {
     this.audit = links.parts().audit();
   }
 
+  /// Describes for the user what a move would do to links, without changing anything. Links to
+  /// files that won't move after all, and links that no longer work, are left out.
   @Override
   public List<Effect> plan(Move move) {
     Map<Change, List<StoredLink>> changes = new LinkedHashMap<>();
@@ -76,6 +82,8 @@ public final class LinkMoves implements MoveParticipant {
     return move.skips() && !to.folder() && versions.currentVersions(to).findAny().isPresent();
   }
 
+  /// Returns a link's full record, unless the link is suspended, used up or expired, or its creator
+  /// is no longer allowed to share the files.
   private Optional<StoredLink> usable(FileLink link) {
     return links
         .find(link.id())
@@ -94,8 +102,7 @@ public final class LinkMoves implements MoveParticipant {
     }
   }
 
-  /// Predicts what happens to a link whose file or folder moves to `to`. A destination is *vacant*
-  /// if it contains no files, not even deleted ones.
+  /// Predicts what happens to a link whose file or folder moves to `to`.
   private Change change(Move move, StoredLink link, KeyScope to) {
     String id = link.secret().id();
     if (to.folder() && !versions.isVacant(to)) {
@@ -104,6 +111,8 @@ public final class LinkMoves implements MoveParticipant {
           Outcome.STAYS,
           "will be suspended, because it would also expose the other files at the destination");
     }
+    // The link keeps working if its creator may share files at the destination, either already or
+    // because that permission moves too.
     return links.isStillPermitted(
                 link.with(fileLinks.movedTarget(link.target(), to, link.target().version())))
             || sharePermissionMovesToo(move, link)
@@ -115,7 +124,7 @@ public final class LinkMoves implements MoveParticipant {
   }
 
   /// Returns whether the grant that lets the link's creator share the files moves together with
-  /// them.
+  /// them. `leaveRights()` is true if the user chose to leave permissions with the old names.
   private boolean sharePermissionMovesToo(Move move, StoredLink link) {
     KeyScope scope = link.target().scope();
     return !move.leaveRights()
@@ -134,7 +143,9 @@ public final class LinkMoves implements MoveParticipant {
   /// Upload links and links to a pinned version are not affected. Folders shared with an account
   /// are omitted too, because they are reported as changes to that account's permissions.
   private List<Effect> changesOfAccess(Move move) {
-    // `withAncestors` starts with the name itself, which is skipped unless it is a whole bucket.
+    // The candidates are links to a folder above a source or destination, and links inside a
+    // destination. `withAncestors` starts with the name itself, which is skipped unless it is a
+    // whole bucket.
     List<KeyScope> ancestorFolders =
         Stream.concat(move.sources().stream(), move.targets().stream())
             .flatMap(name -> name.withAncestors().stream().skip(name.path().isEmpty() ? 0 : 1))
@@ -196,6 +207,7 @@ public final class LinkMoves implements MoveParticipant {
     }
   }
 
+  /// Returns the updates to the links of these files, to be committed together with their move.
   @Override
   public List<RecordChange> changesForBatch(Move move, List<MovedKey> keys) {
     if (!records.any(StoredLink.KIND, "")) {

@@ -5,17 +5,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// The download count of one link, and the downloads that can still be resumed. It lets a visitor
-/// resume an interrupted download without using up another of the link's downloads. Immutable.
+/// The download count of one share link, and the downloads that can still be resumed. A link can
+/// have a download limit, and this record lets a visitor resume an interrupted download without
+/// using up another one. Immutable.
 ///
 /// A request that starts at the first byte is a new download. Any other request resumes the latest
 /// download of the same version from the same address, provided that the request fits into that
 /// download's *byte budget*. Otherwise it is a new download too.
 ///
-/// The budget starts at one byte less than twice the file's size, because bytes that were sent may
-/// not have arrived. Once the whole file has been sent, the budget shrinks to the file's size plus
-/// the amount that may still have been in flight. Range requests therefore never yield a second
-/// complete copy.
+/// The budget must exceed the file's size, because bytes that were sent may not have arrived. It
+/// must also stay below twice the size, so that range requests never yield a second complete copy.
+/// It therefore starts at one byte less than that. Once the whole file has been sent, it shrinks to
+/// the file's size plus the amount that may still have been in flight.
 ///
 /// A request's bytes are charged to the budget before they are sent, and unsent bytes are refunded.
 /// For example, a 100 MB download that breaks off after 60 MB is charged 60 MB, which leaves almost
@@ -41,8 +42,9 @@ record LinkUsage(long downloads, List<Download> resumable) {
   ///
   /// @param number the download's sequence number within the link, starting at 1
   /// @param chargedBytes how much of the download's byte budget has been used
-  /// @param complete whether a request has finished after at least the file's size had been sent in
-  ///   total
+  /// @param complete whether the whole file has been sent: a request ran to its end, and the
+  ///   download's requests added up to at least the file's size
+  /// @param lastMillis when a request last started or finished
   record Download(
       long number,
       String address,
@@ -54,6 +56,8 @@ record LinkUsage(long downloads, List<Download> resumable) {
     /// Returns what remains of the byte budget. For a 100 MiB file, the whole budget is just under
     /// 200 MiB until the download is complete, and 116 MiB afterwards.
     long leftBytes() {
+      // Everything but the first `MIN_RECEIVED_BYTES` may have been in flight, up to what the
+      // socket buffers hold. For a tiny file, assume half of it.
       long inFlightBytes =
           Math.min(IN_FLIGHT_BYTES, Math.max(sizeBytes / 2, sizeBytes - MIN_RECEIVED_BYTES));
       return sizeBytes + (complete ? inFlightBytes : sizeBytes - 1) - chargedBytes;
@@ -76,8 +80,8 @@ record LinkUsage(long downloads, List<Download> resumable) {
     resumable = List.copyOf(resumable);
   }
 
-  /// Charges a request. The caller must refuse it if it isn't a resumption and the limit has been
-  /// reached.
+  /// Charges a request to an earlier download or a new one. The caller must refuse a new download
+  /// if the link's download limit has been reached.
   Admission admit(Request request, long nowMillis) {
     List<Download> unexpired = new ArrayList<>(unexpiredDownloads(nowMillis));
     long length = request.part().length();
@@ -91,7 +95,8 @@ record LinkUsage(long downloads, List<Download> resumable) {
       Download resumed = earlier.get();
       unexpired.remove(resumed);
       unexpired.add(resumed.with(resumed.chargedBytes + length, resumed.complete, nowMillis));
-      return new Admission(new LinkUsage(downloads, unexpired), resumed.number, true);
+      return new Admission(
+          new LinkUsage(downloads, unexpired), resumed.number, /* resumed= */ true);
     }
     long number = downloads + 1;
     unexpired.add(
@@ -100,15 +105,15 @@ record LinkUsage(long downloads, List<Download> resumable) {
             request.address(),
             request.version(),
             request.sizeBytes(),
-            length,
-            false,
+            /* chargedBytes= */ length,
+            /* complete= */ false,
             nowMillis));
     // Forget the oldest complete download, or the oldest of all if none is complete.
     if (unexpired.size() > MAX_RESUMABLE) {
       unexpired.remove(
           unexpired.stream().filter(Download::complete).findFirst().orElse(unexpired.getFirst()));
     }
-    return new Admission(new LinkUsage(number, unexpired), number, false);
+    return new Admission(new LinkUsage(number, unexpired), number, /* resumed= */ false);
   }
 
   /// Counts one more download, which can't be resumed.

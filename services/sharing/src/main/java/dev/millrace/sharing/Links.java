@@ -69,7 +69,10 @@ import java.util.stream.Stream;
 /// of 0 means unlimited, and an empty password means none.
 public final class Links {
   private static final int PAGE_LINKS = 100;
+
+  /// How many of an account's links are searched for its recent upload links.
   private static final int SEARCHED_LINKS = 200;
+
   private static final Duration LONGEST_LIFETIME = Duration.ofDays(36_500);
 
   /// The dependencies of [Links].
@@ -111,7 +114,12 @@ public final class Links {
   public void addTo(Handlers handlers, Exports exports) {
     handlers.add(
         LinkOperations.CREATE_LINK,
-        (caller, request) -> create(caller, request, Optional.empty(), Optional.empty()));
+        (caller, request) ->
+            create(
+                caller,
+                request,
+                /* recipient= */ Optional.empty(),
+                /* uploads= */ Optional.empty()));
     handlers.add(
         LinkOperations.CREATE_UPLOAD_LINK,
         (caller, request) -> UploadLink.create(this, caller, request));
@@ -121,6 +129,7 @@ public final class Links {
         LinkOperations.GET_LINK, (caller, it) -> view(caller, requireVisible(caller, it.id())));
     handlers.add(LinkOperations.CHANGE_LINK, this::change);
     handlers.addAction(LinkOperations.REVOKE_LINK, (caller, it) -> revoke(caller, it.id()));
+    // Export a bundle only once, by its head. An anonymous caller's view omits the secret URL.
     exports.add(
         "links",
         KIND,
@@ -163,6 +172,7 @@ public final class Links {
     records.change(KIND.replace(read, read.value().with(arrivals)));
   }
 
+  /// Stores an upload link's `Allowance`: its limits, and how much of them has been used.
   void store(Row<StoredLink> read, Allowance uploads) {
     records.change(KIND.replace(read, read.value().with(uploads)));
   }
@@ -195,9 +205,11 @@ public final class Links {
         right -> parts.rights().require(caller, right, scope.bucket(), scope.path()));
   }
 
-  /// Returns whether a link's file or folder was deleted, or all of them for a bundle. An upload
-  /// link or a share with an account may have an empty folder. It counts as deleted only if a
-  /// deletion has suspended it (`suspendedOver`).
+  /// Returns whether a link's file or folder was deleted. For a bundle, all members must be.
+  ///
+  /// An upload link, or a share with an account, also works on an empty folder, so a lack of files
+  /// proves nothing. Such a link counts as deleted only if a deletion has marked it as suspended
+  /// (`suspendedOver`).
   boolean isDeleted(StoredLink link) {
     if (link.hasRole(BundleRole.HEAD)) {
       return members(link).allMatch(this::isDeleted);
@@ -262,11 +274,12 @@ public final class Links {
                   new FullLink(
                       view(caller, row),
                       link.refusedMillis(),
-                      !link.usedUp() && !effectiveAllowance.equals(linkAllowance)))
+                      /* byQuota= */ !link.usedUp() && !effectiveAllowance.equals(linkAllowance)))
               : Stream.empty();
         });
   }
 
+  /// Returns the caller's recent upload links that are still permitted and whose folder exists.
   private Stream<Row<StoredLink>> uploadLinks(Caller caller) {
     return records
         .list(BY_USER, caller.id() + "/", Optional.empty(), SEARCHED_LINKS)
@@ -289,7 +302,7 @@ public final class Links {
         request.path(),
         request.version(),
         resultName(request),
-        Optional.empty());
+        /* suspendedOver= */ Optional.empty());
   }
 
   /// Checks a request, and returns a link with a new token that is not stored yet.
@@ -306,6 +319,7 @@ public final class Links {
             request.limit().flatMap(Links::limit),
             request.password().flatMap(this::hashPassword));
     LinkToken token = LinkToken.random(random);
+    // The token is stored as a hash, and also encrypted so that its URL can be shown again.
     var secret = new StoredLink.Secret(token.hash(), token.wrap(parts.keys()));
     var link =
         new StoredLink(
@@ -318,9 +332,9 @@ public final class Links {
             LinkUsage.NONE,
             recipient,
             uploads,
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty());
+            /* role= */ Optional.empty(),
+            /* arrivals= */ Optional.empty(),
+            /* refusedMillis= */ Optional.empty());
     requireExisting(target, link.worksWhenEmpty());
     return link;
   }
@@ -333,8 +347,9 @@ public final class Links {
       Optional<Allowance> uploads) {
     StoredLink link = draft(caller, request, recipient, uploads);
     if (recipient.isPresent() || uploads.isPresent()) {
-      records.requireFormat(
-          FeatureFormat.INDEXES); // Release 0.2 would mistake it for a public download link.
+      // Require a data format newer than release 0.2's. A node of that release would mistake this
+      // link for a public download link.
+      records.requireFormat(FeatureFormat.INDEXES);
     }
     String id = link.secret().id();
     List<RecordChange> changes = new ArrayList<>(fileLinks.changesToCreate(id, link));
@@ -346,7 +361,7 @@ public final class Links {
                 uploads.isPresent() ? "create-upload-link" : "create-link",
                 link.auditSubject(id, "")));
     records.change(changes);
-    return view(caller, new Row<>(id, 0, link));
+    return view(caller, new Row<>(id, /* revision= */ 0, link));
   }
 
   /// Returns a display name for a job result, whose key is a job id that means nothing to a
@@ -478,6 +493,7 @@ public final class Links {
     parts.audit().record(caller, "revoke-link", link.auditSubject(id, ""));
   }
 
+  /// Finds a link that the caller created, or any link for an administrator.
   private Row<StoredLink> requireVisible(Caller caller, String id) {
     return find(id)
         .filter(row -> caller.administrator() || row.value().userId().equals(caller.id()))
@@ -496,6 +512,7 @@ public final class Links {
     Target target = link.target();
     State state = state(link);
     boolean deleted = state == State.ACTIVE && isDeleted(link);
+    // A bundle's members, or an empty list for any other link.
     List<Row<StoredLink>> items =
         link.hasRole(BundleRole.HEAD) ? fileLinks.members(link).toList() : List.of();
     return new Link(

@@ -21,10 +21,13 @@ import java.util.function.Consumer;
 /// id.
 ///
 /// @param secret the hash and the encrypted copy of the token in the link's URL
-/// @param recipient present for a share with one account, which can't be opened with a token
+/// @param userId the id of the account that created the link
+/// @param recipient present for a share with one account. The recipient signs in to use it, and no
+///   token opens it
 /// @param uploads the limits of an upload link and how much of them is used; empty for other links
 /// @param role present for the records of a bundle (a link to several files)
-/// @param arrivals present once an upload link has received a sender's name or a folder
+/// @param arrivals the names that an upload link's recent visitors gave, and the folders that they
+///   created; empty until there are any
 /// @param refusedMillis when the link last rejected a file for lack of space; stored from data
 ///   format 11 on
 record StoredLink(
@@ -53,9 +56,11 @@ record StoredLink(
   static final Kind<OfUser> BY_RECIPIENT =
       new Kind<>("link-to-user", OfUser.class, Kind.Access.GRANTS);
 
-  /// A record's role in a link to several files. See [Bundles].
+  /// A record's role in a *bundle*, which is one link to several files. A bundle is stored as one
+  /// head record, plus one member record for each file or folder. See [Bundles].
   enum BundleRole {
-    /// The record that the token opens. Its own target is never served.
+    /// The record that the token opens. It holds the bundle's terms and usage, and its own target
+    /// is never served.
     HEAD,
     /// The record for one of the files or folders that the link offers.
     MEMBER
@@ -84,8 +89,8 @@ record StoredLink(
   /// @param bucketId prevents the link from leading into a later bucket with the same name
   /// @param version empty for the newest version, and for a folder
   /// @param name the name that visitors see instead of the last part of the path
-  /// @param suspendedOver while the link is suspended by a deletion, the digest of the files that
-  ///   it served
+  /// @param suspendedOver present while the link is suspended because its files were deleted. It is
+  ///   a digest of those files, and the link can resume only if exactly the same files come back
   record Target(
       BucketName bucket,
       long bucketId,
@@ -129,7 +134,7 @@ record StoredLink(
     return terms.expiresMillis.filter(end -> end <= nowMillis).isPresent();
   }
 
-  /// Whether the link has reached its download limit, or either of its upload limits.
+  /// Whether the link has reached its download limit, or its limit on uploaded files or bytes.
   boolean usedUp() {
     return terms.limit.filter(most -> usage.downloads() >= most).isPresent()
         || uploads
@@ -153,7 +158,8 @@ record StoredLink(
     return recipient.filter(it -> it.id().equals(caller.id())).isPresent();
   }
 
-  /// Whether the link also works while its folder has no files.
+  /// Whether the link also works while its folder has no files. Upload links and shares do, but a
+  /// download link would have nothing to serve.
   boolean worksWhenEmpty() {
     return target.folder() && (uploads.isPresent() || recipient.isPresent());
   }
@@ -166,7 +172,7 @@ record StoredLink(
     return edit(it -> it.target = other);
   }
 
-  /// Returns this member with the terms and the usage of its bundle.
+  /// Returns this bundle member with the terms and usage of the bundle's `head` record.
   StoredLink withTermsAndUsageOf(StoredLink head) {
     return with(head.terms).with(head.usage);
   }
@@ -195,8 +201,8 @@ record StoredLink(
     return edit(it -> it.refusedMillis = Optional.of(millis));
   }
 
-  /// Describes the link for use in a message, such as "link of ann to lab/a.txt". The caller adds
-  /// the article.
+  /// Describes the link for use in a message, such as "link of ann to lab/a.txt". The caller puts
+  /// "a" or "the" before it.
   String label() {
     String name = Text.printable(target.scope().toString());
     return recipient

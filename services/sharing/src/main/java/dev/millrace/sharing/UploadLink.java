@@ -76,12 +76,14 @@ record UploadLink(
         new LinkOperations.CreateLink(
             request.bucket(),
             request.folder(),
-            Optional.empty(),
+            /* version= */ Optional.empty(),
             request.lifeMillis(),
-            Optional.empty(),
+            /* limit= */ Optional.empty(),
             request.password()),
-        Optional.empty(),
-        Optional.of(new Allowance(request.mostFiles(), request.mostBytes(), 0, 0)));
+        /* recipient= */ Optional.empty(),
+        Optional.of(
+            new Allowance(
+                request.mostFiles(), request.mostBytes(), /* files= */ 0, /* bytes= */ 0)));
   }
 
   /// Returns a link's allowance with its limits lowered to what the storage quotas still permit.
@@ -103,6 +105,8 @@ record UploadLink(
     return LinkErrors.hidingNames(() -> withinQuota(links.parts().catalog(), target, granted));
   }
 
+  /// Fails unless both the link's allowance and the storage quotas permit one more file of this
+  /// size. In the error messages, "the sender" is the person who sent the link to the visitor.
   @Override
   public void requireRoom(long sizeBytes) {
     Allowance effectiveAllowance = allowance();
@@ -113,7 +117,7 @@ record UploadLink(
     if (sizeBytes > leftBytes || effectiveAllowance.files() >= effectiveAllowance.mostFiles()) {
       recordRefusal();
       // This throws if the link's own limits are the cause. Otherwise a storage quota is.
-      requireRoom(granted, 1, sizeBytes);
+      requireRoom(granted, /* files= */ 1, sizeBytes);
       throw new MillraceException(
           ErrorCode.QUOTA_EXCEEDED,
           "file: the folder has only %s of space left: ask the sender to free up space"
@@ -134,6 +138,8 @@ record UploadLink(
     }
   }
 
+  /// Stores the time of a rejected file in the link's record, for the link's owner to see. Does
+  /// nothing if one was recorded recently, or if the store's data format is too old to hold it.
   private void recordRefusal() {
     var records = new Records(links.parts().catalog());
     long now = links.parts().clock().currentMillis();
@@ -154,9 +160,15 @@ record UploadLink(
 
   @Override
   public void add(String name, long sizeBytes, InputStream body) {
-    add("", name, "", "", sizeBytes, body);
+    add(/* folder= */ "", name, /* sender= */ "", /* batch= */ "", sizeBytes, body);
   }
 
+  /// Stores a file. If its name is taken, a number is added to it.
+  ///
+  /// @param folder a subfolder of the link's folder with a trailing `/`, or empty
+  /// @param sender the name that the visitor entered for themselves, or empty
+  /// @param batch any text that the files of one upload share, or empty. It keeps apart the folders
+  ///   of visitors who give the same name or none
   @Override
   public void add(
       String folder, String name, String sender, String batch, long sizeBytes, InputStream body) {
@@ -171,18 +183,18 @@ record UploadLink(
             sender.isEmpty() ? Map.of() : Map.of(SENDER, URLEncoder.encode(sender, UTF_8)),
             new Precondition.Absent(),
             Optional.of(sizeBytes),
-            Optional.empty(),
-            _ -> {});
+            /* expectedMd5= */ Optional.empty(),
+            /* progress= */ _ -> {});
     var end = new EndOfBody(this);
-    StoredLink link = LinkErrors.hidingNames(() -> charge(1, sizeBytes));
+    StoredLink link = LinkErrors.hidingNames(() -> charge(/* files= */ 1, sizeBytes));
     try {
       var _ =
           LinkErrors.hidingNames(
               () -> links.parts().files().put(put, new SequenceInputStream(body, end)));
     } catch (MillraceException e) {
-      // Refund the charge unless the file may have been stored. `linkRechecked` shows that the
-      // whole body was read, so the commit may have been sent. A commit that then got no response
-      // may still have been executed.
+      // Refund the charge if the file was certainly not stored. It may have been stored only if the
+      // whole body was read (`linkRechecked`) and an outage followed, because a commit that got no
+      // response may still have been executed.
       if (!end.linkRechecked || !e.code().isOutage()) {
         var _ = LinkErrors.hidingNames(() -> charge(-1, -sizeBytes));
       }
@@ -214,6 +226,7 @@ record UploadLink(
           ErrorCode.INVALID_KEY,
           "name: it is too long, or has a slash or a control character: rename the file");
     }
+    // The visitor's own name follows the same rules as a file name, except that it may contain `/`.
     if (!sender.isEmpty() && isInvalidName(sender.replace('/', '-'))) {
       throw MillraceException.invalid(
           "your name: it is too long, or has unusual characters: correct it");
@@ -236,6 +249,7 @@ record UploadLink(
       return "";
     }
     String top = folder.substring(0, folder.indexOf('/') + 1);
+    // Record the claim. The second call to `firstClaimableName` then finds the claimed name.
     UploadVisitors claimed =
         updateArrivals(
             visitors -> visitors.withFolder(upload, firstClaimableName(top, upload, visitors)));
@@ -251,7 +265,10 @@ record UploadLink(
       var scope = new KeyScope(target.bucket(), target.path() + name);
       if (visitors.hasFolder(upload, name)
           || (!visitors.isClaimed(name)
-              && versions.list(scope, true, Optional.empty()).findAny().isEmpty())) {
+              && versions
+                  .list(scope, /* allVersions= */ true, /* after= */ Optional.empty())
+                  .findAny()
+                  .isEmpty())) {
         return name;
       }
     }
@@ -273,12 +290,20 @@ record UploadLink(
         });
   }
 
-  /// Returns a key that has no versions, so that a visitor's file never takes the place of a
-  /// deleted one.
+  /// Returns the key for `name`, or for the first of its numbered variants, that has no versions at
+  /// all. A visitor's file therefore never takes the place of a deleted one.
   private ObjectKey unusedKey(String name) {
     for (int number = 1; ; number++) {
       var key = new ObjectKey(KeyPaths.numbered(target.path() + name, number));
-      var first = new ListRequest(target.bucket(), key.value(), "", true, Optional.empty(), 1);
+      // If the key has any version, that is the first entry of the listing with the key as prefix.
+      var first =
+          new ListRequest(
+              target.bucket(),
+              key.value(),
+              /* delimiter= */ "",
+              /* allVersions= */ true,
+              /* after= */ Optional.empty(),
+              /* limit= */ 1);
       if (links.parts().files().list(first).entries().stream()
           .noneMatch(it -> it.key().equals(key))) {
         return key;

@@ -55,15 +55,17 @@ public final class LdapConnector {
     return settings;
   }
 
+  /// Whether `url` is an `ldap://` or `ldaps://` address of a server, with no path.
   static boolean isServer(String url) {
     return Url.parse(url, "ldap").filter(Url::isOrigin).isPresent();
   }
 
-  /// Runs a step on the first server that responds. If none does, it fails as described in
-  /// [ProviderFailures].
+  /// Runs a step on the first server that responds. If none does, it throws a `CONFIGURATION` error
+  /// that describes the last server's failure.
   ///
   /// @throws LDAPException if a server rejects the step
   <R> R connect(Step<R> step) throws LDAPException {
+    // This first error is thrown only if no server is configured.
     MillraceException failure = ProviderFailures.of("directory", "not set up", "set ldap.url");
     for (String server : inOrder()) {
       LDAPConnection connection = null;
@@ -72,6 +74,7 @@ public final class LdapConnector {
         connection.setConnectionName(server);
         return step.on(connection);
       } catch (LDAPException e) {
+        // `connection` is null if `open` failed, and set if the step failed.
         if (connection != null) {
           connection.close();
           if (!NO_RESPONSE.contains(e.getResultCode())) {
@@ -79,8 +82,8 @@ public final class LdapConnector {
           }
         }
         moveToEnd(server);
-        // If `open` failed with a result code that the server sent, the server rejected StartTLS,
-        // because that is the only request that `open` makes.
+        // This is normally a connection problem. The exception is if `open` failed with a result
+        // code that the server sent. The server then rejected StartTLS, the only request in `open`.
         failure =
             connection != null || e.getResultCode().isClientSideResultCode()
                 ? ProviderFailures.ofConnection(
@@ -118,12 +121,14 @@ public final class LdapConnector {
     options.setConnectTimeoutMillis(CONNECT_MILLIS);
     options.setResponseTimeoutMillis(RESPONSE_MILLIS);
     options.setUseSynchronousMode(true);
-    // By default, the library accepts a certificate for any host.
+    // By default, the library accepts a certificate for any host. `true` allows wildcard names.
     options.setSSLSocketVerifier(new HostNameSSLSocketVerifier(true));
     if (url.secure()) {
       return new LDAPConnection(
           new TimedSockets(sockets(), RESPONSE_MILLIS), options, host, url.port());
     }
+    // An `ldap://` connection starts unencrypted, and StartTLS upgrades it. The setting `auto` does
+    // that unless the server is on this machine.
     var connection = new LDAPConnection(options, host, url.port());
     String startTls = settings.text(SignInKey.LDAP_START_TLS);
     if (startTls.equals("on") || (startTls.equals("auto") && !Hosts.isLoopback(host))) {

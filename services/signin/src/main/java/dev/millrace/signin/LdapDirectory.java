@@ -24,21 +24,26 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// A connection to an LDAP directory or Active Directory, bound as the search account. Filters are
-/// built from values, never by parsing text that a user typed. All methods fail as described in
-/// [ProviderFailures]. Not thread-safe.
+/// Looks up people and checks their passwords in an LDAP directory, such as Active Directory or
+/// FreeIPA. Not thread-safe.
+///
+/// The connection is bound (logged in) as the *search account*, which the administrator configures
+/// with `ldap.bind-dn`. To prevent injection, filters are built from values, never by parsing text
+/// that a user typed. If the directory gives no usable response, methods fail with a
+/// `CONFIGURATION` error for the administrator (see [ProviderFailures]).
 public final class LdapDirectory implements AutoCloseable {
+  /// The capability by which a server identifies itself as Active Directory.
   private static final String ACTIVE_DIRECTORY_CAPABILITY = "1.2.840.113556.1.4.800";
 
   /// The search size limit. Two matches would be enough to prove that a name isn't unique, but
   /// FreeIPA can also return duplicates of each entry from its `cn=compat` tree.
   private static final int MAX_MATCHES = 10;
 
-  /// FreeIPA shows this id to an ordinary search account, and hides `entryUUID`.
+  /// FreeIPA's id attribute. It hides the standard one, `entryUUID`, from ordinary search accounts.
   private static final String IPA_ID = "ipaUniqueID";
 
-  /// The prefix that distinguishes a FreeIPA id from an `entryUUID` in a *subject*, which is the
-  /// permanent id by which an account is linked to a person.
+  /// A *subject* is the permanent id that links a Millrace account to a person in the directory. It
+  /// has this prefix if it is a FreeIPA id, and none if it is the standard id.
   private static final String IPA_SUBJECT = IPA_ID + "=";
 
   /// An open connection, and the root entry in which the server describes itself.
@@ -54,8 +59,14 @@ public final class LdapDirectory implements AutoCloseable {
   private final LdapConnector connector;
   private final LDAPConnection connection;
   private final boolean activeDirectory;
+
+  /// The DN under which people are searched: `ldap.base-dn`, or else the server's first naming
+  /// context.
   private final String base;
+
+  /// The root of the directory tree that contains `base`, such as `dc=example,dc=org`.
   private final String namingContext;
+
   private final LdapGroups groups;
 
   /// Connects to the directory.
@@ -117,7 +128,7 @@ public final class LdapDirectory implements AutoCloseable {
   /// are usually beside the people's subtree rather than in it.
   private static String contextOf(String base, List<String> contexts) throws LDAPException {
     for (String namingContext : contexts) {
-      if (DN.isAncestorOf(namingContext, base, true)) {
+      if (DN.isAncestorOf(namingContext, base, /* allowEquals= */ true)) {
         return namingContext;
       }
     }
@@ -152,7 +163,8 @@ public final class LdapDirectory implements AutoCloseable {
   /// one matches.
   public Optional<Found> byName(String typed) {
     String name = activeDirectory ? typed.substring(typed.indexOf('\\') + 1) : typed;
-    // Search in this order, so that a user-editable address can't shadow someone else's name.
+    // The first attribute with any match decides. `mail` comes last because people may be able to
+    // edit their own address, and could otherwise set it to someone else's user name.
     List<String> attributes =
         name.contains("@")
             ? List.of(nameAttribute(), "userPrincipalName", "mail")
@@ -178,7 +190,8 @@ public final class LdapDirectory implements AutoCloseable {
             ? Filter.createEqualityFilter(attribute, HexFormat.of().parseHex(subject))
             : Filter.createEqualityFilter(attribute, subject.replace(IPA_SUBJECT, ""));
     Optional<Found> found = people(filter).stream().findFirst().map(this::read);
-    // Finding nobody proves that the person has left only if the search account can see others.
+    // An empty result means that the person has left. But a search account without permissions
+    // also finds nobody, so first make sure that it can see other people.
     if (found.isEmpty()) {
       requirePeopleWith(attribute);
     }
@@ -198,6 +211,7 @@ public final class LdapDirectory implements AutoCloseable {
         : IPA_ID;
   }
 
+  /// Whether the search account can see the attribute named `id` on someone other than itself.
   private boolean showsPeopleWith(String id) {
     String searchAccountDn = settings.text(SignInKey.LDAP_BIND_DN).replace(" ", "");
     return matches(Filter.createPresenceFilter(id)).stream()
@@ -234,6 +248,7 @@ public final class LdapDirectory implements AutoCloseable {
         return true;
       });
     } catch (LDAPException e) {
+      // These codes mean that the directory refused the person, not that it is out of order.
       if (List.of(
               ResultCode.INVALID_CREDENTIALS,
               ResultCode.INAPPROPRIATE_AUTHENTICATION,
@@ -250,7 +265,8 @@ public final class LdapDirectory implements AutoCloseable {
     return withoutCompatEntries(matches(criterion), namingContext);
   }
 
-  /// Searches for matching people, up to the size limit.
+  /// Searches for matching people, up to the size limit. Unlike [#people], the result includes
+  /// FreeIPA's duplicates.
   private List<SearchResultEntry> matches(Filter criterion) {
     List<Filter> all =
         new ArrayList<>(List.of(criterion, Filter.createPresenceFilter(nameAttribute())));
@@ -278,6 +294,7 @@ public final class LdapDirectory implements AutoCloseable {
     try {
       return entries(connection.search(request));
     } catch (LDAPSearchException e) {
+      // A truncated result will do, as long as it has enough entries to show an ambiguous name.
       if (e.getResultCode().equals(ResultCode.SIZE_LIMIT_EXCEEDED) && e.getEntryCount() > 1) {
         return entries(e.getSearchResult());
       }
@@ -285,6 +302,8 @@ public final class LdapDirectory implements AutoCloseable {
     }
   }
 
+  /// Converts an entry to a person. The subject is the standard id if that is visible, and
+  /// otherwise FreeIPA's.
   private Found read(Entry entry) {
     List<String> subjects =
         Stream.concat(
@@ -336,7 +355,7 @@ public final class LdapDirectory implements AutoCloseable {
 
   private static boolean isInCompatTree(String dn, String namingContext) {
     try {
-      return DN.isDescendantOf(dn, "cn=compat," + namingContext, true);
+      return DN.isDescendantOf(dn, "cn=compat," + namingContext, /* allowEquals= */ true);
     } catch (LDAPException _) {
       return false; // The directory has no naming context.
     }

@@ -19,10 +19,14 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Finds which of the configured groups a person belongs to. Nested and primary groups count, so
-/// `memberOf` isn't sufficient. A short name must match exactly one group, because otherwise anyone
-/// who may create a group somewhere in the directory could create a second "Admins". Not
-/// thread-safe.
+/// Finds which of the LDAP groups in the sign-in settings a person belongs to. Not thread-safe.
+///
+/// Membership through a nested group or the person's primary group counts too, so reading the
+/// `memberOf` attribute isn't sufficient.
+///
+/// The settings give a group either by its full distinguished name (DN), or by a short name such as
+/// "Admins". A short name must match exactly one group. Otherwise, anyone who may create a group
+/// somewhere in the directory could create a second "Admins" and gain its permissions.
 final class LdapGroups {
   private static final int MAX_NESTING_DEPTH = 16;
   private static final List<String> GROUP_CLASSES =
@@ -30,21 +34,27 @@ final class LdapGroups {
 
   private final LDAPConnection connection;
   private final boolean activeDirectory;
+
+  /// The DN below which groups are searched for.
   private final String base;
 
-  /// The SID or the normalized DN of each group, by its name in the settings.
+  /// The ID of each group, by its name in the settings. The ID is the security identifier (SID) in
+  /// Active Directory, and the normalized DN in other directories.
   private final Map<String, String> ids = new HashMap<>();
 
   private final List<String> warnings = new ArrayList<>();
 
-  /// Looks up the configured groups. Fails if a group that may sign in isn't found, because all its
-  /// members would otherwise appear to have left.
+  /// Looks up the configured groups. A name that matches no group, or several, normally only adds a
+  /// warning. It is an error if the name is in `rules.users()`, the groups that may sign in,
+  /// because all of that group's members would otherwise appear to have left it.
   LdapGroups(LDAPConnection connection, boolean activeDirectory, String base, GroupRules rules)
       throws LDAPException {
     this.connection = connection;
     this.activeDirectory = activeDirectory;
     this.base = base;
     for (String name : rules.mentionedGroups()) {
+      // Fetch a DN directly. Search for a short name, ignoring the duplicate "compat" entries that
+      // FreeIPA keeps for its groups.
       List<SearchResultEntry> found =
           DN.isValidDN(name)
               ? Optional.ofNullable(connection.getEntry(name, "objectSid")).stream().toList()
@@ -73,6 +83,7 @@ final class LdapGroups {
     return List.copyOf(warnings);
   }
 
+  /// Returns the configured groups that the person belongs to, by their names in the settings.
   Set<String> groupsOf(Entry person) throws LDAPException {
     if (ids.isEmpty()) {
       return Set.of();
@@ -117,12 +128,14 @@ final class LdapGroups {
     return all;
   }
 
+  /// Returns the filters that match a group which lists the DN of `member`, a person or a group.
   private static List<Filter> membershipFilters(Entry member) {
     return Stream.of("member", "uniqueMember")
         .map(name -> Filter.createEqualityFilter(name, member.getDN()))
         .toList();
   }
 
+  /// Returns the groups below `base` that match a filter.
   private List<SearchResultEntry> search(Filter wanted) throws LDAPException {
     Filter group =
         Filter.createORFilter(

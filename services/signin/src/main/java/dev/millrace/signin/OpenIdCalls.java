@@ -24,8 +24,8 @@ import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
-/// Sends HTTP requests to an OpenID provider. They fail as described in [ProviderFailures].
-/// Thread-safe.
+/// Sends HTTP requests to an OpenID provider. If the provider gives no usable response, a request
+/// fails with a `CONFIGURATION` error for the administrator (see [ProviderFailures]). Thread-safe.
 final class OpenIdCalls {
   private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(10);
   private static final int RESPONSE_BYTES = (int) ByteUnits.MIB;
@@ -62,7 +62,8 @@ final class OpenIdCalls {
       return entries.filter(String.class::isInstance).map(String.class::cast).toList();
     }
 
-    /// Looks up a field. Dots in the name select nested fields, unless a field has the whole name.
+    /// Looks up a field. For the name `a.b`, this is the top-level field `a.b` if there is one, and
+    /// otherwise the field `b` of the object `a`.
     private @Nullable Object at(String name) {
       Object value = values;
       for (String step :
@@ -79,7 +80,8 @@ final class OpenIdCalls {
       return fields.text("error");
     }
 
-    /// Whether two errors are equal, apart from the times and ids in their descriptions.
+    /// Whether two errors are equal, apart from the times and ids in their descriptions. To ignore
+    /// those, every word that contains a digit is left out of the comparison.
     boolean isSameError(Response other) {
       return status == other.status
           && error().equals(other.error())
@@ -93,6 +95,8 @@ final class OpenIdCalls {
     }
   }
 
+  /// Trusts the certificate authority in the setting `oidc.authority`. It is empty if the system's
+  /// trusted certificates are used.
   private final Optional<SSLContext> trust;
 
   OpenIdCalls(SignInSettings settings) {

@@ -37,6 +37,7 @@ public final class OpenIdProvider {
   private static final int MAX_REFRESH_TOKEN_CHARS = 16_000;
   private static final String DEVICE_ENDPOINT = "device_authorization_endpoint";
 
+  /// A made-up code, token or secret, for requests that are meant to be rejected.
   private static final String DUMMY_VALUE = "test";
 
   /// The OAuth errors that concern the client or the provider, rather than a code or token.
@@ -56,7 +57,8 @@ public final class OpenIdProvider {
 
   /// The state of a device flow.
   ///
-  /// @param person absent until the person has agreed
+  /// @param person absent until the user has approved the sign-in
+  /// @param slowDown whether the provider asks to be polled less often
   public record Poll(Optional<OpenIdPerson> person, boolean slowDown) {}
 
   /// The outcome of a sign-in.
@@ -78,7 +80,11 @@ public final class OpenIdProvider {
   private final SignInSettings settings;
   private final String clientId;
   private final OpenIdCalls calls;
+
+  /// The provider's discovery document, which lists its endpoints and capabilities. `get` fetches
+  /// it again if the cached copy is older than the given age.
   private final CachedDocument<Fields> metadata;
+
   private final WebTokens tokens;
 
   /// Creates a client without contacting the provider yet.
@@ -138,7 +144,8 @@ public final class OpenIdProvider {
   /// An error such as `invalid_request` could refer to either the client or the code. In that case,
   /// up to two *control requests* are sent for comparison: one with a made-up refresh token, and
   /// one with a wrong client secret. If either gets a different error, the first error is taken to
-  /// be about the code, and the client counts as accepted. See `docs/design/access.md`.
+  /// be about the code, and the client counts as accepted. (A rejected client would have got the
+  /// same error every time.) See `docs/design/access.md`.
   private void verifyClientCredentials(String redirectUri) {
     Map<String, String> form = codeForm(DUMMY_VALUE, redirectUri, DUMMY_VALUE);
     Response response = post(TOKEN_ENDPOINT, form);
@@ -188,6 +195,8 @@ public final class OpenIdProvider {
     return url + (url.contains("?") ? "&" : "?") + OpenIdCalls.form(query);
   }
 
+  /// Whether the provider advertises the `offline_access` scope, with which it issues refresh
+  /// tokens that outlive the user's session.
   private boolean listsOfflineAccess() {
     return metadata.get(METADATA_MAX_AGE).texts("scopes_supported").contains(OFFLINE);
   }
@@ -217,9 +226,10 @@ public final class OpenIdProvider {
     if (!claims.text("nonce").equals(digest("nonce " + seed))) {
       throw WebTokens.refusal("it belongs to another sign-in");
     }
-    // Don't keep a refresh token that expires with the user's session at the provider. It would be
-    // rejected after every working day. A token counts as such if the response gives it a lifetime
-    // and doesn't grant offline access, or if the provider doesn't offer offline access at all.
+    // Keep the refresh token only if it outlives the user's session at the provider. Otherwise it
+    // would be rejected after every working day. It is assumed to end with the session in two
+    // cases: the response gives it a lifetime without granting offline access, or the provider
+    // doesn't offer offline access at all.
     boolean endsWithSession =
         response.number("refresh_expires_in", 0) > 0 && !response.text("scope").contains(OFFLINE);
     var person = person(withUserInfo(claims, response));
@@ -240,7 +250,7 @@ public final class OpenIdProvider {
     if (List.of(INVALID_GRANT, "interaction_required").contains(reply.error())
         || (mayBeGrantError(reply) && isAboutToken(reply, token))) {
       verifyClientCredentials(redirectUri);
-      return new RefreshResult(true, Optional.empty());
+      return new RefreshResult(/* refused= */ true, Optional.empty());
     }
     Fields response = reply.fields();
     if (response.text("access_token").isEmpty()) {
@@ -248,7 +258,7 @@ public final class OpenIdProvider {
     }
     refreshTokenOf(response).filter(next -> !next.equals(token)).ifPresent(onNewToken);
     return new RefreshResult(
-        false,
+        /* refused= */ false,
         Optional.of(response)
             .filter(it -> it.has("id_token"))
             .map(it -> person(withUserInfo(idToken(it), it))));
@@ -272,6 +282,8 @@ public final class OpenIdProvider {
         .filter(it -> !it.isEmpty() && it.length() <= MAX_REFRESH_TOKEN_CHARS);
   }
 
+  /// Starts a device flow, in which the user approves the sign-in in a browser while the command
+  /// calls [#pollDevice].
   public DeviceCode beginDevice(String seed) {
     if (metadata.get(METADATA_MAX_AGE).text(DEVICE_ENDPOINT).isEmpty()) {
       throw new MillraceException(
@@ -303,12 +315,12 @@ public final class OpenIdProvider {
                     verifier(seed)))
             .fields();
     return switch (response.text("error")) {
-      case "authorization_pending" -> new Poll(Optional.empty(), false);
-      case "slow_down" -> new Poll(Optional.empty(), true);
+      case "authorization_pending" -> new Poll(Optional.empty(), /* slowDown= */ false);
+      case "slow_down" -> new Poll(Optional.empty(), /* slowDown= */ true);
       default ->
           new Poll(
               Optional.of(person(withUserInfo(idToken(requireSuccess(response)), response))),
-              false);
+              /* slowDown= */ false);
     };
   }
 
@@ -351,6 +363,11 @@ public final class OpenIdProvider {
     return post(endpoint, fields, settings.text(SignInKey.OIDC_CLIENT_SECRET));
   }
 
+  /// Sends a form with the given client secret, which is ignored if the client is configured
+  /// without one. The secret is sent with HTTP Basic authentication, unless the provider lists only
+  /// other methods. It then goes into the form.
+  ///
+  /// @param endpoint the endpoint's name in the discovery document, such as `token_endpoint`
   private Response post(String endpoint, Map<String, String> fields, String secret) {
     Map<String, String> form = new HashMap<>(fields);
     form.put("client_id", clientId);

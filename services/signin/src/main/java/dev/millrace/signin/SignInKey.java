@@ -7,6 +7,9 @@ import java.util.Optional;
 /// The settings for signing in. The console's form, `millrace sign-in`, `millrace.toml` and the
 /// reference page are all generated from this list. A setting's path, such as `ldap.url`, is the
 /// name under which its value is stored, so it must never change.
+///
+/// Each constant gives the path, type, default value, label and help text. For a choice, the third
+/// argument lists all allowed values with the default first, as in `auto|on|off`.
 public enum SignInKey {
   SECOND_FACTOR(
       "sign-in.second-factor",
@@ -181,11 +184,15 @@ public enum SignInKey {
   enum Type {
     TEXT,
     SECRET,
+    /// A whole number from 0 to 99999.
     NUMBER,
+    /// A whole number from 1 to 99999.
     POSITIVE,
     CHOICE,
     LIST,
+    /// Lines of the form `external group -> Millrace group`.
     MAPPING,
+    /// A certificate in PEM format.
     PEM
   }
 

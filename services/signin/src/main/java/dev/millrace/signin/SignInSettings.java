@@ -15,8 +15,9 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import javax.net.ssl.SSLContext;
 
-/// Validated values of [SignInKey]s. Immutable. It contains secrets, so it doesn't override
-/// `toString`.
+/// The validated settings for signing in, such as those for an LDAP directory, an OpenID Connect
+/// provider and the second factor. [SignInKey] lists the settings, with their types and defaults.
+/// Immutable. The values include secrets, so this class doesn't override `toString`.
 public final class SignInSettings {
   public static final SignInSettings DEFAULTS = new SignInSettings(Map.of());
   private static final int MAX_VALUE_CHARS = 32_000;
@@ -82,6 +83,8 @@ public final class SignInSettings {
     return has(key) ? Optional.of(trustOf(text(key)).orElseThrow()) : Optional.empty();
   }
 
+  /// The rules that decide, from a person's LDAP groups, whether they may sign in, whether they are
+  /// an administrator, and which Millrace groups they join.
   public GroupRules ldapGroups() {
     return GroupRules.of(
         list(SignInKey.LDAP_USERS),
@@ -89,6 +92,7 @@ public final class SignInSettings {
         list(SignInKey.LDAP_GROUPS));
   }
 
+  /// Like [#ldapGroups], for the groups that an OpenID Connect provider reports.
   public GroupRules openIdGroups() {
     return GroupRules.of(
         list(SignInKey.OIDC_USERS),
@@ -102,6 +106,7 @@ public final class SignInSettings {
         || (administrator && requiredFor.equals("administrators"));
   }
 
+  /// Removes byte order marks, blank lines, and the whitespace around each line.
   private static String trimmed(String text) {
     return text.replace("\uFEFF", "")
         .lines()
@@ -110,6 +115,7 @@ public final class SignInSettings {
         .collect(Collectors.joining("\n"));
   }
 
+  /// Returns what is wrong with a setting's value, or empty if it is valid.
   private static Optional<String> problem(SignInKey key, String value) {
     if (value.length() > MAX_VALUE_CHARS) {
       return Optional.of("longer than " + MAX_VALUE_CHARS + " characters: shorten it");
@@ -160,6 +166,7 @@ public final class SignInSettings {
     return valid ? Optional.empty() : Optional.of(problem);
   }
 
+  /// Returns a TLS context that trusts the certificates in `pem`, or empty if they can't be read.
   private static Optional<SSLContext> trustOf(String pem) {
     try {
       return Optional.of(ServerTrust.ofBundle(new ByteArrayInputStream(pem.getBytes(UTF_8))));

@@ -28,10 +28,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Leases volumes to writers on a standalone node. A volume is a group of chunks stored on the same
-/// nodes, and it is open while it accepts new chunks. This class keeps a few volumes open for each
-/// storage policy. A volume's *members* are the nodes that store it, and *sealing* a volume closes
-/// it to writes. Thread-safe if its random generator is.
+/// Tells the writers on a standalone node which volume to write to, by giving them a *lease* on it.
+/// A volume is a group of chunks stored on the same nodes, its *members*. It is open while it
+/// accepts new chunks, and this class keeps a few volumes open for each storage policy. Thread-safe
+/// if its random generator is.
 ///
 /// After a restart, it reuses the volumes that the catalog lists as open. New volumes are created
 /// on demand, on the nodes that [VolumePlacement] chooses.
@@ -59,6 +59,7 @@ public final class OpenVolumes implements VolumeLeases {
   private volatile @Nullable Count count;
 
   /// @param nodes the nodes that may hold volumes
+  /// @param losses reports which chunks are known to be unreadable
   public OpenVolumes(
       Catalog catalog, List<VolumeService> nodes, LostChunks losses, RandomGenerator random) {
     this.losses = losses;
@@ -87,7 +88,11 @@ public final class OpenVolumes implements VolumeLeases {
     // each volume on 2 nodes give 3 volumes.
     int targetPoolSize = Math.clamp(usableDiskCount(now) / policy.members(), 1, MAX_OPEN_VOLUMES);
     Volume volume = pool(policy).next(targetPoolSize, avoid);
-    return new VolumeLease(volume, now + LEASE_NANOS, Optional.empty(), OptionalLong.empty());
+    return new VolumeLease(
+        volume,
+        /* untilNanos= */ now + LEASE_NANOS,
+        /* shortfall= */ Optional.empty(),
+        /* logMillis= */ OptionalLong.empty());
   }
 
   private VolumePool pool(StoragePolicy policy) {
@@ -105,8 +110,8 @@ public final class OpenVolumes implements VolumeLeases {
     return known.disks();
   }
 
-  /// Returns a node's writable disks that have free space, or an empty list if the node can't be
-  /// queried.
+  /// Returns a node's writable disks that have free space beyond their reserve (`headRoomBytes`),
+  /// or an empty list if the node can't be queried.
   private static List<DiskInfo> usableDisks(VolumeService node) {
     return allDisks(node).stream()
         .filter(disk -> disk.writable() && disk.freeBytes() > disk.headRoomBytes())
@@ -150,9 +155,9 @@ public final class OpenVolumes implements VolumeLeases {
           .toList();
     }
 
-    /// Whether the volume's chunks are on an absent disk, which is inferred when the catalog lists
-    /// chunks in the volume but a member doesn't hold it. Such a volume must not be opened, because
-    /// that would create it again, empty, on another disk.
+    /// Whether the volume is on an absent (for example, unmounted) disk. That is assumed if one of
+    /// its members can't find the volume although the catalog lists chunks in it. Such a volume
+    /// must not be opened, because that would create it again, empty, on another disk.
     private boolean isOnAbsentDisk(Volume volume) {
       return volume.members().stream()
               .map(nodes::get)
@@ -186,7 +191,7 @@ public final class OpenVolumes implements VolumeLeases {
                 .mapToLong(disk -> disk.freeBytes() - disk.headRoomBytes())
                 .max()
                 .orElse(0);
-        candidates.add(new PlacementCandidate(id, id.toString(), freeBytes));
+        candidates.add(new PlacementCandidate(id, /* failureDomain= */ id.toString(), freeBytes));
       });
       if (candidates.stream().allMatch(candidate -> candidate.usableBytes() == 0)) {
         refuseAbsentDisks();
@@ -227,7 +232,8 @@ public final class OpenVolumes implements VolumeLeases {
   }
 
   /// Stops using a volume after a write to it failed. If the volume is full or its disk accepts no
-  /// writes, it is also sealed. Otherwise it may recover, and is reused after the next restart.
+  /// writes, it is also sealed (closed to writes). Otherwise it may recover, and is reused after
+  /// the next restart.
   @Override
   public void reportFailure(VolumeLease lease, NodeId member, ErrorCode reason) {
     Volume volume = lease.volume();

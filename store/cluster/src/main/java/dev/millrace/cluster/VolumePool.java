@@ -48,7 +48,8 @@ final class VolumePool {
     this.supply = supply;
   }
 
-  /// Returns the next volume, preferring one that has no member in `avoid`.
+  /// Returns the next volume, preferring one that isn't stored on any of the nodes in `avoid`. If
+  /// the pool has no such volume, this waits for new volumes and returns the first of them.
   ///
   /// @param minVolumes the minimum number of volumes to keep in the pool
   /// @throws MillraceException if the supply fails
@@ -57,7 +58,8 @@ final class VolumePool {
     lock.lock();
     try {
       Volume volume = pick(avoid);
-      // Use a suitable volume at once, unless the pool is too small and nobody is refilling it yet.
+      // Use a suitable volume at once if the pool is large enough, or is already being refilled.
+      // Otherwise, start a fetch or join the running one, and wait for it below.
       if (volume != null && (volumes.size() >= minVolumes || runningFetch != null)) {
         return volume;
       }
@@ -77,6 +79,7 @@ final class VolumePool {
     }
   }
 
+  /// Returns the next volume in rotation that uses none of the nodes in `avoid`, or null.
   @GuardedBy("lock")
   private @Nullable Volume pick(Set<NodeId> avoid) {
     for (int i = 0; i < volumes.size(); i++) {
@@ -97,8 +100,8 @@ final class VolumePool {
     }
   }
 
-  /// Fetches more volumes on a separate thread, so that interrupting the first writer doesn't fail
-  /// the others.
+  /// Starts fetching more volumes. The fetch has its own thread, so that interrupting the writer
+  /// that started it doesn't fail the other writers that wait for it.
   @GuardedBy("lock")
   private FutureTask<Volume> startSupply(Set<NodeId> avoid) {
     Set<NodeId> avoided = Set.copyOf(avoid);
@@ -108,6 +111,7 @@ final class VolumePool {
     return task;
   }
 
+  /// Runs on the fetch thread. Adds the new volumes to the pool, and returns the first of them.
   private Volume supply(Set<NodeId> avoid) {
     List<Volume> more = List.of();
     try {

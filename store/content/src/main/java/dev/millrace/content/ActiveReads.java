@@ -20,14 +20,16 @@ import java.util.SequencedMap;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// Tracks the chunks that this process's readers still need, even if their version has been
-/// destroyed. The garbage collector checks here before it frees a chunk. Thread-safe.
+/// Lets a read finish even if its file version is destroyed in the meantime. A version's bytes are
+/// stored in *chunks*, which a background task frees once no version refers to them. That task
+/// first asks [#neededAmong] which of them this process's readers still need. Thread-safe.
 ///
-/// A reader's chunks are protected while one of its calls is running. A reader that returns later
-/// for the next part, such as a mount, has its version *retained* between calls.
+/// A reader's chunks are protected while one of its calls is running. Some readers, such as a
+/// mounted folder, come back later for the next part. Their version is *retained*, which protects
+/// it between calls too.
 public final class ActiveReads implements ChunkReaders {
   /// How long a version is retained after its last use. A client that reads directly from the
-  /// storage nodes renews its *read plan* more often than this, which keeps its version retained.
+  /// storage nodes asks for the chunks' locations more often than this, which counts as a use.
   public static final Duration RETENTION = Duration.ofMinutes(10);
 
   /// The maximum total number of extents (references to chunks) in retained versions, which take
@@ -59,6 +61,7 @@ public final class ActiveReads implements ChunkReaders {
 
   /// Wraps a reader so that all chunks of `content` are protected during its calls.
   ContentReader track(Content content, ContentReader reader) {
+    // Other content is stored inline in the version's metadata, and has no chunks to protect.
     return content instanceof Content.Chunked ? new Tracked(content.extents(), reader) : reader;
   }
 
@@ -79,6 +82,7 @@ public final class ActiveReads implements ChunkReaders {
     return Optional.ofNullable(retained.get(ref)).map(Retained::version);
   }
 
+  /// Returns those of `chunks` that belong to a running read or a retained version.
   @Override
   public Set<ChunkId> neededAmong(List<ChunkId> chunks) {
     List<List<Extent>> needed = new ArrayList<>();

@@ -63,7 +63,9 @@ final class ChunkChain {
   List<MemberFailure> run() {
     List<NodeId> order = order();
     for (int round = chunk.fill().isComplete() ? 2 : 1; round <= 3; round++) {
-      List<MemberFailure> failures = sendRound(order, round < 3 && !volume.striped());
+      // A striped volume is erasure-coded, so its members can't pass the data on to each other.
+      List<MemberFailure> failures =
+          sendRound(order, /* chained= */ round < 3 && !volume.striped());
       var _ = chunk.awaitEncrypted(); // Throws if the writer gave up: no member is at fault.
       if (!failures.isEmpty() || order.stream().noneMatch(this::stillNeedsChunk)) {
         return failures;
@@ -100,17 +102,21 @@ final class ChunkChain {
         .toList();
   }
 
+  /// Whether a member has declined the chunk, or has no outcome yet.
   private boolean stillNeedsChunk(NodeId member) {
     return outcomes.getOrDefault(member, Outcome.DECLINED) == Outcome.DECLINED;
   }
 
+  /// Sends the chunk to all members that still need it, in parallel, and returns those that failed.
+  ///
+  /// @param chained whether members get the chunk from each other rather than from the writer
   private List<MemberFailure> sendRound(List<NodeId> order, boolean chained) {
     List<NodeId> pendingMembers = order.stream().filter(this::stillNeedsChunk).toList();
-    // `sources[i]` supplies the node from which pending member i gets the chunk, or empty for the
-    // writer. The first pending member gets it from a member that stored it in an earlier round, if
-    // there is one. Each member then completes the next element: with itself if it accepts the
-    // chunk, and otherwise with its own source. So the list has one extra element, for the last
-    // member to complete.
+    // `sources[i]` is the node from which pending member i gets the chunk, or empty for the writer.
+    // `sources[0]` is a member that stored the chunk in an earlier round, if there is one. Member i
+    // decides `sources[i + 1]`: itself if it accepts the chunk, and otherwise its own source. In
+    // the chain A, B, C, for example, C gets the chunk from A if B doesn't accept it. The list has
+    // one extra element, so that the last member needs no special case.
     List<CompletableFuture<Optional<NodeId>>> sources = new ArrayList<>();
     sources.add(
         CompletableFuture.completedFuture(
@@ -126,6 +132,7 @@ final class ChunkChain {
             at -> {
               NodeId member = pendingMembers.get(at);
               Optional<NodeId> source = chained ? sources.get(at).join() : Optional.empty();
+              // A member that can't reach its source gets the chunk from the writer.
               Optional<NodeId> reachableSource = source.filter(it -> nodes.reaches(member, it));
               try {
                 if (!failed
@@ -136,6 +143,7 @@ final class ChunkChain {
                 failed |= chained; // Members still waiting for a source needn't start.
                 throw e;
               } finally {
+                // Bypass this member. This has no effect if it has accepted the chunk.
                 sources.get(at + 1).complete(source);
               }
             });
@@ -155,6 +163,7 @@ final class ChunkChain {
   /// chunk directly.
   private Outcome put(
       NodeId member, Optional<NodeId> source, CompletableFuture<Optional<NodeId>> nextSource) {
+    // The part is what this member stores: the whole chunk, or its erasure-coded shard.
     OutgoingChunk.Part part = chunk.part(volume, volume.members().indexOf(member));
     part.awaitFirstFrame();
     replicaWriter.call(
@@ -179,7 +188,7 @@ final class ChunkChain {
   private static MemberFailure declined(NodeId member) {
     return new MemberFailure(
         member,
-        true,
+        /* remote= */ true,
         new MillraceException(
             ErrorCode.BUSY, "node " + member.brief() + ": it has declined a chunk: try again"));
   }

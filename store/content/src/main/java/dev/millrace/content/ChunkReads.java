@@ -17,7 +17,8 @@ import java.util.Optional;
 
 /// Reads a chunk's encrypted frames from whichever node has a good copy, or from its shards if it
 /// is erasure-coded. A frame is the unit in which a chunk is encrypted and verified, and the
-/// members are the nodes that hold the chunk's volume. Thread-safe.
+/// members are the nodes that hold the chunk's volume. They are listed in the volume's catalog row,
+/// which [VolumeRows] looks up and may cache. Thread-safe.
 final class ChunkReads {
   private final VolumeRows rows;
   private final StorageNodes nodes;
@@ -53,7 +54,8 @@ final class ChunkReads {
                     || reach == StorageNodes.Reachability.OWN_DISKS);
   }
 
-  /// Whether the chunk is read from a disk on the caller's own thread.
+  /// Whether a read of the chunk runs on the caller's own thread, which it does only for the local
+  /// disks of a standalone node.
   boolean readsOnCallerThread(ChunkId chunk) {
     return !nodes.isCluster() && nodes.allMembersAreSelf(rows.volume(chunk.volume()));
   }
@@ -74,6 +76,8 @@ final class ChunkReads {
 
   /// A read request: the frames to read, the buffer to read them into, and the consumer that
   /// decrypts them.
+  ///
+  /// @param tally collects statistics, such as the bytes read from each node
   @SuppressWarnings("ArrayRecordComponent") // bulk bytes, lent; never compared
   record ReadRequest(Run run, byte[] encrypted, FrameConsumer consumer, ReadTally tally) {}
 
@@ -86,8 +90,10 @@ final class ChunkReads {
     VolumeId volume = request.run().chunk().volume();
     RetryPolicy retries = new RetryPolicy(request.run().frameCount() * Limits.FRAME_BYTES);
     for (boolean first = true; ; first = false) {
+      // A hedged read also asks a second member if the first is slow.
       HedgedRead read =
           new HedgedRead(nodes, replicaSelector, pool, request, retries.timeoutNanos());
+      // A node that isn't a member may have the frames in its cache of popular files.
       Optional<NodeId> cache = rows.nodeWithCachedFrames(request.run());
       if (cache.isPresent() && !hasLocalCopy(request.run().chunk())) {
         read.preferCacheNode(cache.get());
@@ -108,7 +114,8 @@ final class ChunkReads {
       List<ErrorCode> codes =
           failures.stream().filter(MemberFailure::remote).map(MemberFailure::code).toList();
       boolean timedOut = codes.contains(ErrorCode.TIMEOUT);
-      // Keep retrying a slow node, but retry a node that is down only once.
+      // Only failures of other processes are retried. A slow or busy node is retried until the
+      // retry policy gives up (`pause` is empty), and a node that is down only once.
       boolean worthRetrying =
           timedOut
               || codes.contains(ErrorCode.BUSY)

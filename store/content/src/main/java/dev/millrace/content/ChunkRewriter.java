@@ -49,8 +49,8 @@ import org.slf4j.LoggerFactory;
 /// updates the versions to refer to the new chunks. An *extent* is a version's reference to one
 /// chunk.
 ///
-/// The leader runs this. It stores no progress, so a new leader simply searches again. Not
-/// thread-safe. See decision 58.
+/// This runs as a background task on the cluster's leader. It stores no progress, so a new leader
+/// simply searches again. Not thread-safe. See decision 58.
 public final class ChunkRewriter {
 
   private static final Logger LOG = LoggerFactory.getLogger(ChunkRewriter.class);
@@ -75,6 +75,7 @@ public final class ChunkRewriter {
   /// Identifies a group of versions that share their chunks because they are copies of each other.
   /// They still share their chunks after the rewrite.
   ///
+  /// @param policy the policy under which the chunks must be rewritten
   /// @param first the first chunk that must be rewritten
   private record Group(StoragePolicy policy, ChunkId first) {}
 
@@ -84,7 +85,10 @@ public final class ChunkRewriter {
   private final BooleanSupplier anyNodeBusy;
   private final Clock clock;
   private final Consumer<List<ChunkId>> onChunksReplaced;
+
+  /// The groups whose rewrite has failed, each with the time at which it may be tried again.
   private final Map<Group, Long> skippedUntilNanos = new HashMap<>();
+
   private long nextSearchNanos;
 
   /// @param bytesPerSecond the rate limit, or 0 for none
@@ -108,7 +112,8 @@ public final class ChunkRewriter {
 
   /// Searches for versions that need converting, and converts them before returning.
   ///
-  /// @param displaced for each volume, the policies whose chunks must move out of it
+  /// @param displaced says which chunks to rewrite. It maps a volume to a set of policies, and a
+  ///   chunk must move out of that volume if its bucket has one of them
   public void step(Supplier<Map<VolumeId, Set<StoragePolicy>>> displaced) {
     long startNanos = clock.nanoTime();
     Map<VolumeId, Set<StoragePolicy>> volumes = displaced.get();
@@ -120,8 +125,8 @@ public final class ChunkRewriter {
       return;
     }
     skippedUntilNanos.values().removeIf(until -> startNanos - until >= 0);
-    // Some versions are still backing off, so tell the background task's monitor that this step
-    // doesn't clear their earlier failures.
+    // `DutyRun` tracks the health of this background task. If some groups are still backing off,
+    // report the step as skipped, because a success would clear their earlier failures.
     if (!skippedUntilNanos.isEmpty()) {
       DutyRun.skipped();
     }
@@ -151,8 +156,8 @@ public final class ChunkRewriter {
     }
   }
 
-  /// Scans all versions, and groups those that have chunks to rewrite. It uses the
-  /// `VersionsToRewrap` query only as a way to list every version.
+  /// Scans all versions, and groups those that have chunks to rewrite. Despite its name, the query
+  /// `VersionsToRewrap.ofAnyKey` simply lists every version.
   private Map<Group, List<ObjectRef>> search(Map<VolumeId, Set<StoragePolicy>> volumes) {
     // Skip the system buckets, which hold the parts of unfinished uploads. An upload builds its
     // file from chunk lists that it read earlier, so those chunks must not be replaced in the
@@ -191,6 +196,7 @@ public final class ChunkRewriter {
     return groups;
   }
 
+  /// Returns the group that a version belongs to, or empty if none of its chunks has to move.
   private static Optional<Group> group(
       StoredVersion version, StoragePolicy policy, Map<VolumeId, Set<StoragePolicy>> volumes) {
     return version.stored().content().extents().stream()
@@ -231,7 +237,8 @@ public final class ChunkRewriter {
     LOG.info("event=version-rewritten version={} chunks={}", version.id(), indexesToRewrite.size());
   }
 
-  /// Rewrites the given extents of a version, and verifies them by reading them back.
+  /// Rewrites the given extents of a version, and verifies them by reading them back. Returns the
+  /// list of the new chunks.
   private Manifest write(StoredVersion version, List<Integer> indexes) {
     List<Manifest> written = new ArrayList<>();
     try {
@@ -241,6 +248,7 @@ public final class ChunkRewriter {
         written.add(manifest);
         open(version, manifest)
             .transferTo(0, manifest.sizeBytes(), OutputStream.nullOutputStream());
+        // Pause while the nodes are busy, and then for as long as the rate limit requires.
         Duration took = Duration.ofNanos(clock.nanoTime() - startNanos);
         for (int step = 0; step < BUSY_PAUSE_FACTOR && anyNodeBusy.getAsBoolean(); step++) {
           Waits.pause("conversion", took);
@@ -265,8 +273,8 @@ public final class ChunkRewriter {
     byte[] bytes = new byte[extent.lengthBytes()];
     open(version, new Manifest(List.of(extent), Optional.empty(), OptionalLong.empty()))
         .read(0, bytes, 0, bytes.length);
-    // Write the extent as a separate piece of the version. The three flags mean: never inline in
-    // the catalog, no MD5, and all copies required.
+    // A version can be written in numbered pieces. Write this extent as a piece of its own, which
+    // is encrypted with the version's existing data key.
     ContentWriter writer =
         content.write(
             new VersionWriteSpec(
@@ -274,14 +282,16 @@ public final class ChunkRewriter {
                 version.key(),
                 version.id(),
                 version.stored().key(),
-                index,
-                false,
-                false,
-                true));
+                /* piece= */ index,
+                /* allowInline= */ false,
+                /* md5= */ false,
+                /* requireFull= */ true));
     try {
       writer.write(bytes, 0, bytes.length);
       Content written =
-          writer.finish(index == version.stored().content().extents().size() - 1).content();
+          writer
+              .finish(/* lastPiece= */ index == version.stored().content().extents().size() - 1)
+              .content();
       if (written instanceof Content.Chunked(Manifest manifest) && manifest.extents().size() == 1) {
         return manifest;
       }
@@ -294,13 +304,14 @@ public final class ChunkRewriter {
     }
   }
 
+  /// Opens the chunks in `part` as if they were a whole file, using the version's data key.
   private ContentReader open(StoredVersion version, Manifest part) {
     return content.open(
         Stored.plain(
             part.sizeBytes(),
-            "",
+            /* etag= */ "",
             new Content.Chunked(part),
             version.stored().key(),
-            Optional.empty()));
+            /* producer= */ Optional.empty()));
   }
 }

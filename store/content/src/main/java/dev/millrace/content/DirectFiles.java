@@ -33,9 +33,10 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// A `Files` implementation for a client outside the cluster, which transfers large files directly
-/// to and from the storage nodes. For each such transfer it asks a gateway for a plan ([Plans]),
-/// which lists the nodes, access tokens and key to use. Everything else goes through a gateway, as
-/// does any transfer whose plan fails. Thread-safe.
+/// to and from the storage nodes. For each such transfer it asks a *gateway* (a node that serves
+/// clients) for a plan ([Plans]), which lists the nodes, access tokens and encryption key to use.
+/// Everything else goes through the gateway. So does a transfer whose plan fails, if the gateway
+/// may still succeed. Thread-safe.
 public final class DirectFiles implements Files {
   /// The size from which a direct transfer is worth the cost of a plan and extra connections.
   public static final long WORTHWHILE_BYTES = 2L * Limits.CHUNK_BYTES;
@@ -85,8 +86,8 @@ public final class DirectFiles implements Files {
         || !file.rewind()) {
       return gateway.put(request, body);
     }
-    // Use the same version id on both routes, so that the file is stored only once if the commit's
-    // response is lost.
+    // Use the same version id for the direct attempt and for the fallback through the gateway. If
+    // the direct attempt succeeded but its response was lost, the file is then stored only once.
     PutRequest withVersionId =
         request.as(request.version().orElseGet(() -> new VersionId(parts().ids().timeOrdered())));
     // If the put stores file attributes, also record whether the file is sparse.
@@ -119,8 +120,8 @@ public final class DirectFiles implements Files {
     };
   }
 
-  /// Reads through the gateway, because the ranges that this method is used for are too short to be
-  /// worth a plan.
+  /// Always reads through the gateway. Callers use this method to fetch a file as a series of
+  /// ranges, and those are too short to be worth a plan.
   @Override
   public OpenObject openPart(ObjectRef version, ByteRange range) {
     return gateway.openPart(version, range);
@@ -129,7 +130,7 @@ public final class DirectFiles implements Files {
   /// Asks for a plan for even a single byte, because only a direct read collects statistics.
   @Override
   public OpenObject openWithStats(ObjectRef ref, ByteRange range) {
-    return open(ref, range, 1);
+    return open(ref, range, /* minBytesForPlan= */ 1);
   }
 
   @Override

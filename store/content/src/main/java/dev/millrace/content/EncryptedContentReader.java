@@ -33,13 +33,14 @@ import org.jspecify.annotations.Nullable;
 /// because for data in the page cache, switching threads would cost more than it saves. It begins
 /// to read ahead once a fetch turns out to be slow, because of a disk or the network.
 ///
-/// While memory is plentiful, the thread that fetches a piece also decrypts it, so the transfer
-/// uses several cores.
+/// Memory counts as *plentiful* while less than half of the buffer pool is in use. The thread that
+/// fetches a piece then also decrypts it, so that the transfer uses several cores.
 final class EncryptedContentReader implements ContentReader {
   /// A fetch that takes this long turns on read-ahead. Reading 1 MiB from the page cache takes
   /// about a third of this time.
   private static final long SLOW_FETCH_NANOS = 1_000_000;
 
+  /// A transfer of at least this size reads ahead from the start, if memory is plentiful.
   private static final long LONG_TRANSFER_BYTES = Limits.CHUNK_BYTES;
 
   /// The read size for a local disk. It is small, so that the data stays in the CPU cache all the
@@ -70,6 +71,8 @@ final class EncryptedContentReader implements ContentReader {
   private final long[] starts;
 
   private final long sizeBytes;
+
+  /// The cipher of the chunk that the caller's thread decrypted last.
   private @Nullable ChunkCipher cipher;
 
   /// A buffer for one decrypted frame, used when only part of a frame is needed.
@@ -152,6 +155,7 @@ final class EncryptedContentReader implements ContentReader {
       for (Piece piece = first(position, length, encrypted);
           piece != null;
           piece = next(piece, position + length, encrypted)) {
+        // The lambda needs effectively final copies.
         Piece now = piece;
         int to = at;
         read(now, encrypted, bytes -> decryptInto(now, bytes, target, to));
@@ -193,6 +197,7 @@ final class EncryptedContentReader implements ContentReader {
       this.piece = piece;
       this.encrypted = encrypted;
       Extent extent = piece.extent();
+      // Decrypt during the fetch only if it runs on another thread, and a second buffer is free.
       ChunkCipher fetchCipher =
           readAhead && pool.hasPlenty()
               ? ciphers.apply(extent.chunk(), extent.lengthBytes())
@@ -343,6 +348,7 @@ final class EncryptedContentReader implements ContentReader {
     try {
       reads.read(new ChunkReads.ReadRequest(piece.run(), encrypted, consumer, tally));
     } catch (MillraceException e) {
+      // This error, from erasure-coded data, is already worded for users.
       if (e.getCause() instanceof StripeRead.TooFewShards) {
         throw e;
       }
@@ -399,7 +405,8 @@ final class EncryptedContentReader implements ContentReader {
   /// The index of the extent that contains `position`.
   private int indexAt(long position) {
     int found = Arrays.binarySearch(starts, position);
-    // Without an exact match, `-found - 1` is the first extent that starts after `position`.
+    // Without an exact match, `-found - 1` is the first extent that starts after `position`, so the
+    // one before it contains `position`.
     return found >= 0 ? found : -found - 2;
   }
 
@@ -444,7 +451,8 @@ final class EncryptedContentReader implements ContentReader {
     return buffer;
   }
 
-  /// Decrypts whole frames directly into the target, and partial frames by way of [#frame].
+  /// Decrypts whole frames directly into the target, and partial frames by way of [#frame]. For
+  /// each frame, `from` and `to` are the wanted part of it, as offsets within the extent.
   private void decryptInto(Piece piece, byte[] encrypted, byte[] target, int offset) {
     ChunkCipher decryptor = cipher(piece.extent());
     int end = piece.from() + piece.length();

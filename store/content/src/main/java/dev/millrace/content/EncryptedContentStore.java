@@ -36,9 +36,13 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-/// The standard `ContentStore`: writers encrypt content and spread it over volumes, and readers
-/// decrypt it. All readers and writers share one memory budget and a few MD5 threads. A caller that
-/// is interrupted while waiting gets INTERRUPTED.
+/// The standard `ContentStore`, which reads and writes the bytes of file versions. Writers encrypt
+/// content in chunks and spread them over *volumes* (groups of chunks that are stored on the same
+/// nodes), and readers decrypt it. [Transfers] does that work, and this class supplies it with the
+/// keys and the catalog.
+///
+/// All readers and writers share one memory budget and a few MD5 threads. A caller that is
+/// interrupted while waiting gets INTERRUPTED.
 public final class EncryptedContentStore implements ContentStore {
   /// The share of the heap that buffers may use by default, normally up to
   /// `MAX_DEFAULT_BUDGET_BYTES`.
@@ -46,10 +50,12 @@ public final class EncryptedContentStore implements ContentStore {
 
   private static final long MAX_DEFAULT_BUDGET_BYTES = 256 * ByteUnits.MIB;
 
-  /// Raises the upper limit on a machine that can run many tasks at once (slots), so that every
-  /// task can write full-size chunks.
+  /// The upper limit is raised above `MAX_DEFAULT_BUDGET_BYTES` if that is needed to allow this
+  /// much for each task that the machine can run at once (each *slot*). Every task can then write
+  /// full-size chunks.
   private static final long BUDGET_BYTES_PER_SLOT = 32 * ByteUnits.MIB;
 
+  /// How long an MD5 thread stays idle before it exits.
   private static final long IDLE_SECONDS = 10;
 
   private final MasterKeys keys;
@@ -58,7 +64,8 @@ public final class EncryptedContentStore implements ContentStore {
   private final Transfers transfers;
   private final FullAccess access;
 
-  /// The access of a node that has the catalog and the master keys.
+  /// Gives readers and writers the keys and catalog entries that they need, on a node that has both
+  /// the catalog and the master keys.
   ///
   /// @param customerKey a customer-provided key (SSE-C) that is mixed into every data key, if
   ///   present
@@ -117,9 +124,9 @@ public final class EncryptedContentStore implements ContentStore {
 
   /// Creates the resources that all writers share.
   static EncryptedContentWriter.Parts parts(BufferPool pool, IdSource ids, ActiveWriters writers) {
-    // Chunks that are sent while they are still being filled may use a quarter of the pool's
-    // budget. They are limited because each receiving node has only about half as much memory as
-    // the pool for the chunks of all writers.
+    // An *early* chunk is sent while it is still being filled. Such chunks may use a quarter of the
+    // pool's budget, counted in frames. The limit protects the receiving nodes: each has only about
+    // half a pool's worth of memory, for the chunks of all writers together.
     int earlyFrames = (int) (pool.ceilingBytes(BufferPool.Size.SMALL) / 4 / Limits.FRAME_BYTES);
     ThreadPoolExecutor md5 = newMd5Pool(Runtime.getRuntime().availableProcessors());
     return new EncryptedContentWriter.Parts(pool, ids, md5, writers, new Semaphore(earlyFrames));
@@ -160,6 +167,8 @@ public final class EncryptedContentStore implements ContentStore {
     return transfers.open(stored, access);
   }
 
+  /// Opens content using catalog rows for its volumes that the caller already has, which saves the
+  /// reader a query. Any other volume is looked up as usual.
   @Override
   public ContentReader open(Stored stored, List<Volume> volumes) {
     return open(stored, new LocatedRows(volumes, rows()));
@@ -167,8 +176,8 @@ public final class EncryptedContentStore implements ContentStore {
 
   @Override
   public ContentReader open(Stored stored, List<Volume> volumes, Bytes customerKey) {
-    // Check the customer's key here, and then remove the details that demand it. Otherwise
-    // `transfers.open` would refuse the version, as it does for a reader that supplied no key.
+    // `transfers.open` refuses any version whose details say that it needs a customer-provided key.
+    // So check the key here, and pass the version on without its details.
     stored.details().encryption().require(Optional.of(customerKey));
     return transfers.open(
         stored.with(ObjectDetails.NONE),
@@ -180,6 +189,8 @@ public final class EncryptedContentStore implements ContentStore {
     return transfers.open(stored, access, rows);
   }
 
+  /// Keeps a version's content readable for a while, even if the version is destroyed, because a
+  /// reader will return for more.
   @Override
   public void retain(StoredVersion version) {
     transfers.activeReads().retain(version);
@@ -219,6 +230,7 @@ public final class EncryptedContentStore implements ContentStore {
     return transfers.allocator(writeSpec, access);
   }
 
+  /// Returns the lookup for volumes' catalog rows, which list the nodes that hold each volume.
   VolumeRows rows() {
     return transfers.rows();
   }

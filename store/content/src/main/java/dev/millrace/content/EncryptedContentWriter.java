@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 /// - An MD5 thread digests the plaintext, 1 MiB at a time, and marks the frames as ready.
 ///
 /// - A thread for each chunk encrypts the ready frames in place, and sends them to all members of
-///   the volume.
+///   the volume (the nodes that store the chunk).
 ///
 /// The last chunk is held back until [#finish], because its header must mark it as the last. A
 /// buffer is replaced by a larger one as data arrives: `MEDIUM` holds 1 MiB, and `LARGE` a whole 8
@@ -46,11 +46,14 @@ final class EncryptedContentWriter implements ContentWriter {
   private static final int DIGEST_STEP_BYTES = 1 << 20;
 
   /// If a large early chunk isn't possible, a stream up to this length is sent as early chunks of 1
-  /// MiB instead. Otherwise, the network would be idle for much of such a short transfer.
+  /// MiB instead. Waiting for a whole chunk would leave the network idle for much of such a short
+  /// transfer.
   private static final long SHORT_STREAM_BYTES = 2L * Limits.CHUNK_BYTES;
 
   /// The resources that all writers of a store share.
   ///
+  /// @param digesters the MD5 threads
+  /// @param writers tracks the writers in progress, so that their chunks aren't taken for orphans
   /// @param earlyFrames limits how many large early chunks are being filled at once. An early chunk
   ///   over 1 MiB needs one permit for each frame of its buffer
   record Parts(
@@ -62,6 +65,7 @@ final class EncryptedContentWriter implements ContentWriter {
 
   /// An early chunk that is being filled.
   ///
+  /// @param sized the chunk as it was handed to its sending thread, with its final size
   /// @param heldFrames the permits that it holds from [Parts#earlyFrames]
   /// @param release releases the writer's reference to the buffer
   private record EarlyChunk(ChunkSender.SizedChunk sized, int heldFrames, Runnable release) {}
@@ -70,8 +74,12 @@ final class EncryptedContentWriter implements ContentWriter {
   private final boolean allowInline;
   private final DataKey dataKey;
 
+  /// Null if the caller doesn't need an MD5.
   private final @Nullable AsyncMd5 md5;
+
+  /// This writer's chunks that are being sent, and haven't been stored yet.
   private final InFlightChunks inFlight;
+
   private final ActiveWriters.Handle handle;
 
   private byte @Nullable [] buffer;
@@ -80,10 +88,17 @@ final class EncryptedContentWriter implements ContentWriter {
   /// The stream's length as given to `expect`, or 0 if it is unknown.
   private long expectedBytes;
 
+  /// The plaintext bytes in the current buffer.
   private int filledBytes;
+
+  /// How many of the `filledBytes` have been passed on for digesting.
   private int digestedBytes;
+
   private int dispatchedChunks;
+
+  /// The plaintext bytes in all dispatched chunks.
   private long sentBytes;
+
   private boolean ended;
 
   /// @param allowInline whether very small content may be stored in the catalog instead of in a
@@ -127,7 +142,8 @@ final class EncryptedContentWriter implements ContentWriter {
     }
   }
 
-  /// Converts a plaintext offset into a buffer offset, allowing for the tag after each frame.
+  /// Converts a plaintext offset into a buffer offset. The buffer leaves a gap after each frame for
+  /// its authentication tag, so that it can be encrypted in place.
   private static int encryptedOffset(int plainOffset) {
     return plainOffset / Limits.FRAME_BYTES * EncryptedChunk.ENCRYPTED_FRAME_BYTES
         + plainOffset % Limits.FRAME_BYTES;
@@ -151,7 +167,7 @@ final class EncryptedContentWriter implements ContentWriter {
           return grown.get();
         }
       }
-      dispatch(current, false, false);
+      dispatch(current, /* lastExtent= */ false, /* lastPiece= */ false);
     }
     int restBytes = Math.clamp(expectedBytes - sentBytes, 0, Limits.CHUNK_BYTES);
     // Send the next chunk early only if the stream is known to exceed one MEDIUM buffer, and the
@@ -161,6 +177,8 @@ final class EncryptedContentWriter implements ContentWriter {
         && inFlight.wantsEarlyChunk()) {
       beginEarly(restBytes);
     }
+    // Without an early chunk, acquire an ordinary buffer. The first one is sized for the bytes at
+    // hand, because the stream may be small. Later ones are as large as possible.
     byte[] fresh = buffer;
     if (fresh == null) {
       fresh =
@@ -192,23 +210,29 @@ final class EncryptedContentWriter implements ContentWriter {
       }
     }
     if (earlyChunk == null && (held == 0 || expectedBytes <= SHORT_STREAM_BYTES)) {
-      beginEarly(Size.MEDIUM, restBytes, 0);
+      beginEarly(Size.MEDIUM, restBytes, /* heldFrames= */ 0);
     }
   }
 
+  /// Starts an early chunk in a buffer of this size. Does nothing if no such buffer is free.
   private void beginEarly(Size size, int restBytes, int heldFrames) {
     byte[] fresh = parts.pool().tryAcquire(size).orElse(null);
     if (fresh != null) {
       buffer = fresh;
       int plainBytes = Math.min(restBytes, size.frames() * Limits.FRAME_BYTES);
+      // If this chunk ends the stream, it is marked as the last of both the writer and the version.
       boolean last = sentBytes + plainBytes == expectedBytes;
       ChunkSender.SizedChunk sized =
           sized(
-              fresh, new ChunkPosition(dispatchedChunks, sentBytes, plainBytes, last, last), true);
+              fresh,
+              new ChunkPosition(dispatchedChunks, sentBytes, plainBytes, last, last),
+              /* isEarly= */ true);
       earlyChunk = new EarlyChunk(sized, heldFrames, send(sized));
     }
   }
 
+  /// Describes a chunk for its sending thread. The chunk's `fill` tells that thread how many frames
+  /// are ready to be encrypted and sent.
   private ChunkSender.SizedChunk sized(byte[] full, ChunkPosition position, boolean isEarly) {
     ChunkFill fill = new ChunkFill(EncryptedChunk.frameCount(position.plainBytes()));
     return new ChunkSender.SizedChunk(full, dataKey, position, fill, isEarly);
@@ -219,6 +243,7 @@ final class EncryptedContentWriter implements ContentWriter {
   /// @return a callback to run once the buffer is no longer being filled or digested. The buffer
   ///   returns to the pool when the sending thread has finished too
   private Runnable send(ChunkSender.SizedChunk sized) {
+    // The buffer has two users: this writer and the sending thread.
     AtomicInteger users = new AtomicInteger(2);
     Runnable release =
         () -> {
@@ -280,7 +305,8 @@ final class EncryptedContentWriter implements ContentWriter {
     var position =
         new ChunkPosition(dispatchedChunks, sentBytes, filledBytes, lastExtent, lastPiece);
     ChunkSender.SizedChunk sized =
-        earlyChunk == null ? sized(full, position, false) : earlyChunk.sized();
+        earlyChunk == null ? sized(full, position, /* isEarly= */ false) : earlyChunk.sized();
+    // An early chunk announced its size and position when it began, and must match them.
     Check.that(position.equals(sized.position()), "%s was promised", sized.position());
     if (earlyChunk == null
         && dispatchedChunks == 0
@@ -292,8 +318,11 @@ final class EncryptedContentWriter implements ContentWriter {
         md5.update(full, 0, filledBytes);
       }
       sized.fill().setReadyFrames(sized.fill().frames());
+      // The writer has finished with the buffer, so run the release callback immediately.
       send(sized).run();
     } else {
+      // An early chunk already has a sending thread. Digest the remaining bytes, and then mark all
+      // frames as ready.
       Runnable release = earlyChunk == null ? send(sized) : endEarly(earlyChunk);
       digest(
           full,
@@ -310,6 +339,7 @@ final class EncryptedContentWriter implements ContentWriter {
     digestedBytes = 0;
   }
 
+  /// Gives back an early chunk's permits, and returns the callback that releases its buffer.
   private Runnable endEarly(EarlyChunk chunk) {
     parts.earlyFrames().release(chunk.heldFrames());
     earlyChunk = null;
@@ -328,7 +358,7 @@ final class EncryptedContentWriter implements ContentWriter {
         return inline(held);
       }
       if (held != null) {
-        dispatch(held, true, lastPiece);
+        dispatch(held, /* lastExtent= */ true, lastPiece);
       }
 
       Manifest manifest = inFlight.awaitManifest();
@@ -343,6 +373,7 @@ final class EncryptedContentWriter implements ContentWriter {
     }
   }
 
+  /// Finishes a stream that is small enough to be stored in the catalog. Nothing is sent.
   private Written inline(byte[] held) {
     int size = filledBytes;
     if (md5 != null) {

@@ -64,8 +64,8 @@ public final class GatewayPlans implements Plans {
 
   /// An open write plan.
   ///
-  /// @param issuedPlacements the chunks handed out to the client, except those that it has reported
-  ///   as failed. They become the file at the commit
+  /// @param issuedPlacements the chunk ids and destinations given to the client, except those that
+  ///   it has reported as failed. At the commit, these chunks become the file
   private record Write(
       PutRequest request,
       VersionWriteSpec writeSpec,
@@ -90,6 +90,7 @@ public final class GatewayPlans implements Plans {
   @Override
   public Plans.ReadPlan read(ObjectRef ref) {
     refuseUnderTls();
+    // This also finds a version that was destroyed during the download, if `plan` has retained it.
     LocatedVersion located = files.locateOrRetained(ref);
     StoredVersion version = LocalFiles.requireStored(ref, located.version());
     if (!(version.stored().content() instanceof Content.Chunked chunked)) {
@@ -99,6 +100,8 @@ public final class GatewayPlans implements Plans {
     return plan(version, chunked.manifest().extents(), located.volumes());
   }
 
+  /// Starts a download. It returns a plan if one is possible and the range has at least
+  /// `minDirectBytes` bytes. Otherwise, this gateway relays the bytes itself.
   @Override
   public Plans.Opened open(ObjectRef ref, ByteRange range, long minDirectBytes) {
     LocatedVersion located = files.locate(ref);
@@ -122,6 +125,8 @@ public final class GatewayPlans implements Plans {
     return new Plans.Opened.Relayed(files.open(version, located.volumes(), range));
   }
 
+  /// Whether a file can be read with a plan: none of its volumes is erasure-coded, and a client can
+  /// hold the list of its chunks and a pass for each node of each volume.
   private static boolean fitsAPlan(Manifest manifest, List<Volume> volumes) {
     return manifest.extents().size() <= MAX_EXTENTS
         && volumes.stream().noneMatch(Volume::striped)
@@ -130,8 +135,8 @@ public final class GatewayPlans implements Plans {
   }
 
   private Plans.ReadPlan plan(StoredVersion version, List<Extent> extents, List<Volume> located) {
-    // Don't use cached volume records: the client may be renewing its plan because a volume has
-    // moved.
+    // Prefer the volume records that were just looked up (`located`) to cached ones: the client may
+    // be renewing its plan because a volume has moved.
     VolumeRows rows = new LocatedRows(located, store.rows());
     List<Plans.Holders> volumes =
         extents.stream()
@@ -168,6 +173,7 @@ public final class GatewayPlans implements Plans {
           ErrorCode.UNSUPPORTED, "plan: the bytes are erasure-coded: do without a plan");
     }
     Map<NodeId, Endpoint> addresses = nodes.addresses();
+    // There is one grant for each member, in the same order. It holds the token for that pass.
     List<Grant> grants = nodes.grants(volume.members(), access);
     List<Plans.Pass> passes = new ArrayList<>();
     for (int i = 0; i < grants.size(); i++) {
@@ -211,6 +217,9 @@ public final class GatewayPlans implements Plans {
             .toList());
   }
 
+  /// Chooses the id and the nodes for one chunk. The passes allow only this chunk to be written,
+  /// and limit its size to that of its encrypted data plus its recovery header, which is stored
+  /// with the chunk and says which file it belongs to.
   @Override
   public Plans.Placed place(Id128 plan, ChunkPosition position, Set<NodeId> avoid) {
     Write write = writes.get(plan).orElseThrow(() -> unknown(plan));
@@ -297,8 +306,8 @@ public final class GatewayPlans implements Plans {
     for (int i = 0; i < chunks.size(); i++) {
       ChunkPosition position = chunks.get(i).position();
       boolean last = i == chunks.size() - 1;
-      // The two flags mark the writer's last chunk and the file's last chunk. They are the same
-      // here, because one client writes the whole file.
+      // `last` is passed twice: as "this writer's last chunk", and as "the file's last chunk".
+      // Those are the same here, because one client writes the whole file.
       if (!position.equals(new ChunkPosition(i, offset, position.plainBytes(), last, last))) {
         return false;
       }

@@ -22,9 +22,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Reads a range of a chunk's encrypted frames from the first node that can deliver it, among the
-/// members of the chunk's volume. If a member is slow, a second request (a *hedge*) goes to the
-/// next member, and the slower request is cancelled. Not thread-safe.
+/// Reads a range of a chunk's *frames* (separately encrypted blocks) from the first node that can
+/// deliver it. The candidates are the *members* of the chunk's volume, which are the nodes that
+/// store it. If a member is slow, a second request (a *hedge*) goes to the next member. Once one
+/// request succeeds, the others are cancelled. Not thread-safe.
 final class HedgedRead {
   private static final Logger LOG = LoggerFactory.getLogger(HedgedRead.class);
 
@@ -73,7 +74,7 @@ final class HedgedRead {
     try {
       while (!untriedMembers.isEmpty() || !running.isEmpty()) {
         if (running.isEmpty()) {
-          start(volume, request.encrypted(), false);
+          start(volume, request.encrypted(), /* bufferIsFromPool= */ false);
         }
         if (accept(awaitEnd(volume))) {
           return true;
@@ -87,6 +88,10 @@ final class HedgedRead {
     }
   }
 
+  /// Starts an attempt at the next untried member. It runs on its own thread, unless the member is
+  /// this standalone process (`SELF`), whose calls can't be cancelled.
+  ///
+  /// @param bufferIsFromPool true for a hedge's own buffer, and false for the request's buffer
   private void start(Volume volume, byte[] buffer, boolean bufferIsFromPool) {
     Attempt attempt =
         new Attempt(untriedMembers.removeFirst(), volume.epoch(), buffer, bufferIsFromPool);
@@ -118,7 +123,7 @@ final class HedgedRead {
                 : Optional.empty();
         if (spare.isPresent()) {
           request.tally().recordHedge();
-          start(volume, spare.get(), true);
+          start(volume, spare.get(), /* bufferIsFromPool= */ true);
         } else {
           minWaitNanos = ReplicaSelector.SHORTEST_HEDGE_NANOS;
         }
@@ -172,7 +177,7 @@ final class HedgedRead {
         reason.code(),
         reason.getMessage());
     request.tally().recordRetry();
-    failures.add(new MemberFailure(attempt.member, attempt.thread != null, reason));
+    failures.add(new MemberFailure(attempt.member, /* remote= */ attempt.thread != null, reason));
   }
 
   /// Cancels the running attempts, and waits until they have stopped writing to their buffers.

@@ -12,8 +12,12 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/// Sends one writer's chunks, a few at a time and each on its own thread, and collects the
-/// resulting extents. The first failure is kept, and no more chunks are sent after it.
+/// Sends the chunks (sections) of a file that is being written to the nodes that store them, a few
+/// at a time and each on its own thread. The first failure is kept, and no more chunks are sent
+/// after it.
+///
+/// The file's writer calls [#awaitCapacity] and then [#send] for each chunk. It finishes with
+/// [#awaitManifest], or gives up with [#abandon].
 final class InFlightChunks {
   /// The maximum number of chunks of one stream that are sent concurrently. This is enough to keep
   /// the MD5 computation busy while the disks are writing.
@@ -42,9 +46,9 @@ final class InFlightChunks {
     this.overNetwork = replicaWriter.nodes().isCluster();
   }
 
-  /// Whether the writer should start sending its next chunk while it is still filling it. This is
-  /// so in a cluster when few chunks are in flight, because the network link might otherwise sit
-  /// idle.
+  /// Whether the writer's next chunk should be *early*, which means that sending starts while the
+  /// writer is still filling it. Returns true in a cluster when few chunks are in flight, because
+  /// the network link might otherwise sit idle.
   boolean wantsEarlyChunk() {
     lock.lock();
     try {
@@ -54,7 +58,8 @@ final class InFlightChunks {
     }
   }
 
-  /// Waits until another chunk may be sent.
+  /// Waits until another chunk may be sent, and counts that chunk as in flight. Fails if an earlier
+  /// chunk has failed, or if there is nowhere to store chunks.
   void awaitCapacity() {
     allocator.check();
     lock.lock();
@@ -85,7 +90,8 @@ final class InFlightChunks {
           Extent extent = null;
           MillraceException error = null;
           try {
-            // An early chunk starts to go out with its first frame. Others wait until complete.
+            // The writer fills a chunk in small blocks called frames. Wait for the first frame of
+            // an early chunk, or for all frames of any other chunk.
             sized.fill().await(sized.early() ? 1 : sized.fill().frames());
             throwIfFailed();
             extent = sender.send(sized);
@@ -97,7 +103,8 @@ final class InFlightChunks {
                     ErrorCode.BUG, "chunk: could not be sent (" + e + "): report it", e);
           } finally {
             releaseBuffer.run();
-            // Report even an Error, or the writer would wait forever.
+            // If there is neither an extent nor an exception, a `java.lang.Error` was thrown.
+            // Record a failure in that case too, or the writer would wait forever.
             recordOutcome(
                 index, extent, extent == null && error == null ? senderDiedError() : error);
           }
@@ -155,7 +162,7 @@ final class InFlightChunks {
     }
   }
 
-  /// Waits until all chunks are stored, and returns their manifest.
+  /// Waits until all chunks are stored, and returns the manifest, which lists them in file order.
   Manifest awaitManifest() {
     lock.lock();
     try {

@@ -101,11 +101,15 @@ final class LeasedChunkAllocator implements ChunkAllocator {
   @Override
   public Placement placement(ChunkPosition position, Set<NodeId> avoid) {
     VolumeLease current = lease(position, avoid);
+    // The chunk's number within the volume is random. `CatalogTag` changes it only for the
+    // catalog's own bucket, whose chunks get a recognizable tag.
     ChunkId id =
         new ChunkId(
             current.volume().id().value(),
             CatalogTag.local(writeSpec.bucket(), parts.ids().random64()));
     current.shortfall().ifPresent(shortfall -> degraded.put(id, shortfall));
+    // This header is stored with the chunk, so that a lost catalog can be rebuilt. A version
+    // consists of one or more pieces, and `extent` is the chunk's index within its piece.
     RecoveryHeader recovery =
         new RecoveryHeader(
             writeSpec.bucket(),
@@ -120,6 +124,8 @@ final class LeasedChunkAllocator implements ChunkAllocator {
     return new Placement(id, current.volume(), access.encryptRecoveryHeader(id, recovery));
   }
 
+  /// Returns the lease for a chunk. A new one is obtained if the current one can't be kept, or if
+  /// the chunk is in a later section of the file (`Limits.RUN_BYTES`, which is 64 MiB).
   private synchronized VolumeLease lease(ChunkPosition position, Set<NodeId> avoid) {
     long section = position.offset() / Limits.RUN_BYTES;
     if (refusal != null) {
@@ -152,12 +158,14 @@ final class LeasedChunkAllocator implements ChunkAllocator {
   @GuardedBy("this")
   private VolumeLease newLease(ChunkPosition position, Set<NodeId> avoid) {
     Bucket bucket = bucket();
-    // Concurrent writers of single small chunks share a volume, so that their chunks can share
-    // requests and disk syncs.
+    // Writers that have only one chunk (`sole`), of at most 128 KiB (a frame), share a volume, so
+    // that their chunks can share requests and disk syncs.
     VolumeLease fresh =
         position.sole() && position.plainBytes() <= Limits.FRAME_BYTES
             ? parts.leases().openShared(bucket.policy(), avoid)
             : parts.leases().open(bucket.policy(), avoid);
+    // A shortfall means that the volume has fewer members than the policy requires. That is
+    // accepted unless this write or its bucket insists on all copies.
     if (fresh.shortfall().isPresent() && (writeSpec.requireFull() || bucket.fullWrites())) {
       throw new MillraceException(
           ErrorCode.TOO_FEW_COPIES,
@@ -191,11 +199,14 @@ final class LeasedChunkAllocator implements ChunkAllocator {
     }
   }
 
+  /// Builds the manifest, which lists the written chunks (`extents`) for the commit. If any of them
+  /// has too few copies, the manifest records the worst such shortfall.
   @Override
   public Manifest manifest(List<Extent> extents) {
     if (leasedMillis.isPresent() && extents.size() > 1) {
-      // Check that the earlier chunks still have their copies. The last chunk is skipped, because
-      // it has only just been stored.
+      // In a cluster, check that the earlier chunks still have their copies. The last chunk is
+      // skipped, because it has only just been stored. The temporary manifest serves only to get
+      // the ids of the chunks.
       new PresenceCheck(parts.map(), parts.nodes())
           .require(
               new Manifest(
@@ -205,7 +216,7 @@ final class LeasedChunkAllocator implements ChunkAllocator {
                   .chunks());
     }
     if (degraded.isEmpty()) {
-      return new Manifest(extents, Optional.empty(), leasedMillis);
+      return new Manifest(extents, /* shortfall= */ Optional.empty(), leasedMillis);
     }
     Optional<Shortfall> worst =
         Shortfall.worst(

@@ -44,25 +44,36 @@ import java.util.stream.Stream;
 ///
 /// The download itself is done by the ordinary `EncryptedContentReader`. This class supplies, from
 /// the plan, what that reader otherwise gets from the cluster: connections ([StorageNodes]), access
-/// tokens ([Grants]) and each volume's nodes ([VolumeRows]).
+/// tokens ([Grants]), and the nodes of each *volume*, a group of chunks that are stored together
+/// ([VolumeRows]).
 public final class LinkNodes implements StorageNodes, Grants, VolumeRows, AutoCloseable {
   private static final int CONNECTS_AT_A_TIME = 64;
 
   /// A refusal this soon after a renewal is assumed to concern a pass from before the renewal.
   private static final long RENEWAL_GRACE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+  /// What one pass is valid for.
   private record Scope(NodeId node, ChunkId chunk) {}
 
+  /// A client for each node that accepted a connection.
   private final Map<NodeId, RemoteChunks> services = new HashMap<>();
+
   private final Map<VolumeId, Volume> volumes = new HashMap<>();
+
+  /// The decryption key of each chunk.
   private final Map<ChunkId, Bytes> keys = new HashMap<>();
+
+  /// The additional nodes that have cached parts of the chunks because the file is popular.
   private final CachedParts parts = new CachedParts();
+
   private final Supplier<LinkPlan> fetchNewPlan;
 
   @GuardedBy("this")
   private final Map<Scope, Plans.Pass> passes;
 
+  /// Until this time, a refused pass doesn't trigger a renewal (see `RENEWAL_GRACE_NANOS`).
   private volatile long freshUntilNanos = Clock.system().nanoTime();
+
   private volatile boolean needsRenewal;
 
   private LinkNodes(LinkPlan plan, Supplier<LinkPlan> fetchNewPlan) {
@@ -70,6 +81,7 @@ public final class LinkNodes implements StorageNodes, Grants, VolumeRows, AutoCl
     this.passes = passesOf(plan);
     Map<NodeId, Endpoint> addresses = new HashMap<>();
     passes.values().forEach(pass -> addresses.put(pass.node(), pass.address()));
+    // Probe the nodes concurrently, and create a client for each one that accepts a connection.
     addresses.entrySet().stream()
         .gather(
             Gatherers.mapConcurrent(
@@ -81,7 +93,12 @@ public final class LinkNodes implements StorageNodes, Grants, VolumeRows, AutoCl
         .forEach(node ->
             services.put(
                 node.getKey(),
-                new RemoteChunks(node.getKey(), node.getValue(), this, Optional.empty(), false)));
+                new RemoteChunks(
+                    node.getKey(),
+                    node.getValue(),
+                    /* grants= */ this,
+                    /* tls= */ Optional.empty(),
+                    /* alwaysTls= */ false)));
     plan.chunks().forEach(this::registerChunk);
   }
 
@@ -97,6 +114,8 @@ public final class LinkNodes implements StorageNodes, Grants, VolumeRows, AutoCl
     return passes;
   }
 
+  /// Records a chunk's key, and the reachable nodes that store or cache it. The plan has no real
+  /// catalog entries, so this makes up a `Volume` whose only meaningful content is its members.
   private void registerChunk(LinkPlan.Chunk chunk) {
     ChunkId id = chunk.extent().chunk();
     keys.put(id, chunk.key());
@@ -108,7 +127,12 @@ public final class LinkNodes implements StorageNodes, Grants, VolumeRows, AutoCl
         members.isEmpty() ? List.of(new NodeId(new Id128(0, 0))) : members;
     volumes.put(
         id.volume(),
-        new Volume(id.volume(), StoragePolicy.AUTO, membersOrPlaceholder, Volume.State.OPEN, 0));
+        new Volume(
+            id.volume(),
+            StoragePolicy.AUTO,
+            membersOrPlaceholder,
+            Volume.State.OPEN,
+            /* epoch= */ 0));
     for (LinkPlan.Cache cache : chunk.caches()) {
       if (services.containsKey(cache.pass().node())) {
         cache.firstFrames().forEach(frame -> parts.add(id, frame, cache.pass().node()));
@@ -117,7 +141,8 @@ public final class LinkNodes implements StorageNodes, Grants, VolumeRows, AutoCl
   }
 
   /// Writes the file's bytes from the offset `from` to the end of the plan. If the nodes don't
-  /// deliver, it stops early without throwing. Implements [LinkPlan.Reader#read].
+  /// deliver, it stops early without throwing, and the caller gets the rest through the gateway.
+  /// Implements [LinkPlan.Reader#read].
   public static ReadStats read(
       LinkPlan plan, Supplier<LinkPlan> fetchNewPlan, long from, OutputStream sink) {
     try (LinkNodes nodes = new LinkNodes(plan, fetchNewPlan)) {
@@ -127,6 +152,8 @@ public final class LinkNodes implements StorageNodes, Grants, VolumeRows, AutoCl
 
   private ReadStats transfer(LinkPlan plan, long from, OutputStream sink) {
     BufferPool pool = EncryptedContentStore.newPool();
+    // The reader sees the plan's chunks as a whole file, so its offsets count from `plan.offset()`.
+    // `this` serves as both its `StorageNodes` and its `VolumeRows`.
     ContentReader reader =
         new EncryptedContentReader(
             new ChunkReads(this, this, pool),
@@ -143,7 +170,8 @@ public final class LinkNodes implements StorageNodes, Grants, VolumeRows, AutoCl
     try {
       reader.transferTo(from - plan.offset(), plan.end() - from, sink);
     } catch (MillraceException e) {
-      // The gateway may reach a good copy that this machine does not.
+      // Swallow the errors after which the gateway may still deliver the bytes. That includes
+      // corrupt data, because the gateway may reach a good copy that this machine can't.
       if (!DirectFiles.gatewayMayHelp(e) && e.code() != ErrorCode.CORRUPT_DATA) {
         throw e;
       }

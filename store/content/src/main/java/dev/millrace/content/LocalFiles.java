@@ -52,7 +52,9 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/// Implements `Files` on top of a catalog and a content store. It checks no permissions.
+/// Implements `Files` on top of a catalog, which holds the metadata, and a content store, which
+/// holds the bytes. A put first writes the bytes as chunks into volumes (groups of chunks), and
+/// then commits the version to the catalog. This class checks no permissions.
 public final class LocalFiles implements Files {
   /// How far in the future the timestamp of a caller-supplied version id may be. It is limited
   /// because all later ids must sort after that id.
@@ -125,6 +127,7 @@ public final class LocalFiles implements Files {
   @Override
   public ObjectInfo put(PutRequest request, InputStream body) {
     VersionWriteSpec writeSpec = prepareWrite(request);
+    // A version that is imported from another S3 server keeps its date, id, ETag and object lock.
     if (request.s3().imported().isPresent()) {
       return new ImportedPut(request, request.s3().imported().get(), writeSpec)
           .store(body, commits);
@@ -155,12 +158,14 @@ public final class LocalFiles implements Files {
         request.key(),
         versionOf(request),
         content.newDataKey(),
-        0,
-        !request.requireFull(),
-        true,
+        /* piece= */ 0,
+        /* allowInline= */ !request.requireFull(),
+        /* md5= */ true,
         request.requireFull());
   }
 
+  /// Commits a put whose bytes have been written, either by [#put] or by a client that followed a
+  /// *plan* to write directly to the storage nodes.
   ObjectInfo commit(PutRequest request, VersionWriteSpec writeSpec, Written written) {
     if (request.s3().imported().isPresent()) {
       throw new MillraceException(
@@ -178,7 +183,7 @@ public final class LocalFiles implements Files {
                   request.bucket(), request.key(), id, stored, request.precondition());
             });
     // If an earlier put already committed this id, that version is kept, and the chunks just
-    // written stay unreferenced.
+    // written stay unreferenced. That is a harmless retry only if both puts had the same bytes.
     if (!committed.etag().equals(written.md5().orElseThrow())) {
       throw new MillraceException(
           ErrorCode.PRECONDITION_FAILED,
@@ -195,7 +200,7 @@ public final class LocalFiles implements Files {
         written.content(),
         writeSpec.dataKey(),
         request.metadata(),
-        Optional.empty(),
+        /* producer= */ Optional.empty(),
         request.file(),
         request.s3().details());
   }
@@ -237,7 +242,8 @@ public final class LocalFiles implements Files {
     List<Volume> volumes = new ArrayList<>(located.volumes());
     NavigableSet<VolumeId> absent = new TreeSet<>(located.absent());
     while (!absent.isEmpty()) {
-      // The listing starts after a given id, so pass the id just below the first absent volume.
+      // The listing starts after a given id, so pass the id just below the first absent volume. If
+      // that volume is number 1, start from the beginning.
       long before = absent.first().value() - 1;
       Optional<VolumeId> after = before == 0 ? Optional.empty() : Optional.of(new VolumeId(before));
       Page<Volume> page = catalog.query(new CatalogQuery.ListVolumes(after));
@@ -245,7 +251,7 @@ public final class LocalFiles implements Files {
       if (page.last()) {
         break;
       }
-      absent.headSet(page.entries().getLast().id(), true).clear();
+      absent.headSet(page.entries().getLast().id(), /* inclusive= */ true).clear();
     }
     return new LocatedVersion(located.version(), volumes);
   }
@@ -297,8 +303,8 @@ public final class LocalFiles implements Files {
   }
 
   /// Locates a version. If it has been destroyed, this method falls back to the description that
-  /// the content store retains so that readers can finish their downloads. An erased version is
-  /// never returned.
+  /// the content store retains so that readers can finish their downloads. There is no such
+  /// fallback for a version that was removed with `millrace erase`.
   LocatedVersion locateOrRetained(ObjectRef ref) {
     try {
       return locate(ref);
@@ -357,7 +363,8 @@ public final class LocalFiles implements Files {
       BucketName bucket, ObjectKey key, Optional<VersionId> after, int limit) {
     var cursor = after.map(id -> new ListRequest.Cursor(key.value(), Optional.of(id)));
     while (true) {
-      ListPage page = list(new ListRequest(bucket, key.value(), "", true, cursor, limit));
+      ListPage page =
+          list(new ListRequest(bucket, key.value(), "", /* allVersions= */ true, cursor, limit));
       List<Listed> ofKey = page.entries().stream().filter(one -> one.key().equals(key)).toList();
       // The listing is by prefix. Longer keys sort after the key itself, so the first of them ends
       // this key's versions.
@@ -419,6 +426,8 @@ public final class LocalFiles implements Files {
         .orElseGet(() -> Files.super.move(ObjectRef.of(source), bucket, key));
   }
 
+  /// Copies the version onto its own key, with new attributes. If `current` specifies a version,
+  /// that must still be the key's newest.
   @Override
   public ObjectInfo setAttributes(ObjectRef current, FileAttributes file) {
     return ObjectInfo.of(
@@ -426,6 +435,7 @@ public final class LocalFiles implements Files {
             find(current), current.bucket(), current.key(), Optional.of(file), current.version()));
   }
 
+  /// Copies an earlier version onto its own key, provided that `current` is still the key's newest.
   @Override
   public ObjectInfo restore(ObjectRef earlier, VersionId current) {
     return ObjectInfo.of(

@@ -49,6 +49,10 @@ import java.util.function.UnaryOperator;
 
 /// Implements [ObjectStore], the S3-style operations on objects, inside a node. It stores metadata
 /// in the catalog and bytes in the content store. It checks no permissions.
+///
+/// A *customer key* is an encryption key that the client sends with each request (SSE-C).
+///
+/// @param leases supplies the default storage policy for new buckets
 record LocalObjects(
     LocalFiles files,
     Catalog catalog,
@@ -84,11 +88,18 @@ record LocalObjects(
     QuotaCheck.requireWithinQuota(catalog, object.bucket(), object.key(), body.lengthBytes());
     VersionId id = newId();
     Stored description = describe(object);
-    // The last four arguments mean: a single piece, inline in the catalog if it is tiny, with an
-    // MD5, and accepted with fewer copies than the policy requires.
+    // The file may be kept inline in the catalog if it is tiny, and is accepted even if it gets
+    // fewer copies than the policy requires.
     var writeSpec =
         new VersionWriteSpec(
-            object.bucket(), object.key(), id, description.key(), 0, true, true, false);
+            object.bucket(),
+            object.key(),
+            id,
+            /* dataKey= */ description.key(),
+            /* piece= */ 0,
+            /* allowInline= */ true,
+            /* md5= */ true,
+            /* requireFull= */ false);
     return ObjectInfo.of(
         store(
             writeSpec,
@@ -96,9 +107,16 @@ record LocalObjects(
             body,
             object.customerKey(),
             stored -> {
+              // If the body was read from another version, record that version as the source.
               CopySources.recordSources(catalog, id, stored, CopySources.of(catalog, body));
               return new ObjectCommand.Put(
-                  object.bucket(), object.key(), id, stored, condition, Optional.empty(), false);
+                  object.bucket(),
+                  object.key(),
+                  id,
+                  stored,
+                  condition,
+                  /* source= */ Optional.empty(),
+                  /* restores= */ false);
             }));
   }
 
@@ -115,7 +133,11 @@ record LocalObjects(
             .map(key -> object.details().with(Encryption.ofCustomer(key, ids.random64())))
             .orElse(object.details());
     return Stored.plain(
-            0, "", new Content.Chunked(Manifest.EMPTY), content.newDataKey(), Optional.empty())
+            /* sizeBytes= */ 0,
+            /* etag= */ "",
+            new Content.Chunked(Manifest.EMPTY),
+            content.newDataKey(),
+            /* producer= */ Optional.empty())
         .withMetadata(object.metadata())
         .with(details);
   }
@@ -150,7 +172,7 @@ record LocalObjects(
                     written.content(),
                     writeSpec.dataKey(),
                     description.metadata(),
-                    Optional.empty(),
+                    /* producer= */ Optional.empty(),
                     FileAttributes.NONE,
                     description.details().withContent(body.checksum().get(), List.of()))));
   }
@@ -170,6 +192,8 @@ record LocalObjects(
     before.encryption().require(Optional.empty());
     Check.that(object.customerKey().isEmpty(), "a copy by reference with a customer's key");
     VersionId id = newId();
+    // The copy shares the source's chunks if possible. It gets the requested metadata and details,
+    // but keeps the source's checksum and parts, and any mark that identifies a job's output.
     Stored shared = copies.shareOrRewrite(from, object.bucket(), object.key(), id);
     var stored =
         shared
@@ -184,7 +208,7 @@ record LocalObjects(
                 stored,
                 condition,
                 Optional.of(ObjectRef.of(from)),
-                false)));
+                /* restores= */ false)));
   }
 
   @Override
@@ -204,8 +228,8 @@ record LocalObjects(
             ObjectInfo.of(version),
             range.resolve(version.sizeBytes()),
             reader(version, customerKey),
-            () -> files.countIfFullDownload(version, range),
-            () -> {});
+            /* begun= */ () -> files.countIfFullDownload(version, range),
+            /* broken= */ () -> {});
       }
 
       @Override
@@ -214,6 +238,9 @@ record LocalObjects(
         return copies.stream(reader(version, customerKey), range.resolve(version.sizeBytes()));
       }
 
+      /// Opens the content. A change of storage policy may rewrite the version's chunks during the
+      /// read, so the reader follows such rewrites. A version with a customer key doesn't need
+      /// that, because it is never rewritten.
       private ContentReader reader(StoredVersion version, Optional<Bytes> customerKey) {
         Stored stored = version.stored();
         return customerKey
@@ -241,6 +268,8 @@ record LocalObjects(
   public MultipartUpload begin(NewObject object) {
     Bucket bucket = bucket(object.bucket());
     VersionId id = newId();
+    // `head` describes the version that the upload will become. If the request specifies no
+    // encryption, the bucket's default applies.
     Stored head = describe(object);
     if (head.details().encryption().equals(Encryption.NONE)) {
       head = head.with(head.details().with(bucket.settings().encryption()));

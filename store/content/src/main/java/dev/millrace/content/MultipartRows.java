@@ -38,12 +38,13 @@ import org.slf4j.LoggerFactory;
 
 /// Stores the state of unfinished multipart uploads in the catalog. Thread-safe. See decision 40.
 ///
-/// Each upload has the entries below. The *head* is an empty version that is stored like a part
-/// with the number 0.
+/// Each upload has the entries below, where `ID` is the upload's id and `.uploads` is a system
+/// bucket. The *head* is an empty version that is stored like a part with the number 0. A version's
+/// *details* are its S3 attributes, such as its tags, object lock and ACL.
 ///
 /// | entry | key | contents |
 /// |---|---|---|
-/// | a general record | `BUCKET-ID/KEY`, NUL, `ID` | the future version's details; used for listings |
+/// | a key-value record | `BUCKET-ID/KEY\0ID` | the future version's details; used for listings |
 /// | the head, a version in `.uploads` | `multipart/ID/00000` | the data key and metadata |
 /// | each part, also a version in `.uploads` | `multipart/ID/NUMBER` | the part's chunks |
 ///
@@ -87,6 +88,7 @@ public final class MultipartRows {
                 headId(id),
                 head.with(ObjectDetails.NONE),
                 new Precondition.None()));
+    // `.uploads` is created on first use. `tolerating` returns false after the given error.
     if (!Failures.tolerating(ErrorCode.NO_SUCH_BUCKET, () -> catalog.execute(begin))) {
       var create = new CatalogCommand.CreateBucket(BucketName.UPLOADS, StoragePolicy.AUTO);
       Failures.tolerating(ErrorCode.BUCKET_EXISTS, () -> catalog.execute(create));
@@ -171,7 +173,9 @@ public final class MultipartRows {
                   command));
     } catch (MillraceException e) {
       if (e.code() == ErrorCode.PRECONDITION_FAILED) {
-        var _ = record(bucketId, key, id); // Throws if the upload has ended.
+        // Either another request has ended the upload, or the precondition of `command` has failed.
+        // In the first case, this lookup throws NO_SUCH_RECORD.
+        var _ = record(bucketId, key, id);
       }
       throw e;
     }
@@ -181,6 +185,7 @@ public final class MultipartRows {
 
   /// Ends an upload without creating a version. Fails with NO_SUCH_RECORD if it has already ended.
   public void abort(long bucketId, ObjectKey key, VersionId id) {
+    // `Touch` is a command that does nothing.
     var _ = end(bucketId, key, id, new CatalogCommand.Touch(Optional.empty()));
   }
 
@@ -197,6 +202,7 @@ public final class MultipartRows {
     return new Page<>(page.entries().stream().map(MultipartRows::listed).toList(), page.last());
   }
 
+  /// Parses an upload's record. The upload's start time is embedded in its id.
   private static ObjectStore.ListedUpload listed(StoredRecord record) {
     String name = record.key();
     int end = name.indexOf('\0');
@@ -269,7 +275,12 @@ public final class MultipartRows {
       var query =
           new CatalogQuery.ListObjects(
               new ListRequest(
-                  BucketName.UPLOADS, prefix, delimiter, true, after, Limits.PAGE_ENTRIES));
+                  BucketName.UPLOADS,
+                  prefix,
+                  delimiter,
+                  /* allVersions= */ true,
+                  after,
+                  Limits.PAGE_ENTRIES));
       Optional<ListPage> page =
           Failures.emptyOn(ErrorCode.NO_SUCH_BUCKET, () -> catalog.query(query));
       page.ifPresent(action);

@@ -29,6 +29,10 @@ import java.util.function.Function;
 
 /// An unfinished S3 multipart upload. All its parts are encrypted with the same data key, so that
 /// completing it only has to join their manifests (lists of chunks).
+///
+/// Each part is stored in the catalog as a version of its own, in a system bucket. The upload's
+/// *head* (`upload.head()`) describes the future object, with its data key and metadata but no
+/// content.
 record OpenMultipart(
     LocalObjects objects, MultipartRows rows, BucketName bucket, MultipartRows.Upload upload)
     implements MultipartUpload {
@@ -57,10 +61,20 @@ record OpenMultipart(
         Stored.plain(0, "", head.content(), head.key(), Optional.empty())
             .withMetadata(CopySources.partMetadata(objects.catalog(), bucket, body))
             .with(ObjectDetails.NONE.with(details().encryption()));
-    // The last four arguments mean: a single piece, never inline in the catalog, with an MD5, and
-    // accepted with fewer copies than the policy requires.
+    // A part is never stored inline in the catalog, because `complete` needs its chunks. The write
+    // is accepted even with fewer copies than the policy requires.
     var writeSpec =
-        new VersionWriteSpec(bucket, recoveryName(number), id, head.key(), 0, false, true, false);
+        new VersionWriteSpec(
+            bucket,
+            recoveryName(number),
+            id,
+            head.key(),
+            /* piece= */ 0,
+            /* allowInline= */ false,
+            /* md5= */ true,
+            /* requireFull= */ false);
+    // `id()` is the upload's id, and `id` is that of the part's version. The commit fails with
+    // INPUT_CHANGED if the upload has been completed or aborted in the meantime.
     try {
       return part(
           objects.store(
@@ -124,8 +138,9 @@ record OpenMultipart(
                         ? part.checksum().map(Checksum::value).orElse("")
                         : ""))
             .toList();
-    // The manifest omits the time at which its chunks were leased. That is only used to reject old
-    // uncommitted chunks, and the catalog already references these.
+    // Leave out the manifest's last field, the time at which writing began. The catalog uses it to
+    // reject a commit whose chunks are so old that they may have been collected as garbage. These
+    // chunks are safe however old they are, because the parts reference them.
     var stored =
         new Stored(
             all.sizeBytes(),
@@ -136,6 +151,8 @@ record OpenMultipart(
             Optional.empty(),
             FileAttributes.NONE,
             details().withContent(whole.checksum(), sizes));
+    // If parts were copied from other files, record that, so that erasing one of those files can
+    // find this copy.
     CopySources.recordSources(
         objects.catalog(),
         id(),
@@ -143,7 +160,13 @@ record OpenMultipart(
         found.stream().flatMap(part -> CopySources.ofPart(part).stream()).toList());
     var put =
         new ObjectCommand.Put(
-            bucket, upload.key(), id(), stored, condition, Optional.empty(), false);
+            bucket,
+            upload.key(),
+            id(),
+            stored,
+            condition,
+            /* source= */ Optional.empty(),
+            /* restores= */ false);
     return ObjectInfo.of(rows.end(upload.bucketId(), upload.key(), id(), put));
   }
 
@@ -151,7 +174,8 @@ record OpenMultipart(
     if (part.stored().content() instanceof Content.Chunked(Manifest manifest)) {
       return manifest;
     }
-    throw MultipartRows.uploadEndedError(); // An administrator has overwritten the part.
+    // `put` always stores chunks, so an administrator must have overwritten the part's version.
+    throw MultipartRows.uploadEndedError();
   }
 
   @Override

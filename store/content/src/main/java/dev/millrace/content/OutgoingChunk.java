@@ -21,13 +21,17 @@ import org.jspecify.annotations.Nullable;
 final class OutgoingChunk {
   private final EncryptedChunk chunk;
   private final ChunkFill fill;
+
+  /// Null if the chunk was already encrypted.
   private final @Nullable ChunkCipher cipher;
 
   @GuardedBy("this")
   private int encryptedFrames;
 
-  /// @param chunk the chunk as it will be stored. Its buffer still holds plaintext, up to the point
-  ///   that `fill` reports
+  /// Wraps a chunk that has yet to be encrypted.
+  ///
+  /// @param chunk the chunk's id, size and buffer. Despite the type's name, the buffer still holds
+  ///   plaintext, and only the frames that `fill` reports as ready are valid
   OutgoingChunk(EncryptedChunk chunk, ChunkFill fill, ChunkCipher cipher) {
     this.chunk = chunk;
     this.fill = fill;
@@ -75,6 +79,7 @@ final class OutgoingChunk {
     return ByteBuffer.wrap(chunk.buffer(), offset, length);
   }
 
+  /// Makes sure that the first `frames` frames are encrypted. Each is encrypted only once.
   private synchronized void encrypt(int frames) {
     for (; cipher != null && encryptedFrames < frames; encryptedFrames++) {
       int offset = encryptedFrames * EncryptedChunk.ENCRYPTED_FRAME_BYTES;
@@ -82,7 +87,8 @@ final class OutgoingChunk {
     }
   }
 
-  /// Returns the copy or shard for the volume's member at `index`.
+  /// Returns the data for the volume's member at `index`: its shard if the volume is erasure-coded,
+  /// and otherwise a full copy.
   Part part(Volume volume, int index) {
     return volume.policy() instanceof StoragePolicy.Erasure policy
         ? new ShardFeed(this, new Stripe(policy, chunk.plainBytes()), index)
@@ -98,7 +104,7 @@ final class OutgoingChunk {
     }
 
     /// Returns how many of the chunk's frames must be ready before the given frame of this part can
-    /// be sent.
+    /// be sent. For a shard, the result may exceed the chunk's frame count, so callers cap it.
     abstract int chunkFramesNeeded(int frame);
 
     /// Waits for the whole chunk, and passes this part of it to `consumer`. The part is valid only
@@ -112,7 +118,8 @@ final class OutgoingChunk {
 
     @Override
     public final boolean await(int frame, Duration atMost) {
-      // A `frame` past the end of this part means waiting for the whole chunk.
+      // Waits until one frame of this part can be sent, and returns false if that takes too long. A
+      // `frame` past the end of this part means waiting for the whole chunk.
       int all = source.fill.frames();
       boolean inside = frame < EncryptedChunk.frameCount(plainBytes());
       return source.fill.await(inside ? Math.min(all, chunkFramesNeeded(frame)) : all, atMost);
@@ -129,6 +136,7 @@ final class OutgoingChunk {
     }
   }
 
+  /// A full copy, whose frames are the chunk's own.
   private final class Copy extends Part {
     Copy() {
       super(OutgoingChunk.this);
@@ -159,6 +167,7 @@ final class OutgoingChunk {
       return source.frame(frame);
     }
 
+    /// Returns the chunk's recovery header, from which the catalog can be rebuilt.
     @Override
     public Bytes recovery() {
       return chunk.recovery();

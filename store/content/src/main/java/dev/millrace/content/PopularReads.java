@@ -41,8 +41,10 @@ import java.util.stream.Stream;
 /// additional nodes to cache parts of it. The leader's response, called the *spread*, lists where
 /// those parts are cached. A download never fails because the leader doesn't respond.
 ///
-/// `plan` lets a link's visitor read chunks directly from the nodes, by listing their locations,
-/// keys and access tokens (*passes*).
+/// With `open`, the gateway reads the file and relays it. With `plan`, the link's visitor reads
+/// directly from the storage nodes. A file is stored as encrypted *chunks*, and each chunk belongs
+/// to a *volume*, a group of chunks that are stored on the same nodes. The plan lists each chunk's
+/// nodes, its decryption key, and a short-lived access token (*pass*) for each node.
 public final class PopularReads implements SharedReads {
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
@@ -63,7 +65,8 @@ public final class PopularReads implements SharedReads {
     this.peers = peers;
   }
 
-  /// Looks up the nodes that store each volume, and also tells the reader about cached parts.
+  /// Tells the content reader where it can read. `rows` looks up a volume's catalog row, which
+  /// lists the nodes that store it. `parts` lists the additional nodes that have cached something.
   private record CachedRows(VolumeRows rows, CachedParts parts) implements VolumeRows {
     @Override
     public Volume volume(VolumeId id) {
@@ -88,24 +91,25 @@ public final class PopularReads implements SharedReads {
     ObjectInfo info = ObjectInfo.of(version);
     ByteRange range = chooseRange.apply(info);
     ByteRange.Resolved part = range.resolve(version.sizeBytes());
-    // `parts` is filled by the callback below, just before the first byte is sent. Only a range
+    // `parts` is filled by the `begun` callback, just before the first byte is sent. Only a range
     // that starts at the beginning of the file is reported to the leader as a download.
     CachedParts parts = new CachedParts();
     VolumeRows rows = new CachedRows(new LocatedRows(located.volumes(), store.rows()), parts);
+    // `followingRewrites` lets the read continue if a change of storage policy replaces the chunks.
     return new StoredObject(
         info,
         part,
         files.followingRewrites(version, store.open(version.stored(), rows)),
-        () -> {
+        /* begun= */ () -> {
           files.countIfFullDownload(version, range);
-          parts.addAll(requestSpread(info.ref(), part.offset() == 0));
+          parts.addAll(requestSpread(info.ref(), /* countsAsDownload= */ part.offset() == 0));
         },
-        () -> {});
+        /* broken= */ () -> {});
   }
 
   @Override
   public PartCalls.Spread spread(ObjectRef version) {
-    return requestSpread(version, false);
+    return requestSpread(version, /* countsAsDownload= */ false);
   }
 
   private PartCalls.Spread requestSpread(ObjectRef version, boolean countsAsDownload) {
@@ -125,6 +129,7 @@ public final class PopularReads implements SharedReads {
     // A visitor can't read from nodes that require the cluster's TLS, or read erasure-coded
     // (striped) volumes. The plan then lists no chunks, and the gateway relays the bytes.
     boolean direct = !nodes.alwaysTls() && located.volumes().stream().noneMatch(Volume::striped);
+    // Each extent is one chunk's id and length.
     List<Extent> all = direct ? stored.content().extents() : List.of();
     // Find the chunk that contains the byte `from`, and the file offset at which that chunk starts.
     int first = 0;
@@ -144,6 +149,7 @@ public final class PopularReads implements SharedReads {
               rows,
               parts);
     } catch (MillraceException e) {
+      // After an error such as a timeout, list no chunks, so that the gateway relays the bytes.
       if (!DirectFiles.gatewayMayHelp(e)) {
         throw e;
       }
@@ -166,6 +172,7 @@ public final class PopularReads implements SharedReads {
     if (extents.isEmpty()) {
       return List.of();
     }
+    // First get all passes at once: one for each node that stores a chunk or caches part of it.
     List<ChunkUse> uses = new ArrayList<>();
     for (Extent extent : extents) {
       ChunkId chunk = extent.chunk();
@@ -177,6 +184,8 @@ public final class PopularReads implements SharedReads {
     List<LinkPlan.Chunk> chunks = new ArrayList<>();
     for (Extent extent : extents) {
       ChunkId chunk = extent.chunk();
+      // List the nodes that cache parts of the chunk, and then those that store all of it. A cached
+      // part is identified by its first frame (unit of encryption). Skip nodes that have no pass.
       List<LinkPlan.Cache> caches = new ArrayList<>();
       parts
           .firstFramesByNode(chunk)
@@ -195,7 +204,13 @@ public final class PopularReads implements SharedReads {
   /// Describes the permission to read one chunk from one node.
   private static ChunkUse use(NodeId node, ChunkId chunk) {
     return new ChunkUse(
-        node, new Access(Access.Operation.READ, chunk.volume(), 0, Optional.of(chunk), 0));
+        node,
+        new Access(
+            Access.Operation.READ,
+            chunk.volume(),
+            /* epoch= */ 0,
+            /* only= */ Optional.of(chunk),
+            /* mostBytes= */ 0));
   }
 
   /// Issues an access token for each use. Nodes that have left the cluster are omitted.
@@ -207,6 +222,7 @@ public final class PopularReads implements SharedReads {
       NodeId node = uses.get(i).node();
       Endpoint address = addresses.get(node);
       if (address != null) {
+        // A silent node is one that the leader isn't hearing from. The visitor won't try it.
         boolean silent = nodes.reachability(node) == StorageNodes.Reachability.SILENT;
         passes.put(
             uses.get(i),

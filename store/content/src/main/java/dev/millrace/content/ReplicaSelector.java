@@ -22,6 +22,9 @@ import java.util.function.Function;
 /// one request in twenty is sent twice (Dean and Barroso, "The Tail at Scale", 2013). Hedges also
 /// have a budget, because on a saturated network they slow down all requests and so cause more
 /// hedges.
+///
+/// A node's `Reachability` says how near it is, from this same process to across the network. Its
+/// worst value, `SILENT`, means that the node seems unresponsive.
 final class ReplicaSelector {
   static final long SHORTEST_HEDGE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
@@ -57,6 +60,8 @@ final class ReplicaSelector {
   @GuardedBy("this")
   private final Map<NodeId, NodeStats> nodes = new HashMap<>();
 
+  /// How far the members are rotated before they are sorted. It changes with each call, so that
+  /// equally good members take turns at being first.
   @GuardedBy("this")
   private int turn;
 
@@ -107,13 +112,14 @@ final class ReplicaSelector {
       return 0;
     }
     NodeStats stats = stats(node);
+    // Before the first response, this is a single 0, which results in the shortest delay.
     long[] times = Arrays.copyOf(stats.timesNanos, Math.clamp(stats.responses, 1, SAMPLES));
     Arrays.sort(times);
     return Math.max(SHORTEST_HEDGE_NANOS, times[(int) (times.length * PERCENTILE)]);
   }
 
-  /// Whether a slow request may be hedged now. The hedge is charged to the budget, unless the
-  /// request is overdue or its node is unresponsive.
+  /// Whether a slow request may be hedged now. It always may if it is overdue or its node is
+  /// unresponsive. Otherwise the budget must have a hedge left, which this call then uses up.
   ///
   /// @param silentNanos how long the request has gone without progress
   synchronized boolean tryAcquireHedge(NodeId slowNode, long silentNanos) {

@@ -28,9 +28,13 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Stores and deletes chunks on all *members* of a volume, which are the storage nodes that hold
-/// its copies or shards. A small chunk is sent to each member directly. A large one goes through a
-/// [ChunkChain], in which each member forwards it to the next. Thread-safe.
+/// Stores and deletes *chunks*, the encrypted pieces of files. Thread-safe.
+///
+/// Each chunk belongs to a *volume*, whose *members* are the storage nodes that hold it. Each
+/// member gets a full copy or, if the volume is *striped* (erasure-coded), a different shard.
+///
+/// A small chunk is sent to each member directly. A large one goes through a [ChunkChain], in which
+/// each member forwards its copy to the next.
 final class ReplicaWriter {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaWriter.class);
 
@@ -72,7 +76,8 @@ final class ReplicaWriter {
   /// @throws MillraceException CANCELLED if the writer abandons the chunk
   List<MemberFailure> put(Volume volume, OutgoingChunk chunk, long timeoutNanos) {
     // In a cluster, use a `ChunkChain` for a chunk that is large, or whose data is still arriving.
-    // For an erasure-coded (striped) volume, it streams the shards without any forwarding.
+    // For a striped volume, the limit is doubled, and `ChunkChain` streams each shard straight to
+    // its member, without any forwarding.
     int maxDirectBytes = volume.striped() ? 2 * MAX_DIRECT_BYTES : MAX_DIRECT_BYTES;
     return nodes.isCluster() && (chunk.plainBytes() > maxDirectBytes || !chunk.fill().isComplete())
         ? new ChunkChain(this, volume, chunk, timeoutNanos).run()
@@ -89,14 +94,15 @@ final class ReplicaWriter {
       return put(volume, Collections.nCopies(volume.members().size(), chunk), timeoutNanos);
     }
     int shardBytes = StripeCoder.shardBytes(new Stripe(policy, chunk.plainBytes()));
-    // The first shard stays in the chunk's own buffer, so it needs none.
+    // Allocate one buffer fewer than there are shards, because the first stays in the chunk's own.
     try (ShardBuffers buffers = new ShardBuffers(policy.members() - 1, shardBytes)) {
       return put(volume, StripeCoder.split(chunk, policy, buffers.arrays()), timeoutNanos);
     }
   }
 
-  /// Stores a chunk that is the whole of its file, and returns the members that failed. A small
-  /// chunk may be batched with those of other writers.
+  /// Stores a chunk that is the whole of its file, and returns the members that failed. A chunk of
+  /// at most one frame (unit of encryption) is batched with those of other writers, unless the
+  /// volume is striped.
   List<MemberFailure> putSingleChunkFile(Volume volume, OutgoingChunk chunk, long timeoutNanos) {
     return chunk.plainBytes() <= Limits.FRAME_BYTES
             && !volume.striped()
@@ -145,11 +151,12 @@ final class ReplicaWriter {
       int index = puts.size();
       puts.add(new FutureTask<>(() -> action.accept(index), true));
     }
+    // The first member's action runs on this thread, and each other one on a thread of its own.
     for (Runnable put : puts.subList(1, puts.size())) {
       Thread.ofVirtual().name("millrace-put").start(put);
     }
     puts.getFirst().run();
-    // Wait for all of them. Each failure also records whether its member is another process.
+    // Wait for all of them. A failure is `remote` unless the member is this standalone process.
     List<MemberFailure> failures = new ArrayList<>();
     for (int i = 0; i < puts.size(); i++) {
       NodeId member = members.get(i);
@@ -158,13 +165,14 @@ final class ReplicaWriter {
               failures.add(
                   new MemberFailure(
                       member,
-                      nodes.reachability(member) != Reachability.SELF,
+                      /* remote= */ nodes.reachability(member) != Reachability.SELF,
                       MemberFailure.reason(thrown))));
     }
     return failures;
   }
 
-  /// Calls a member with a timeout adapted to its recent response times.
+  /// Calls a member with a timeout adapted to its recent response times. The longest pause during
+  /// this call is then recorded as another such time.
   void call(
       Volume volume,
       NodeId member,
@@ -187,7 +195,9 @@ final class ReplicaWriter {
         .forEach((volume, chunks) -> free(rows.volume(volume), chunks));
   }
 
-  /// Frees unreferenced chunks without waiting for other nodes. Any that remain are swept later.
+  /// Frees unreferenced chunks. Only a standalone node (`SELF`) deletes them before returning.
+  /// Cluster members are called in the background, and unresponsive (`SILENT`) ones are skipped.
+  /// Garbage collection later removes any chunks that remain.
   void free(Volume volume, List<ChunkId> chunks) {
     for (NodeId member : volume.members()) {
       switch (nodes.reachability(member)) {
@@ -201,6 +211,7 @@ final class ReplicaWriter {
 
   private void delete(NodeId member, Volume volume, List<ChunkId> chunks) {
     try {
+      // `storedAs` is the id under which this member keeps its copies or shards of the volume.
       for (ChunkId chunk : chunks) {
         nodes
             .chunks(member)

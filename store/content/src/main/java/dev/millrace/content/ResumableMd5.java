@@ -11,24 +11,31 @@ import java.util.stream.IntStream;
 /// An MD5 implementation (RFC 1321) whose state can be saved and resumed in another process, which
 /// the JDK's doesn't allow. Not thread-safe.
 ///
-/// The state is persisted, so its layout must never change. Numbers are little-endian.
+/// The state is persisted, so its layout must never change. Numbers are little-endian, sizes are in
+/// bytes, and A to D are MD5's four state words.
 ///
 /// ```
-/// | bytes so far 8 | A 4 | B 4 | C 4 | D 4 | the 0 to 63 bytes after the last whole block |
+/// | input length: 8 | A: 4 | B: 4 | C: 4 | D: 4 | the input after the last whole block: 0 to 63 |
 /// ```
 public final class ResumableMd5 implements AsyncMd5.Digest {
   private static final int BLOCK_BYTES = 64;
   private static final int HEAD_BYTES = 24;
 
-  /// The table T of section 3.4.
+  /// The table T of RFC 1321, section 3.4, which has a constant for each of the 64 steps.
   private static final int[] SINES =
       IntStream.rangeClosed(1, 64)
           .map(i -> (int) (long) (Math.abs(StrictMath.sin(i)) * 0x1p32))
           .toArray();
 
+  /// The state words A, B, C and D, with their initial values from the RFC.
   private final int[] sums = {0x67452301, 0xefcdab89, 0x98badcfe, 0x10325476};
+
+  /// Buffers the input after the last whole block. The first `restBytes()` bytes are valid.
   private final byte[] rest = new byte[BLOCK_BYTES];
+
+  /// The block that is being compressed, as 32-bit words.
   private final int[] words = new int[16];
+
   private long countBytes;
 
   /// Continues from a [#state].
@@ -56,6 +63,7 @@ public final class ResumableMd5 implements AsyncMd5.Digest {
     for (int at = offset, end = offset + length; at < end; ) {
       int buffered = restBytes();
       int count = Math.min(BLOCK_BYTES - buffered, end - at);
+      // A whole block is compressed straight from `source`. Anything less is collected in `rest`.
       if (count == BLOCK_BYTES) {
         compress(in, at);
       } else {
@@ -76,6 +84,7 @@ public final class ResumableMd5 implements AsyncMd5.Digest {
     // enough zeros to end on a block boundary (55 = 64 - 1 - 8).
     byte[] padding = new byte[Math.floorMod(55 - restBytes(), BLOCK_BYTES) + 1 + Long.BYTES];
     littleEndian(padding).put((byte) 0x80).putLong(padding.length - Long.BYTES, countBytes << 3);
+    // Pad a copy, so that this digest can continue.
     ResumableMd5 padded = resume(state());
     padded.update(padding, 0, padding.length);
     byte[] digest = new byte[16];
@@ -91,7 +100,8 @@ public final class ResumableMd5 implements AsyncMd5.Digest {
     return ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
   }
 
-  /// Adds one 64-byte block to the sums. The four loops are the four rounds of section 3.4.
+  /// Mixes one 64-byte block into the state. After the block is loaded, the four loops are the four
+  /// rounds of RFC 1321, section 3.4. They use its functions F, G, H and I, in equivalent forms.
   private void compress(ByteBuffer in, int offset) {
     for (int i = 0; i < words.length; i++) {
       words[i] = in.getInt(offset + i * Integer.BYTES);
@@ -130,6 +140,7 @@ public final class ResumableMd5 implements AsyncMd5.Digest {
     sums[3] += d;
   }
 
+  /// Returns the RFC's `T[i] + X[k]`: a step's constant plus the block's word `word` modulo 16.
   private int term(int step, int word) {
     return SINES[step] + words[word & 15];
   }

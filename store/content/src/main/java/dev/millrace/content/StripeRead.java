@@ -28,11 +28,15 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Reads a range of a chunk's encrypted frames from an erasure-coded volume. Each frame is read
-/// from the node (member) that holds its data shard. If that fails, the frame is reconstructed from
-/// the corresponding frames of other shards, as many as the policy has data shards. A frame is the
-/// unit in which a chunk is encrypted, and each data shard is a run of consecutive frames. Not
-/// thread-safe.
+/// Reads part of a chunk from an erasure-coded volume. Not thread-safe.
+///
+/// A chunk is encrypted in units called *frames*. Erasure coding splits it into data shards, each a
+/// run of consecutive frames, and adds parity shards. Together they form a *stripe*. Shard `i` is
+/// stored on the volume's `i`th node (*member*).
+///
+/// Each frame is normally read from its own data shard. If that fails, it is reconstructed
+/// (*decoded*) from the frames at the same position in other shards. With 4 data shards, for
+/// example, that takes any 4 other shards.
 final class StripeRead {
   private static final Logger LOG = LoggerFactory.getLogger(StripeRead.class);
   private static final int NO_SHARD = -1;
@@ -50,7 +54,8 @@ final class StripeRead {
   ///
   /// @param first the first frame, counted from the start of the shard
   private record Span(Volume volume, Stripe stripe, int shard, int first, int count) {
-    /// Returns how many encrypted bytes the shard at `index` has within this range of frames.
+    /// Returns how many encrypted bytes the shard at `index` has at this span's positions. That can
+    /// be fewer than the span's length, or none, because the last data shards may be short.
     int bytesOf(int index) {
       long rest =
           EncryptedChunk.encryptedLength(stripe.shardBytes(index))
@@ -58,6 +63,7 @@ final class StripeRead {
       return Math.clamp(rest, 0, count * EncryptedChunk.ENCRYPTED_FRAME_BYTES);
     }
 
+    /// Returns the node that stores the shard at `index`, and its local volume id for that shard.
     VolumePart part(int index) {
       NodeId member = volume.members().get(index);
       return new VolumePart(member, volume.storedAs(member));
@@ -102,6 +108,8 @@ final class StripeRead {
     return accepted;
   }
 
+  /// Passes the fetched frames to the request's consumer, which decrypts them. Returns false if
+  /// they fail authentication.
   private boolean tryDecrypt() {
     try {
       request.consumer().take(request.encrypted());
@@ -119,6 +127,9 @@ final class StripeRead {
   /// span several data shards, which are read from last to first. Each read writes to the start of
   /// the buffer, and its bytes are then moved to their place, so this order keeps a read from
   /// overwriting an earlier result.
+  ///
+  /// For example, with 4 frames per shard, a request for frames 3 to 5 first reads frames 4 and 5
+  /// from shard 1, and moves them up by one frame. It then reads frame 3 from shard 0.
   private boolean fetch(Volume volume, int excludedShard) {
     ChunkReads.Run run = request.run();
     Stripe stripe = new Stripe((StoragePolicy.Erasure) volume.policy(), run.chunkBytes());
@@ -168,6 +179,7 @@ final class StripeRead {
     int length = span.bytesOf(span.shard());
     int[] sources = new int[policy.data()];
     Arrays.fill(sources, NO_SHARD);
+    // No shard is longer than shard 0, so its length is enough for every buffer.
     try (ShardBuffers buffers = new ShardBuffers(sources.length, span.bytesOf(0))) {
       byte[][] inputs = buffers.arrays();
       for (List<Integer> unfilled = unfilledSlots(sources);
@@ -179,6 +191,7 @@ final class StripeRead {
         List<FutureTask<Boolean>> reads = new ArrayList<>();
         for (int slot : unfilled) {
           int index = untried.removeFirst();
+          // The task reports success by setting `sources[slot]`. Its result (`true`) is unused.
           reads.add(
               new FutureTask<>(
                   () -> {
@@ -198,8 +211,9 @@ final class StripeRead {
     }
   }
 
-  /// Returns the indexes of the shards to decode from, best first. A shard that ends before the
-  /// span is all zeros there, and needs no read.
+  /// Returns the indexes of the shards to decode from, best first. Shards that end before the span
+  /// come first, because they count as all zeros there and need no read. The others follow in the
+  /// order in which `replicaSelector` prefers their nodes.
   private Deque<Integer> shardsByPreference(Span span) {
     List<NodeId> members = span.volume().members();
     return replicaSelector.order(members, Clock.system().nanoTime()).stream()
@@ -259,7 +273,9 @@ final class StripeRead {
       failures.put(
           part,
           new MemberFailure(
-              member, nodes.reachability(member) != StorageNodes.Reachability.SELF, e));
+              member,
+              /* remote= */ nodes.reachability(member) != StorageNodes.Reachability.SELF,
+              e));
       return false;
     } finally {
       replicaSelector.recordEnd(member);

@@ -39,10 +39,14 @@ import org.slf4j.LoggerFactory;
 
 /// Copies and moves versions while honouring the target bucket's storage policy. Thread-safe.
 ///
-/// Where possible, the new version shares the source's chunks. Those chunks may have fewer replicas
-/// than the target bucket's policy asks for, which is called a `Shortfall`. They are still shared
-/// if the bucket would acknowledge a put with that many replicas. Otherwise, the bytes are
-/// rewritten.
+/// A *version* is one stored revision of a file. Its bytes are in chunks on the storage nodes or,
+/// for a small file, inline in the catalog (the metadata database). Where possible, the new version
+/// shares the source's chunks, so that no bytes are copied.
+///
+/// The source's chunks may have fewer replicas than the target bucket's policy asks for, which is
+/// called a `Shortfall`. They are still shared if the bucket would accept an upload with that many
+/// replicas. Otherwise, the bytes are rewritten to new chunks. For example, a bucket whose policy
+/// is three replicas normally shares chunks that have two, but rewrites chunks that have only one.
 final class VersionCopies {
   private static final Logger LOG = LoggerFactory.getLogger(VersionCopies.class);
 
@@ -55,7 +59,10 @@ final class VersionCopies {
   private final Semaphore transfers = new Semaphore(MAX_CONCURRENT_TRANSFERS, true);
   private final Catalog catalog;
   private final ContentStore content;
+
+  /// Used here to find out how many replicas the source's volumes (groups of chunks) have.
   private final VolumeLeases leases;
+
   private final IdSource ids;
 
   VersionCopies(Catalog catalog, ContentStore content, VolumeLeases leases, IdSource ids) {
@@ -68,7 +75,7 @@ final class VersionCopies {
   /// Copies a version to a key, and returns the new version.
   ///
   /// @param file the copy's attributes, or empty to keep the source's
-  /// @param current the version that must be the newest version of `key`, or empty for no condition
+  /// @param current if present, the copy succeeds only if this is still the newest version of `key`
   StoredVersion copy(
       StoredVersion source,
       BucketName bucket,
@@ -82,12 +89,20 @@ final class VersionCopies {
       Bucket target = catalog.query(new CatalogQuery.GetBucket(bucket));
       shortfall = leases.shortfall(target.policy(), manifest.volumes());
       if (shortfall.isPresent() && !toleratesShortfall(target, shortfall.get())) {
-        // The last four arguments mean: piece 0, never stored inline in the catalog, no MD5, and
-        // the write may succeed with fewer copies than the policy's target.
         VersionWriteSpec writeSpec =
-            new VersionWriteSpec(bucket, key, id, content.newDataKey(), 0, false, false, false);
+            new VersionWriteSpec(
+                bucket,
+                key,
+                id,
+                content.newDataKey(),
+                /* piece= */ 0,
+                /* allowInline= */ false,
+                /* md5= */ false,
+                /* requireFull= */ false);
+        // This reader follows the source if its chunks are replaced during the copy.
         ContentReader reader =
             new RewriteAwareReader(catalog, content, source, content.open(stored));
+        // Rewrite the source, with the attributes in `file` in place of its own if any were given.
         Stored rewritten =
             writeAgain(source.with(stored.with(file.orElse(stored.file()))), reader, writeSpec);
         var commit =
@@ -95,6 +110,7 @@ final class VersionCopies {
         return ConditionalVersions.add(catalog, bucket, key, current, commit);
       }
     }
+    // The content is inline or its chunks can be shared, so only the catalog has to change.
     var command =
         new CatalogCommand.CopyVersion(ObjectRef.of(source), bucket, key, id, file, shortfall);
     StoredVersion copy = ConditionalVersions.add(catalog, bucket, key, current, command);
@@ -102,8 +118,11 @@ final class VersionCopies {
     return copy;
   }
 
-  /// Copies a current version and deletes its key in one command. Returns empty, having done
-  /// nothing, if the bytes must be rewritten or the cluster doesn't support the command yet.
+  /// Moves a file's newest version to `key`. A single catalog command creates the copy and deletes
+  /// the source's key.
+  ///
+  /// @return the copy, or empty if the bytes must be rewritten or the cluster doesn't support the
+  ///   command yet. Nothing has changed in that case, and the caller copies and deletes separately
   Optional<ObjectInfo> move(StoredVersion source, BucketName bucket, ObjectKey key) {
     Bucket target = catalog.query(new CatalogQuery.GetBucket(bucket));
     Optional<Shortfall> shortfall =
@@ -129,9 +148,12 @@ final class VersionCopies {
             LocalFiles.requireStored(copy, catalog.query(new CatalogQuery.GetVersion(copy)))));
   }
 
-  /// Returns the content for a copy of `from`, shared if possible and otherwise rewritten. The
-  /// caller must set the copy's own metadata and details, and commit it on the condition that the
-  /// source still exists.
+  /// Prepares the content for a copy of `from`, without adding the copy to the catalog. The chunks
+  /// are shared if possible, and otherwise rewritten. The caller must set the copy's own metadata
+  /// and `ObjectDetails` (tags, lock and so on), and commit it on the condition that the source
+  /// still exists.
+  ///
+  /// @param id the version id that the copy will have
   Stored shareOrRewrite(StoredVersion from, BucketName bucket, ObjectKey key, VersionId id) {
     Stored source = from.stored();
     if (!(source.content() instanceof Content.Chunked(Manifest manifest))) {
@@ -143,16 +165,25 @@ final class VersionCopies {
       return writeAgain(
           from,
           content.open(source),
-          new VersionWriteSpec(bucket, key, id, content.newDataKey(), 0, false, false, false));
+          new VersionWriteSpec(
+              bucket,
+              key,
+              id,
+              content.newDataKey(),
+              /* piece= */ 0,
+              /* allowInline= */ false,
+              /* md5= */ false,
+              /* requireFull= */ false));
     }
     shortfall.ifPresent(missing -> LeasedChunkAllocator.logDegraded(bucket, id, missing));
     Content shared =
-        new Content.Chunked(new Manifest(manifest.extents(), shortfall, OptionalLong.empty()));
+        new Content.Chunked(
+            new Manifest(manifest.extents(), shortfall, /* leasedMillis= */ OptionalLong.empty()));
     return source.with(shared).withMetadata(Map.of()).with(ObjectDetails.NONE);
   }
 
   /// Opens a range of content as a stream, for use as the body of another write. The caller must
-  /// close it.
+  /// close it. Until then, it counts toward [#MAX_CONCURRENT_TRANSFERS].
   InputStream stream(ContentReader reader, ByteRange.Resolved part) {
     transfers.acquireUninterruptibly();
     InputStream blocks = reader.stream(part.offset(), part.length(), transfers::release);
@@ -160,15 +191,15 @@ final class VersionCopies {
     return new BufferedInputStream(blocks, Math.clamp(part.length(), 1, BLOCK_BYTES));
   }
 
-  /// Whether the bucket would acknowledge a put with this few copies. It never does if it requires
-  /// all copies for every write (`fullWrites`).
+  /// Whether the bucket would accept an upload that has only `shortfall.copies()` replicas. It
+  /// never does if it requires all replicas for every write (`fullWrites`).
   private static boolean toleratesShortfall(Bucket bucket, Shortfall shortfall) {
     return !bucket.fullWrites()
         && shortfall.copies() >= bucket.policy().minimum(shortfall.target());
   }
 
-  /// Rewrites a version's bytes under a new data key. If the commit later fails, the garbage
-  /// collector frees the new chunks as orphans.
+  /// Writes a version's bytes to new chunks, encrypted with the data key in `writeSpec`. If the
+  /// caller then fails to commit the result, the garbage collector frees those chunks as orphans.
   private Stored writeAgain(StoredVersion from, ContentReader reader, VersionWriteSpec writeSpec) {
     Stored source = from.stored();
     LOG.info(
@@ -181,6 +212,8 @@ final class VersionCopies {
             .with(transfer(source, reader, writeSpec))
             .with(writeSpec.dataKey())
             .with(source.details().ofCopy());
+    // The copy shares nothing with its source. Record the link, so that erasing the source can
+    // still find the copy.
     CopySources.recordSources(
         catalog, writeSpec.version(), copy, List.of(SourceRecords.Source.of(from)));
     return copy;
@@ -196,10 +229,11 @@ final class VersionCopies {
         reader.read(at, block, 0, length);
         writer.write(block, 0, length);
       }
-      // `true` marks this as the version's last piece. The whole copy is written as one piece.
-      return writer.finish(true).content();
+      // A version can be written in several pieces, but the whole copy is written as one.
+      return writer.finish(/* lastPiece= */ true).content();
     } finally {
       transfers.release();
+      // Discards a partly written copy. It does nothing if `finish` has succeeded.
       writer.abort();
     }
   }

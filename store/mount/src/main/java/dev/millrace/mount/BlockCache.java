@@ -22,9 +22,12 @@ import org.jspecify.annotations.Nullable;
 /// stored files. Thread-safe.
 ///
 /// A block is one frame, the smallest unit that the store reads. A random read fetches only the
-/// blocks that it needs. When a file is read sequentially, further blocks are prefetched in the
-/// background, up to twice as many as have been read. A block is dropped once it has been read
-/// completely, because the kernel's page cache then holds it.
+/// blocks that it needs. A block is dropped once it has been read completely, because the kernel's
+/// page cache then holds it.
+///
+/// A series of reads that moves steadily through a file is a *sequential run*. During one, a
+/// *window* of further blocks is prefetched in the background, half a window per request. The
+/// window grows with the run, up to twice as many blocks as have been read.
 public final class BlockCache {
   static final int BLOCK_BYTES = Limits.FRAME_BYTES;
 
@@ -71,7 +74,7 @@ public final class BlockCache {
   /// The cache's size, in blocks.
   private final int capacity;
 
-  /// The least recently used block is first.
+  /// The cached blocks, in access order: the least recently used block is first.
   @GuardedBy("this")
   private final Map<Key, Block> blocks = new LinkedHashMap<>(16, 0.75f, true);
 
@@ -200,6 +203,7 @@ public final class BlockCache {
       long start = offset - target.position();
       int reorderToleranceBlocks =
           MAX_REORDERED_REQUESTS * Math.ceilDiv(target.remaining(), BLOCK_BYTES);
+      // The index of the last block that this read needs.
       long last = (Math.min(offset + target.remaining(), sizeBytes) - 1) / BLOCK_BYTES;
       for (long at = offset;
           target.hasRemaining() && at < sizeBytes;
@@ -249,19 +253,21 @@ public final class BlockCache {
 
     @GuardedBy("BlockCache.this")
     private void setStreaming(boolean now) {
+      // Adds 1 if this reader starts streaming, and subtracts 1 if it stops.
       sequentialReaders += Boolean.compare(now, streaming);
       streaming = now;
     }
 
-    /// Returns the next run of blocks to prefetch, which is empty until half of the read-ahead
-    /// window has been consumed.
+    /// Returns the consecutive blocks to prefetch next. The list is empty while at least half a
+    /// window has already been requested ahead of the reader.
     @GuardedBy("BlockCache.this")
     private List<Block> nextBlocksToPrefetch() {
       if (!streaming) {
         return List.of();
       }
       // Half of the cache is for prefetching, divided among the sequential readers. Each request
-      // fetches half of this reader's share, but no more than the run has read so far.
+      // fetches half of this reader's share, but no more than its sequential run has read so far.
+      // For example, with 1,024 blocks and two readers, a request has at most 128 blocks.
       long share = Math.clamp(capacity / (2L * sequentialReaders), 2, MAX_PREFETCH_BLOCKS);
       long halfWindowBlocks = Math.min(highest - first, share / 2);
       long from = Math.max(aheadEnd, highest + 1);
@@ -275,10 +281,13 @@ public final class BlockCache {
       for (long next = from; next < end && !blocks.containsKey(new Key(this, next)); next++) {
         consecutive.add(addPendingBlock(this, next));
       }
+      // If the block at `from` was already cached, step over it.
       aheadEnd = from + Math.max(1, consecutive.size());
       return consecutive;
     }
 
+    /// Fetches consecutive blocks with one request. Any block that doesn't arrive is completed with
+    /// a failure, so that no reader waits for it forever.
     private void fetch(List<Block> consecutive) {
       RuntimeException failure = null;
       try {
@@ -290,7 +299,7 @@ public final class BlockCache {
       } finally {
         for (Block block : consecutive) {
           if (block.completed.getCount() > 0) {
-            complete(block, null, failure == null ? endedEarly() : failure);
+            complete(block, /* bytes= */ null, failure == null ? endedEarly() : failure);
           }
         }
       }
@@ -317,7 +326,8 @@ public final class BlockCache {
         ErrorCode.IO_ERROR, "stored file: fewer bytes were received than requested: read it again");
   }
 
-  /// Splits a fetched stream into the blocks of a run. Not thread-safe.
+  /// Splits a fetched stream into consecutive blocks, and completes each block as soon as it is
+  /// full. Not thread-safe.
   private final class Filler extends BlockOutput {
     private final Deque<Block> left;
     private byte @Nullable [] bytes;
@@ -338,7 +348,7 @@ public final class BlockCache {
         filled += count;
         bytes = target;
         if (filled == block.length) {
-          complete(left.removeFirst(), target, null);
+          complete(left.removeFirst(), target, /* failure= */ null);
           bytes = null;
           filled = 0;
         }

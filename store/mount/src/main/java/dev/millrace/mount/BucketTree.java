@@ -37,7 +37,8 @@ import java.util.function.UnaryOperator;
 
 /// Presents the objects under a bucket prefix as the files and folders of a FUSE mount, using the
 /// caller's permissions. A folder exists if any key starts with its name. An empty folder is kept
-/// as a *marker*: an empty object whose key ends with `/`.
+/// as a *marker*: an empty object whose key ends with `/`. Paths are relative to the mount point,
+/// so the root's path is the empty string.
 ///
 /// Thread-safe. It relies on libfuse running no other call on a path while that path, or one of its
 /// parents, is being renamed or removed. See decision 52.
@@ -125,7 +126,9 @@ public final class BucketTree implements FileTree, AutoCloseable {
     }
     return switch (lookUp(path)) {
       case Found.Nothing _ -> throw ENOENT.errnoException();
-      case Found.Folder _ -> new Entry(Entry.Kind.FOLDER, 0, folderTime(path), FOLDER_MODE, 1);
+      case Found.Folder _ ->
+          new Entry(
+              Entry.Kind.FOLDER, /* sizeBytes= */ 0, folderTime(path), FOLDER_MODE, /* links= */ 1);
       case Found.File file -> entry(file);
     };
   }
@@ -141,6 +144,8 @@ public final class BucketTree implements FileTree, AutoCloseable {
     return OpenFile.entry(file.sizeBytes(), file.createdMillis(), file.attributes());
   }
 
+  /// Returns a folder's modification time. The store keeps none, so [FolderTimes] lists the folder
+  /// to find out whether it has changed.
   private Instant folderTime(String path) {
     try {
       return times.current(path, () -> contents(path));
@@ -255,6 +260,7 @@ public final class BucketTree implements FileTree, AutoCloseable {
     OpenFile file =
         open.orElseGet(() -> {
           Found.File current = file(path);
+          // Remember the file, in case a later write turns out to be a copy of it.
           store.recordRead(current);
           return local.acquire(path, () -> OpenFile.of(parts, path, current));
         });
@@ -271,6 +277,7 @@ public final class BucketTree implements FileTree, AutoCloseable {
     return open(
         path,
         (file, wasOpen) -> {
+          // A file that was already open may be outdated by now, which `addReader` checks.
           if (wasOpen) {
             file.addReader();
           }
@@ -291,7 +298,9 @@ public final class BucketTree implements FileTree, AutoCloseable {
     store.requireWritable(path);
     OpenFile file = local.acquire(path, () -> OpenFile.created(parts, path, mode));
     try {
-      Handle handle = new FileHandles.Writing(file, local, file.addWriter(true, false));
+      Handle handle =
+          new FileHandles.Writing(
+              file, local, file.addWriter(/* truncate= */ true, /* wasOpen= */ false));
       times.added(path);
       createListener.accept(path);
       return handle;
@@ -303,7 +312,7 @@ public final class BucketTree implements FileTree, AutoCloseable {
 
   @Override
   public void truncate(String path, long sizeBytes) {
-    try (Handle file = openToWrite(path, false)) {
+    try (Handle file = openToWrite(path, /* truncate= */ false)) {
       file.resize(sizeBytes);
     }
   }
@@ -344,22 +353,30 @@ public final class BucketTree implements FileTree, AutoCloseable {
             lookupCache.forget(path);
           }
         };
+    // An open file skips `inStore` if it has unsaved changes, because its next upload will include
+    // the new attributes.
     local.file(path).ifPresentOrElse(open -> open.changeAttributes(change, inStore), inStore);
   }
 
   @Override
   public void makeLink(String path, String target) {
+    // The replacement character is a sign that the target wasn't valid UTF-8.
     if (target.indexOf(StoredFolder.REPLACEMENT_CHARACTER) >= 0) {
       throw EILSEQ.errnoException();
     }
     byte[] bytes = target.getBytes(UTF_8);
     Instant now = Instant.ofEpochMilli(parts.clock().currentMillis());
     FileAttributes link =
-        new FileAttributes(FileAttributes.Kind.LINK, Optional.of(now), Optional.empty(), false);
+        new FileAttributes(
+            FileAttributes.Kind.LINK,
+            Optional.of(now),
+            /* mode= */ Optional.empty(),
+            /* sparse= */ false);
     store.store(path, Optional.empty(), bytes.length, link, () -> new ByteArrayInputStream(bytes));
     added(path);
   }
 
+  /// Emulates a hard link by copying the file with its attributes.
   @Override
   public void duplicate(String from, String to) {
     local.file(from).ifPresent(OpenFile::store);
@@ -372,7 +389,7 @@ public final class BucketTree implements FileTree, AutoCloseable {
   }
 
   /// Creates a folder by storing its marker. `store.key` is called first only to validate the name.
-  /// If the user can't see the stored marker, the folder is also remembered locally.
+  /// If the user may write the marker but not list it, the folder is also remembered locally.
   @Override
   public void makeFolder(String path) {
     store.key(path);
@@ -380,7 +397,7 @@ public final class BucketTree implements FileTree, AutoCloseable {
     added(path);
     times.replaced(path);
     if (find(path) instanceof Found.Nothing) {
-      local.addFolder(path); // The user may not list this path.
+      local.addFolder(path);
     }
   }
 
@@ -447,6 +464,7 @@ public final class BucketTree implements FileTree, AutoCloseable {
     removed(path);
   }
 
+  /// Removes a file that is still open. Until it is closed, calls refer to it by the path `hidden`.
   @Override
   public void removeOpen(String path, String hidden) {
     remove(path);

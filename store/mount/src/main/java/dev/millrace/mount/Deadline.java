@@ -15,11 +15,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 
-/// Times out calls to the store that make no progress. A program that is blocked on a mount can't
-/// be killed, so no kernel request may wait forever. Thread-safe.
+/// Times out a mount's calls to the store when they make no progress. Thread-safe.
 ///
-/// Each call runs on its own thread. After a timeout, that thread is abandoned rather than
-/// interrupted, because an interrupt would close the files of a node running in this process.
+/// When a program uses a mounted bucket, the kernel sends requests to this process, which calls the
+/// store. The program can't be killed while it waits for the reply, so no call may wait forever.
+///
+/// Each call runs on its own thread. After a timeout, that thread is *abandoned*: it keeps running,
+/// but its result is ignored. It isn't interrupted, because Java closes a file channel when a
+/// thread that uses it is interrupted, and the file could belong to a node running in this process.
 public final class Deadline implements AutoCloseable {
   /// The maximum number of calls in progress, including abandoned calls that haven't returned.
   private static final int MAX_CALLS = 1024;
@@ -55,9 +58,11 @@ public final class Deadline implements AutoCloseable {
 
   /// Runs `work` and waits for its result.
   ///
-  /// @param what the subject with which failure messages begin
-  /// @throws MillraceException TIMEOUT, BUSY, CANCELLED after [#close], and any exception that
-  ///   `work` throws
+  /// Any runtime exception that `work` throws is rethrown.
+  ///
+  /// @param what the subject with which failure messages begin, as in `WHAT: the mount has stopped`
+  /// @throws MillraceException TIMEOUT if `work` makes no progress for `idleTimeout`, BUSY if too
+  ///   many calls are in progress, or CANCELLED after [#close] or an interrupt
   public <T> T call(String what, Function<Progress, T> work) {
     if (calls.size() >= MAX_CALLS) {
       throw new MillraceException(
@@ -65,6 +70,7 @@ public final class Deadline implements AutoCloseable {
           what + ": too many requests are waiting for the store: see 'millrace health'");
     }
     Call<T> call = new Call<>(what);
+    // Register the call before checking `closed`, so that a concurrent `close` can't miss it.
     calls.add(call);
     if (closed) {
       calls.remove(call);
@@ -89,6 +95,8 @@ public final class Deadline implements AutoCloseable {
   private final class Call<T> implements Progress {
     private final String what;
     private final CompletableFuture<T> result = new CompletableFuture<>();
+
+    /// When the call last reported progress, or when it was created.
     private volatile long progressNanos = clock.nanoTime();
 
     Call(String what) {
@@ -118,6 +126,8 @@ public final class Deadline implements AutoCloseable {
         try {
           return result.get(leftNanos(), TimeUnit.NANOSECONDS);
         } catch (TimeoutException e) {
+          // If the call has made progress during the wait, time is left, and the loop waits again.
+          // Otherwise, fail the result, which the next `get` throws as an ExecutionException.
           if (leftNanos() <= 0) {
             result.completeExceptionally(timeoutError());
           }

@@ -6,7 +6,11 @@ import static dev.millrace.mount.Errno.ESTALE;
 import java.nio.ByteBuffer;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// The file handles of a [BucketTree]. Closing a handle releases its reference to the [OpenFile].
+/// The file handles of a [BucketTree], which presents a bucket as a FUSE mount.
+///
+/// All handles of one file share an [OpenFile]. It collects changes locally until it is *stored*,
+/// which creates a new version in the bucket. [LocalNames] counts the references to each open file,
+/// and closing a handle releases one.
 final class FileHandles {
   private FileHandles() {}
 
@@ -109,8 +113,9 @@ final class FileHandles {
       save(file::store);
     }
 
-    /// Saves the file. Every handle that has written gets an error after a conflict, even if
-    /// another process's `close` detected it.
+    /// Runs `save`, unless the file has switched to a version that someone else stored. In that
+    /// case, a handle that has written fails with ESTALE, and any other handle does nothing. Every
+    /// writer therefore learns of a conflict, even if another process's `close` detected it first.
     private void save(Runnable save) {
       if (!file.runIfGenerationCurrent(generation, save) && hasWritten) {
         throw ESTALE.errnoException();

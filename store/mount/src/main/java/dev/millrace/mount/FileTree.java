@@ -8,9 +8,9 @@ import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.Map;
 
-/// The file system that a [Mount] exposes. Paths have no leading or trailing `/`, and the root's
-/// path is empty. The kernel has already checked a path's parent folders, and that a new name is
-/// unused.
+/// The file system that a FUSE [Mount] exposes. Paths have no leading or trailing `/`, and the
+/// root's path is empty. Before each call, the kernel has already checked that the path's parent
+/// folders exist, and that a name to be created is unused.
 ///
 /// Thread-safe. Every call returns within a deadline, and reports failures with an
 /// [Errno.ErrnoException] or a `MillraceException`. The default methods implement a read-only tree.
@@ -48,6 +48,7 @@ public interface FileTree {
     throw EROFS.errnoException();
   }
 
+  /// Creates a symbolic link at `path`.
   default void makeLink(String path, String target) {
     throw EROFS.errnoException();
   }
@@ -107,14 +108,14 @@ public interface FileTree {
       throw EBADF.errnoException();
     }
 
-    /// Writes at the end of the file. This ignores the kernel's offset, which may be the size of an
-    /// older version.
+    /// Writes at the end of the file. It takes no offset, because the one that the kernel supplies
+    /// may be the size of an older version of the file.
     default void append(ByteBuffer source) {
       throw EBADF.errnoException();
     }
 
     /// Copies a range of another file to the same offset in this one, without transferring bytes.
-    /// After ENOTSUP, the kernel reads and writes them instead.
+    /// If this fails with ENOTSUP, the kernel falls back to reading and writing the bytes.
     ///
     /// @return how many bytes were copied
     default long copyFrom(Handle source, long offset, long length) {

@@ -15,12 +15,13 @@ import java.util.function.Supplier;
 /// starts as the time of mounting, and advances when the names in the folder change. Thread-safe.
 ///
 /// To detect changes by other clients, this class keeps the sum of the hashes of each folder's
-/// names, and compares it with the sum from a new listing. The mount's own changes update the
-/// stored sum immediately. Otherwise the next listing would advance the time a second time, and
-/// `tar` would report that the folder changed while it was being archived.
+/// names, and compares it with the sum from a new listing. A change made through this mount updates
+/// both the time and the sum immediately. If it left the sum alone, the next listing would advance
+/// the time again, and `tar` would report that the folder changed while it was being archived.
 ///
-/// Workflow engines compare a folder's time with the time that an earlier mount showed. For them,
-/// [#deriveFromContents] makes the time a function of the folder's stored contents.
+/// Workflow engines compare a folder's time with the time that an earlier mount showed, so they
+/// need a time that doesn't depend on when it was mounted. For them, [#deriveFromContents] makes
+/// the time a function of the folder's stored contents.
 final class FolderTimes {
   private static final int MAX_FOLDERS = 100_000;
 
@@ -28,9 +29,10 @@ final class FolderTimes {
   /// three pages to list is listed again after three seconds.
   private static final Duration LISTING_VALIDITY_PER_PAGE = Duration.ofSeconds(1);
 
+  /// How long to wait before trying again to list a folder that had too many names.
   private static final Duration OVERSIZED_LISTING_VALIDITY = Duration.ofMinutes(10);
 
-  /// The base time of a folder that contains only folders.
+  /// The time that `derive` uses in place of the newest file's, if the folder has no files.
   private static final Instant WITHOUT_FILES = Instant.parse("2000-01-01T00:00:00Z");
 
   /// The largest amount by which `derive` shifts a folder's time back, depending on the names in
@@ -54,6 +56,7 @@ final class FolderTimes {
   @GuardedBy("this")
   private LruMap<String, State> folders = new LruMap<>(MAX_FOLDERS);
 
+  /// Whether [#deriveFromContents] has been called.
   @GuardedBy("this")
   private boolean derived;
 
@@ -74,20 +77,22 @@ final class FolderTimes {
 
   /// Derives a folder's time from its contents. It is the time of the newest file, minus an offset
   /// that depends on the names, so that a deletion changes it too.
+  ///
+  /// @param sum the sum of the names' hashes
   private static Instant derive(Contents contents, long sum) {
     Instant base =
         contents.newestMillis() > 0 ? Instant.ofEpochMilli(contents.newestMillis()) : WITHOUT_FILES;
     return base.minusMillis(Math.floorMod(sum, NAMES_OFFSET.toMillis()));
   }
 
-  /// Makes the next call list this folder again.
+  /// Makes the next call of [#current] list this folder again.
   synchronized void expire(String folder) {
     State old = state(folder);
     folders.put(folder, new State(old.time(), old.nameHashSum(), clock.nanoTime()));
   }
 
-  /// Makes the next calls list every folder again. This only applies to derived times, because
-  /// other times couldn't be recomputed.
+  /// Forgets all folders, so that [#current] lists each one again. Does nothing unless times are
+  /// derived from contents, because other times couldn't be recomputed.
   synchronized void expireAll() {
     if (derived) {
       folders = new LruMap<>(MAX_FOLDERS);
@@ -151,7 +156,7 @@ final class FolderTimes {
   }
 
   void set(String folder, Instant time) {
-    update(folder, time, 0);
+    update(folder, time, /* nameHashDelta= */ 0);
   }
 
   private synchronized void update(String folder, Instant time, long nameHashDelta) {

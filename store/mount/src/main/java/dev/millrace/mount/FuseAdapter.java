@@ -34,7 +34,8 @@ import org.cryptomator.jfuse.api.TimeSpec;
 import org.jspecify.annotations.Nullable;
 
 /// Implements the libfuse callbacks on top of a [FileTree]. No method throws, because an exception
-/// in a call from native code would terminate the process. Thread-safe.
+/// in a call from native code would terminate the process. A callback reports a failure by
+/// returning a negated `errno` value instead. Thread-safe.
 final class FuseAdapter implements FuseOperations {
   /// The longest name in a folder, in bytes.
   static final int NAME_BYTES = 255;
@@ -46,7 +47,8 @@ final class FuseAdapter implements FuseOperations {
   /// To remove an open file, libfuse renames it to a name that matches this pattern.
   private static final Pattern HIDDEN = Pattern.compile("(?s).*/\\.fuse_hidden[0-9a-f]{16}");
 
-  /// A `renameat2` flag that the kernel has already enforced.
+  /// The only `renameat2` flag that is accepted. It forbids replacing an existing file, and needs
+  /// no handling here because the kernel checks that before it calls [#rename].
   private static final int RENAME_NOREPLACE = 1;
 
   /// The user or group id with which `chown` means "leave it as it is".
@@ -56,13 +58,20 @@ final class FuseAdapter implements FuseOperations {
 
   private final FileTree tree;
   private final boolean writable;
+
+  /// The inode numbers that a writable mount reports. libfuse's own numbers would differ between
+  /// the two names of a hard link, which `git clone` rejects.
   private final InodeNumbers inodes;
+
   private final org.cryptomator.jfuse.api.Errno errnoValues;
   private final Consumer<MillraceException> onFailure;
   private final Owner owner;
   private final Map<Long, Handle> handles = new ConcurrentHashMap<>();
   private final AtomicLong lastHandle = new AtomicLong();
 
+  /// @param owner the user and group that are shown as the owner of every file
+  /// @param onFailure told of store errors and bugs, of which the calling program sees only an
+  ///   error number
   FuseAdapter(
       FileTree tree,
       boolean writable,
@@ -110,8 +119,10 @@ final class FuseAdapter implements FuseOperations {
   @Override
   public void init(FuseConnInfo connection, @Nullable FuseConfig config) {
     // With AUTO_INVAL_DATA, the kernel would request a file's attributes before every read.
+    // READDIRPLUS asks for full attributes in listings, which `readdir` doesn't supply.
     int unwanted = FuseConnInfo.FUSE_CAP_AUTO_INVAL_DATA | FuseConnInfo.FUSE_CAP_READDIRPLUS;
     connection.setWant(connection.want() & ~unwanted);
+    // Let background requests, such as read-ahead, occupy at most half of libfuse's threads.
     connection.setMaxBackground(FuseLibrary.THREADS / 2);
     if (writable && config != null) {
       NativeFields.useInodes(config);
@@ -123,6 +134,7 @@ final class FuseAdapter implements FuseOperations {
     return run(
         path,
         () -> {
+          // An open file that has lost its path can only be found through its handle.
           boolean byHandle = file != null && path.equals(NO_PATH);
           Entry entry =
               byHandle ? handle(Objects.requireNonNull(file)).stat() : tree.stat(treePath(path));
@@ -172,6 +184,7 @@ final class FuseAdapter implements FuseOperations {
             NativeFields.setInode(stat, inodes.inodeOf(path));
           }
         };
+    // The zeros are the offset and the flags. With offset 0, libfuse buffers the whole listing.
     if (filler.fill(name, facts, 0, 0) != 0) {
       throw EIO.errnoException();
     }
@@ -183,6 +196,7 @@ final class FuseAdapter implements FuseOperations {
         path,
         () -> {
           byte[] leadsTo = tree.readLink(treePath(path));
+          // Return a C string: truncate the link's text if necessary, and end it with a zero byte.
           target.put(leadsTo, 0, Math.min(leadsTo.length, target.remaining() - 1)).put((byte) 0);
         });
   }
@@ -320,6 +334,8 @@ final class FuseAdapter implements FuseOperations {
     return run(path, () -> tree.makeLink(treePath(path), target));
   }
 
+  /// Creates a hard link, which the tree may emulate with a copy. Both names show the same inode
+  /// number for as long as their attributes match.
   int hardLink(String from, String to) {
     return run(
         to,
@@ -389,6 +405,7 @@ final class FuseAdapter implements FuseOperations {
     return run(
         path,
         () -> {
+          // The tree only knows its free space, so that is reported as the total size too.
           long blocks = tree.freeBytes() / STATFS_BLOCK_BYTES;
           facts.setBsize(STATFS_BLOCK_BYTES);
           facts.setFrsize(STATFS_BLOCK_BYTES);
@@ -399,6 +416,7 @@ final class FuseAdapter implements FuseOperations {
         });
   }
 
+  /// Converts a libfuse path to a path in the tree, by removing the leading slash.
   private static String treePath(String path) {
     if (path.equals(NO_PATH)) {
       throw ESTALE.errnoException();

@@ -16,15 +16,17 @@ import java.util.function.Consumer;
 
 /// Serves the requests of the FUSE kernel protocol from the trees of an [InodeMount]. Thread-safe.
 ///
-/// The upper 32 bits of a node id are the number of a tree, and the lower 32 bits are an inode in
-/// that tree. Tree number 0 is the mount's root folder, which contains the trees.
+/// Each tree appears as one folder in the mount's root. The kernel refers to a file or folder by a
+/// 64-bit *node id*. Its upper 32 bits are the number of a tree, and its lower 32 bits are an inode
+/// in that tree. Tree number 0 stands for the mount's root folder.
 ///
 /// Locks, named pipes and sockets need no code, because the kernel implements them itself. A
 /// request that isn't implemented here gets ENOSYS, and the kernel then stops sending requests of
 /// that type. As a result, `fsync` and `close` succeed at once, and extended attributes are
 /// unsupported.
 ///
-/// The numeric offsets in this class are those of the structures in `linux/fuse.h`.
+/// A request is a header, followed by a structure that depends on the opcode, and then any file
+/// names. The numeric offsets and most constants in this class come from `linux/fuse.h`.
 final class FuseProtocol {
   private static final int MAX_WRITE_BYTES = 1 << 20;
   private static final int PAGE_BYTES = 4096;
@@ -72,7 +74,8 @@ final class FuseProtocol {
   /// From this version of the protocol (Linux 6.6) on, a direct write invalidates the page cache.
   private static final int COHERENT_DIRECT_WRITES = 39;
 
-  /// ASYNC_READ, ATOMIC_O_TRUNC, BIG_WRITES, PARALLEL_DIROPS, MAX_PAGES and CACHE_SYMLINKS.
+  /// The features that INIT enables if the kernel offers them: ASYNC_READ, ATOMIC_O_TRUNC,
+  /// BIG_WRITES, PARALLEL_DIROPS, MAX_PAGES and CACHE_SYMLINKS.
   private static final int WANTED_FEATURES = 1 | 1 << 3 | 1 << 5 | 1 << 18 | 1 << 22 | 1 << 23;
 
   private static final short MAX_BACKGROUND = 32;
@@ -102,6 +105,8 @@ final class FuseProtocol {
   private final Consumer<Throwable> onBug;
   private final Map<String, Integer> treeNumbers = new ConcurrentHashMap<>();
   private final Map<Integer, InodeTree> trees = new ConcurrentHashMap<>();
+
+  /// The open files, keyed by the handle number that the kernel was given.
   private final Map<Long, Handle> files = new ConcurrentHashMap<>();
 
   /// The listings of open folders, keyed by handle. A listing is a snapshot, which is only
@@ -110,8 +115,12 @@ final class FuseProtocol {
 
   private final AtomicInteger lastTree = new AtomicInteger();
   private final AtomicLong lastHandle = new AtomicLong();
+
+  /// Whether the kernel's protocol version is at least [#COHERENT_DIRECT_WRITES].
   private volatile boolean directWrites;
 
+  /// @param owner the user and group that all files are reported to belong to
+  /// @param onBug receives unexpected exceptions, for which the program gets EIO
   FuseProtocol(Owner owner, Consumer<Throwable> onBug) {
     this.owner = owner;
     this.onBug = onBug;
@@ -130,6 +139,8 @@ final class FuseProtocol {
   /// Replaces the request in `buffer` with its response, and returns the response's length, or 0 if
   /// the request needs no response.
   int handle(ByteBuffer buffer) {
+    // A request's header starts with the length (offset 0), opcode (4), request id (8) and node id
+    // (16). A response's header has the length (0), negated error number (4) and request id (8).
     int opcode = buffer.getInt(4);
     var request = new Request(buffer);
     int error = 0;
@@ -145,7 +156,7 @@ final class FuseProtocol {
       return 0;
     }
     int length = error == 0 ? request.out.position() : OUT_HEADER_BYTES;
-    buffer.putInt(0, length).putInt(4, -error); // The request's id follows, and stays in place.
+    buffer.putInt(0, length).putInt(4, -error); // The request id is already in place.
     return length;
   }
 
@@ -185,17 +196,23 @@ final class FuseProtocol {
         case SYMLINK ->
             replyWithEntry(tree().makeSymlink(inode, fileName(in), FuseMessages.text(in)));
         case MKNOD -> makeSpecial();
-        case MKDIR -> replyWithEntry(make(Entry.Kind.FOLDER, intAt(0), 8));
+        case MKDIR ->
+            replyWithEntry(make(Entry.Kind.FOLDER, /* mode= */ intAt(0), /* nameOffset= */ 8));
         case CREATE -> create();
         case LINK -> replyWithEntry(tree().link(inSameTree(in.getLong()), inode, fileName(in)));
         case UNLINK, RMDIR -> tree().remove(inode, fileName(in));
-        case RENAME -> rename(0, 8);
-        case RENAME2 -> rename(intAt(8), 16);
+        case RENAME -> rename(/* flags= */ 0, /* nameOffset= */ 8);
+        case RENAME2 -> rename(/* flags= */ intAt(8), /* nameOffset= */ 16);
         case OPEN -> open(in.getInt());
         case READ -> read();
         case WRITE -> write();
         case FALLOCATE ->
-            Allocation.apply(file(), intAt(24), longAt(8), longAt(16), tree()::freeBytes);
+            Allocation.apply(
+                file(),
+                /* mode= */ intAt(24),
+                /* offset= */ longAt(8),
+                /* length= */ longAt(16),
+                tree()::freeBytes);
         case RELEASE -> Optional.ofNullable(files.remove(longAt(0))).ifPresent(Handle::close);
         case OPENDIR -> openFolder();
         case READDIR -> list();
@@ -217,6 +234,7 @@ final class FuseProtocol {
       return treeNumber(nodeId) == 0;
     }
 
+    /// Returns the request's tree. Fails for the mount's root, and if the tree has been removed.
     private InodeTree tree() {
       InodeTree tree = trees.get(treeNumber(nodeId));
       if (tree == null) {
@@ -225,6 +243,7 @@ final class FuseProtocol {
       return tree;
     }
 
+    /// Returns the inode of a second node id in the request, which must be in the same tree.
     private int inSameTree(long otherNodeId) {
       if (treeNumber(otherNodeId) != treeNumber(nodeId)) {
         throw Errno.EXDEV.errnoException();
@@ -249,14 +268,15 @@ final class FuseProtocol {
       out.putInt(MAJOR_VERSION).putInt(MINOR_VERSION).putInt(readAheadBytes).putInt(features);
       // max_background, congestion_threshold, max_write, and a time granularity of 1 nanosecond.
       out.putShort(MAX_BACKGROUND).putShort(MAX_BACKGROUND).putInt(MAX_WRITE_BYTES).putInt(1);
-      // The kernel counts in its own pages, which may be larger than 4 KiB.
+      // max_pages. The kernel counts in its own pages, which may be larger than 4 KiB.
       out.putShort((short) (MAX_WRITE_BYTES / FuseDevice.pageBytes()));
       out.put(new byte[INIT_OUT_UNUSED_BYTES]);
     }
 
     private void lookUp(String name) {
       if (!inMountRoot()) {
-        // For a missing name, node id 0 lets the kernel cache the miss. MOUNT_ROOT is only filler.
+        // For a missing name, node id 0 lets the kernel cache the miss. The response must still
+        // contain attributes, so it gets those of MOUNT_ROOT, which the kernel ignores.
         tree()
             .lookUp(inode, name)
             .ifPresentOrElse(
@@ -282,6 +302,8 @@ final class FuseProtocol {
       }
     }
 
+    /// Handles BATCH_FORGET: a count, padded to 8 bytes, and then that many pairs of a node id and
+    /// the number of references to it that the kernel has dropped.
     private void forgetMany() {
       in.position(IN_HEADER_BYTES + Long.BYTES);
       for (int left = intAt(0); left > 0; left--) {
@@ -298,6 +320,7 @@ final class FuseProtocol {
     private void setAttributes() {
       InodeTree tree = tree();
       int validFields = intAt(0);
+      // The `FATTR_` bits say which attributes to set. The owner and group can't be changed.
       if (((validFields & FATTR_UID) != 0 && intAt(76) != owner.user())
           || ((validFields & FATTR_GID) != 0 && intAt(80) != owner.group())) {
         throw Errno.EPERM.errnoException();
@@ -315,7 +338,8 @@ final class FuseProtocol {
       if ((validFields & FATTR_MTIME_NOW) != 0) {
         tree.setModified(inode, Optional.empty());
       } else if ((validFields & FATTR_MTIME) != 0) {
-        // The store keeps times as nanoseconds in 64 bits. Local file systems clamp them too.
+        // The store keeps times as nanoseconds in 64 bits. A time outside that range is clamped
+        // rather than rejected, as on local file systems.
         long limit = Long.MAX_VALUE / 1_000_000_000 - 1;
         long seconds = Math.clamp(longAt(40), -limit, limit);
         tree.setModified(inode, Optional.of(Instant.ofEpochSecond(seconds, intAt(60))));
@@ -337,11 +361,12 @@ final class FuseProtocol {
       return tree().make(inode, fileName(in), kind, mode & MODE_BITS);
     }
 
+    /// Handles MKNOD, which may create a regular file, a pipe or a socket, but not a device.
     private void makeSpecial() {
       int mode = intAt(0);
       for (Entry.Kind kind : List.of(Entry.Kind.FILE, Entry.Kind.PIPE, Entry.Kind.SOCKET)) {
         if (FuseMessages.type(kind) == (mode & FuseMessages.TYPE_BITS)) {
-          replyWithEntry(make(kind, mode, 16));
+          replyWithEntry(make(kind, mode, /* nameOffset= */ 16));
           return;
         }
       }
@@ -350,12 +375,14 @@ final class FuseProtocol {
 
     private void create() {
       int flags = intAt(0);
-      Node node = make(Entry.Kind.FILE, intAt(4), 16);
-      Handle file = tree().open(node.number(), false);
+      Node node = make(Entry.Kind.FILE, /* mode= */ intAt(4), /* nameOffset= */ 16);
+      Handle file = tree().open(node.number(), /* truncate= */ false);
       replyWithEntry(node);
       opened(file, flags);
     }
 
+    /// Handles a rename. The request's structure starts with the target folder's node id, and is
+    /// followed by the old and the new name.
     private void rename(int flags, int nameOffset) {
       if ((flags & ~RENAME_NOREPLACE) != 0) {
         throw Errno.EINVAL.errnoException();
@@ -380,6 +407,7 @@ final class FuseProtocol {
       long number = lastHandle.incrementAndGet();
       files.put(number, file);
       boolean direct = directWrites && (flags & O_ACCMODE) == O_WRONLY;
+      // The kernel may keep its cached pages, unless the file has just been truncated.
       int caching = (flags & O_TRUNC) == 0 ? FOPEN_KEEP_CACHE : 0;
       out.putLong(number).putInt(caching | (direct ? FOPEN_DIRECT_IO : 0)).putInt(0);
     }
@@ -402,6 +430,8 @@ final class FuseProtocol {
       out.putLong(lastHandle.incrementAndGet()).putLong(0);
     }
 
+    /// Handles READDIR, writing as many entries as fit. The offset is an index into the listing.
+    /// The mount's root appears empty, so that a sandbox can't discover the other trees.
     private void list() {
       long handle = longAt(0);
       long offset = longAt(8);

@@ -14,8 +14,11 @@ import java.util.function.Supplier;
 /// A FUSE mount that exposes any number of [InodeTree]s, each as one folder. Its root lists
 /// nothing, so a sandbox that is given one folder can't discover the others. Thread-safe.
 ///
-/// Unlike [Mount], it implements the kernel's protocol itself, so that the kernel can cache names
-/// and attributes. See decision 256. As with [Mount], the process must not access its own mount.
+/// Unlike [Mount], which uses libfuse, it implements the kernel's protocol itself, so that the
+/// kernel can cache names and attributes. See decision 256.
+///
+/// This process must not access its own mount. If it were killed during such an access, the
+/// accessing thread would wait forever for the dead FUSE threads.
 public final class InodeMount implements AutoCloseable {
   /// The number of threads is limited because each has a buffer of a little over 1 MiB outside the
   /// heap.
@@ -40,8 +43,10 @@ public final class InodeMount implements AutoCloseable {
     this.guard = guard;
   }
 
-  /// Mounts the file system, creating the folder if it is missing. When the node runs as root,
-  /// programs run as another user, so the mount's parent folder must keep all other users out.
+  /// Mounts the file system, creating the folder if it is missing.
+  ///
+  /// When the node runs as root, programs run as another user, so the mount is open to all users
+  /// (`allow_other`). Its parent folder must then keep out those who shouldn't have access.
   ///
   /// @param owner supplies the owner of all files; called only if FUSE is available
   /// @param onBug receives unexpected exceptions from the trees, on any thread
@@ -100,9 +105,11 @@ public final class InodeMount implements AutoCloseable {
   /// first makes sure that another thread is listening.
   private void serve() {
     try (Arena arena = Arena.ofConfined()) {
+      // `callState` receives `errno`. `memory` holds each request, and then its response.
       MemorySegment callState = arena.allocate(FuseDevice.CALL_STATE);
       MemorySegment memory = arena.allocate(FuseProtocol.BUFFER_BYTES, Long.BYTES);
       ByteBuffer buffer = memory.asByteBuffer().order(ByteOrder.nativeOrder());
+      // `receive` waits for the next request, and returns -1 when the mount has ended.
       for (int length; (length = device.receive(memory, callState)) >= 0; ) {
         if (idleThreads.decrementAndGet() == 0 && threads.get() < MAX_THREADS) {
           addThread();
@@ -111,6 +118,7 @@ public final class InodeMount implements AutoCloseable {
         // Count this thread as idle again. If enough threads are idle already, it exits instead.
         boolean tooManyIdleThreads =
             idleThreads.getAndUpdate(InodeMount::oneMoreIdle) == MAX_IDLE_THREADS;
+        // Some requests need no response.
         if (responseLength > 0) {
           device.send(memory, responseLength);
         }

@@ -15,10 +15,14 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 
-/// Tracks the names that a mount shows even if the store doesn't list them: files that are open,
-/// and folders that the user created but couldn't store or may not list. It also counts the
-/// references to each open file. A file that is deleted while it is open (`removed()`) is tracked
-/// until its last reference is released, but no longer appears in listings. Thread-safe.
+/// Tracks the names that a FUSE mount of the store must show even if the store doesn't list them:
+///
+/// - Open files, which may not have been stored yet.
+/// - Empty folders that couldn't be stored, or that the user has created but may not list.
+///
+/// It also counts the references to each open file. A file that is deleted while it is open
+/// (`removed()`) is tracked until its last reference is released, but no longer appears in
+/// listings. Paths are relative to the mount, whose root is the empty string. Thread-safe.
 final class LocalNames {
   private static final int MAX_FOLDERS = 200_000;
 
@@ -67,7 +71,8 @@ final class LocalNames {
     }
   }
 
-  /// Renames the open file at `from`, if there is one.
+  /// Lists the open file at `from`, if there is one, under `to` instead, and returns it. The caller
+  /// must tell the file its new path.
   synchronized Optional<OpenFile> moveFile(String from, String to) {
     OpenFile file = files.remove(from);
     if (file != null) {
@@ -104,6 +109,7 @@ final class LocalNames {
     foldersUnder(folder).forEach(path -> names.put(firstName(path, start), Entry.Kind.FOLDER));
   }
 
+  /// Returns the path component that begins at the index `start`.
   private static String firstName(String path, int start) {
     int end = path.indexOf('/', start);
     return path.substring(start, end < 0 ? path.length() : end);

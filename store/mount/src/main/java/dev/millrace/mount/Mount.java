@@ -13,10 +13,11 @@ import org.cryptomator.jfuse.api.Fuse;
 import org.cryptomator.jfuse.api.FuseBuilder;
 import org.cryptomator.jfuse.api.FuseMountFailedException;
 
-/// A [FileTree] that is mounted on a folder. Thread-safe.
+/// A [FileTree] that is mounted on a folder with FUSE, so that ordinary programs can use its files.
+/// The kernel forwards their file operations to this process. Thread-safe.
 ///
-/// The process must not access its own mount. If it were killed during such a call, the call would
-/// wait for a response from the killed process, which could then never exit.
+/// This process must not access its own mount. If it were killed during such an access, the
+/// accessing thread would wait forever for the dead FUSE threads, and the process could never exit.
 public final class Mount implements AutoCloseable {
   /// How long [#close] waits for libfuse, which stops only once no program is using the mount.
   private static final Duration END_WAIT = Duration.ofMillis(500);
@@ -27,8 +28,9 @@ public final class Mount implements AutoCloseable {
     READING("ro,attr_timeout=0,entry_timeout=0"),
     /// A user reads and writes files. The kernel revalidates on every `stat` and `open`.
     WRITING("rw,attr_timeout=0,entry_timeout=0"),
-    /// Job commands read files that never change. When the node runs as root, commands run as
-    /// another user, so the mount's parent folder must keep all other users out.
+    /// Job commands read files that never change, so the kernel may cache them. When the node runs
+    /// as root, commands run as another user, so the mount is opened to all users (`allow_other`).
+    /// The permissions of its parent folder must then keep everyone else out.
     COMMANDS("ro,kernel_cache,attr_timeout=60,entry_timeout=60"),
     /// Like [#COMMANDS], for folders whose files are replaced between two commands. The kernel must
     /// not serve one command the names or contents that it cached for another.
@@ -81,6 +83,7 @@ public final class Mount implements AutoCloseable {
     try {
       Fuse fuse = builder.build(adapter);
       if (writable) {
+        // Add the operations that the jFUSE library lacks, such as `link` and `fallocate`.
         OperationTable.complete(fuse, adapter);
       }
       fuse.mount("millrace", point.path(), "-o", options(use));
@@ -112,10 +115,11 @@ public final class Mount implements AutoCloseable {
     return adapter.hasOpenFiles();
   }
 
-  /// Unmounts the folder, even while programs are using it. Calls to the tree must already have
-  /// finished, or must finish immediately.
+  /// Unmounts the folder, even while programs are using it. The caller must make sure that no
+  /// operation on the [FileTree] is still blocked.
   @Override
   public void close() {
+    // The guard process does the unmounting. If the folder is already unmounted, just stop it.
     if (mounted()) {
       point.unmount(guard);
     } else {

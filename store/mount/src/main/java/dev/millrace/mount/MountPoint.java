@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 
 /// A folder on which Millrace mounts a FUSE file system.
 public final class MountPoint {
+  /// Identifies Millrace's mounts: the kernel lists their file system type as `fuse.millrace`.
   static final String SUBTYPE = "millrace";
 
   private static final Path MOUNT_TABLE = Path.of("/proc/self/mountinfo");
@@ -28,8 +29,9 @@ public final class MountPoint {
   /// The largest read that FUSE sends.
   private static final int READ_AHEAD_KIB = 1024;
 
-  /// A shell script that waits for its standard input to close, and then unmounts. It ignores the
-  /// signals that stop its parent.
+  /// A shell script that waits for its standard input to close, and then unmounts the folder `$1`.
+  /// The unmount is lazy (`-z`, `-l`), so it works even if the folder is in use. The script ignores
+  /// the signals that stop its parent.
   private static final String UNMOUNT_SCRIPT =
       "trap '' HUP INT TERM; read -r _; fusermount3 -uzq -- \"$1\" || umount -l -- \"$1\"";
 
@@ -77,6 +79,7 @@ public final class MountPoint {
 
   /// The device number of the mount, as `major:minor`.
   private Optional<String> device() {
+    // The mount table writes these characters as octal escapes.
     String escaped =
         path.toString()
             .replace("\\", "\\134")
@@ -97,6 +100,7 @@ public final class MountPoint {
 
   /// Removes the mount of a process that was killed.
   public void removeDeadMount() {
+    // A dead mount is still in the mount table, but can't be accessed, so `isDirectory` is false.
     if (mounted() && !Files.isDirectory(path)) {
       unmount(startGuard());
     }
@@ -122,9 +126,9 @@ public final class MountPoint {
     }
   }
 
-  /// Starts a guard process that unmounts the folder when this process exits, even through `kill
-  /// -9`. libfuse's `auto_unmount` does the same, but its process keeps all of this process's pipes
-  /// and sockets open.
+  /// Starts a *guard* process that unmounts the folder when the JVM exits. The guard waits on a
+  /// pipe from the JVM, which the kernel closes even if the JVM is killed. libfuse's `auto_unmount`
+  /// isn't used, because its helper process keeps all of the JVM's pipes and sockets open.
   Process startGuard() {
     try {
       return new ProcessBuilder(

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// A file that programs have open in a FUSE mount. All its handles share this object, just as they
 /// share the kernel's page cache. It shows the version that was current when the first handle was
 /// opened, which is called its *base*. The first change copies that version into a [Spool] (a local
-/// temporary file), and storing the spool creates a new version. Thread-safe.
+/// temporary file). Uploading the spool (a *put*) creates a new version. Thread-safe.
 ///
 /// Someone else may store a newer version in the meantime. This object switches to that version
 /// when the next writer opens the file, or when storing the file fails with a conflict. The switch
@@ -76,13 +76,14 @@ final class OpenFile {
   private final ReadWriteLock contentLock = new ReentrantReadWriteLock();
 
   /// Whether a program opened this file when the store already had a newer version, and so read
-  /// outdated contents. A program such as `sed -i` would replace the file with something derived
-  /// from those contents. While this is set, removing or truncating the file therefore doesn't
-  /// silently discard the newer version.
+  /// outdated contents. A program such as `sed -i` would then overwrite the newer version with an
+  /// edit of the outdated one. To prevent that, while this is set, removing the file fails, and
+  /// truncating it leads to a conflict when it is stored.
   private volatile boolean readerSawOutdatedVersion;
 
-  /// The version that `copy_file_range` is copying into this file, or null if there is none. This
-  /// file holds only the part of that version that has been copied so far.
+  /// The version that the system call `copy_file_range` is copying into this file, or null if there
+  /// is none. `content` then reads from that version, but this file's size covers only the part
+  /// that has been copied so far.
   @GuardedBy("this")
   private Found.@Nullable File copySource;
 
@@ -118,7 +119,7 @@ final class OpenFile {
         sizeBytes,
         attributes.modified().orElseGet(() -> Instant.ofEpochMilli(createdMillis)),
         attributes.link() ? FileAttributes.MODE_BITS : attributes.mode().orElse(DEFAULT_MODE),
-        1);
+        /* links= */ 1);
   }
 
   Entry entry() {
@@ -160,7 +161,7 @@ final class OpenFile {
     String currentPath = path;
     Optional<Found.File> before = base;
     // This runs without the lock, so check the state and the base again after the lookup. If either
-    // has changed, the newer version may be one that this file has just stored.
+    // has changed, the newer version may be this mount's own write, and not someone else's.
     if (currentPath != null
         && state == State.STORED
         && parts.store().find(currentPath) instanceof Found.File newest
@@ -200,7 +201,8 @@ final class OpenFile {
     try {
       FileTree.Handle bytes = content;
       if (bytes instanceof StoredBytes) {
-        // An unfinished copy is shorter than its source.
+        // Read no further than this file's size. During a `copy_file_range`, `bytes` is the whole
+        // source, of which only a part has been copied.
         long left = Math.clamp(currentAttributes.sizeBytes() - offset, 0, target.remaining());
         target.limit(target.position() + (int) left);
       }
@@ -253,6 +255,8 @@ final class OpenFile {
   /// @param offset the position in both files
   /// @return how many bytes were appended, or empty if the caller has to read and write them
   synchronized Optional<Long> appendShared(Found.File source, long offset, long length) {
+    // The range must start at the end of this file, and either begin a copy or continue the one
+    // that is in progress.
     if (offset != currentAttributes.sizeBytes()
         || source.sizeBytes() < MIN_SHARED_BYTES
         || (offset > 0 && !source.equals(copySource))) {
@@ -268,7 +272,7 @@ final class OpenFile {
   }
 
   /// If this file is empty, stores a copy of `source` under its name without transferring the
-  /// bytes. Returns whether it did.
+  /// bytes. Returns whether it did. It doesn't if the file was removed or someone else changed it.
   synchronized boolean fillIfEmpty(ObjectRef source) {
     String currentPath = path;
     if (currentPath == null
@@ -276,7 +280,7 @@ final class OpenFile {
         || !isBasedOn(parts.store().find(currentPath))) {
       return false;
     }
-    // Only update the modification time.
+    // Give the copy the current time as its modification time. The size and state stay the same.
     recordChange(0, state);
     switchTo(parts.store().copy(source, currentPath, currentAttributes.attributes()));
     parts.lookupCache().forget(currentPath);
@@ -335,6 +339,7 @@ final class OpenFile {
     return created;
   }
 
+  /// Sets the file's size and state, and sets its modification time to the current time.
   @GuardedBy("this")
   private void recordChange(long sizeBytes, State now) {
     long millis = parts.clock().currentMillis();
@@ -373,11 +378,11 @@ final class OpenFile {
   }
 
   /// Adds a writer. If the file has unsaved changes, the new writer shares them. Otherwise it
-  /// starts from the newest stored version. Changes that failed to be stored are dropped if none of
-  /// their writers is left.
+  /// starts from the newest stored version. There are two exceptions:
   ///
-  /// There is one exception. If the writer truncates a file that was read in an outdated version,
-  /// the old base is kept, so that storing the file reports a conflict.
+  /// - Changes that failed to be stored are dropped if none of their writers is left.
+  /// - If the writer truncates the file after a program has read an outdated version, the old base
+  ///   is kept, so that storing the file reports a conflict.
   ///
   /// @param truncate whether to truncate the file
   /// @param wasOpen false if the file has just been looked up, so that its version is already the
@@ -394,6 +399,7 @@ final class OpenFile {
       if (abandoned || !isBasedOn(newest)) {
         startNewGeneration(newest);
       } else if (newest instanceof Found.File same) {
+        // The contents are the same, but the version and its attributes may be new.
         rebaseOnCopy(same);
         currentAttributes = Attributes.of(same);
       }
@@ -415,6 +421,7 @@ final class OpenFile {
             .orElse(
                 new Attributes(
                     0, currentAttributes.createdMillis(), currentAttributes.attributes()));
+    // The mount tracks the versions that it has read, to recognize later writes as their copies.
     base.ifPresent(parts.store()::recordRead);
     state = State.STORED;
     copySource = null;
@@ -467,9 +474,10 @@ final class OpenFile {
     }
   }
 
-  /// Stores the spool as a new version, provided that the base is still the current version. After
-  /// a conflict, the changes are saved under a conflict name unless the file is empty, this object
-  /// switches to the other party's version, and the call fails with INPUT_CHANGED.
+  /// Stores the spool as a new version, provided that the base is still the current version.
+  ///
+  /// If someone else has changed the file, the spool is stored under another name instead, unless
+  /// it is empty. This object then switches to their version, and throws INPUT_CHANGED.
   @GuardedBy("this")
   private void commit(String currentPath, Spool bytes) {
     StoredFolder store = parts.store();

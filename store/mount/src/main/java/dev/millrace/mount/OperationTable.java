@@ -15,11 +15,13 @@ import java.lang.invoke.MethodType;
 import java.util.List;
 import org.cryptomator.jfuse.api.Fuse;
 
-/// Completes the `struct fuse_operations` that jFUSE has filled in, before mounting.
+/// Works around two limitations of jFUSE, the Java binding for libfuse. Before mounting, this class
+/// patches `struct fuse_operations`, the table of callbacks that jFUSE has filled in for libfuse.
 ///
-/// jFUSE has no `mknod`, `link`, `fallocate` or `copy_file_range`. It also crashes on a null path,
-/// which libfuse passes for an open file whose folder was removed. Such calls get
-/// [FuseAdapter#NO_PATH] instead.
+/// - jFUSE has no `mknod`, `link`, `fallocate` or `copy_file_range`. This class adds callbacks for
+///   them, which forward to the [FuseAdapter].
+/// - jFUSE crashes on a null path, which libfuse passes for an open file whose folder was removed.
+///   The affected callbacks are wrapped, so that they get [FuseAdapter#NO_PATH] instead.
 @SuppressWarnings("restricted") // the launcher allows native access
 final class OperationTable {
   /// A function pointer in the structure. Its index is part of libfuse's binary interface.
@@ -37,6 +39,8 @@ final class OperationTable {
   private static final Slot LINK = Slot.of(8, ADDRESS);
   private static final Slot FALLOCATE = Slot.of(39, JAVA_INT, JAVA_LONG, JAVA_LONG, ADDRESS);
 
+  /// The first layout is the result, a byte count. The parameters are the source's path, file and
+  /// offset, the target's path, file and offset, the length, and the flags.
   private static final Slot COPY_FILE_RANGE =
       new Slot(
           40,
@@ -44,6 +48,7 @@ final class OperationTable {
               JAVA_LONG, ADDRESS, ADDRESS, JAVA_LONG, ADDRESS, ADDRESS, JAVA_LONG, JAVA_LONG,
               JAVA_INT));
 
+  /// The callbacks of jFUSE that libfuse may call with a null path.
   private static final List<Slot> WITH_OPTIONAL_PATH =
       List.of(
           Slot.of(0, ADDRESS, ADDRESS), // getattr
@@ -58,7 +63,7 @@ final class OperationTable {
           Slot.of(24, ADDRESS, ADDRESS, JAVA_LONG, ADDRESS, JAVA_INT), // readdir
           Slot.of(32, ADDRESS, ADDRESS)); // utimens
 
-  /// The offset of `fh` in `struct fuse_file_info`.
+  /// The offset of `fh`, the handle of an open file, in `struct fuse_file_info`.
   private static final long HANDLE_OFFSET = 16;
 
   private final FuseAdapter adapter;
@@ -67,6 +72,7 @@ final class OperationTable {
   private final MemorySegment noPath;
 
   private OperationTable(Fuse fuse, FuseAdapter adapter) throws ReflectiveOperationException {
+    // jFUSE doesn't expose the table or the arena that owns its memory, so read its private fields.
     var fields = MethodHandles.privateLookupIn(Fuse.class, MethodHandles.lookup());
     this.adapter = adapter;
     this.table =
@@ -89,7 +95,8 @@ final class OperationTable {
     set(MKNOD, lookup.bind(this, "mknod", MKNOD.signature().toMethodType()));
     set(LINK, lookup.bind(this, "link", LINK.signature().toMethodType()));
     set(FALLOCATE, lookup.bind(this, "fallocate", FALLOCATE.signature().toMethodType()));
-    // `copyRange` doesn't take the first argument of `copy_file_range`, the source's path.
+    // `copyRange` doesn't need the first argument of `copy_file_range`, the source's path. Look the
+    // method up without that parameter, and then adapt it to accept and ignore the argument.
     MethodType copyType = COPY_FILE_RANGE.signature().toMethodType().dropParameterTypes(0, 1);
     set(
         COPY_FILE_RANGE,
@@ -111,6 +118,8 @@ final class OperationTable {
     table.setAtIndex(
         ADDRESS, slot.index(), Linker.nativeLinker().upcallStub(function, slot.signature(), arena));
   }
+
+  // `fill` finds the next five methods by name, and libfuse calls them through the table.
 
   MemorySegment orNoPath(MemorySegment path) {
     return path.address() == 0 ? noPath : path;
@@ -143,10 +152,13 @@ final class OperationTable {
         : -Errno.ENOTSUP.number();
   }
 
+  /// Reads the file handle from a `struct fuse_file_info`. A pointer from C has no known size, so
+  /// `reinterpret` must give it one before it can be read.
   private static long handle(MemorySegment file) {
     return file.reinterpret(HANDLE_OFFSET + Long.BYTES).get(JAVA_LONG, HANDLE_OFFSET);
   }
 
+  /// Reads a path, which is a NUL-terminated C string or null.
   private String text(MemorySegment path) {
     return orNoPath(path).reinterpret(Integer.MAX_VALUE).getString(0);
   }

@@ -46,7 +46,8 @@ import java.util.function.Supplier;
 /// A FUSE mount's access to the store: it reads and writes the objects under one bucket prefix, by
 /// their relative paths. Every call has a deadline. Thread-safe.
 final class StoredFolder {
-  /// The number of keys that one lookup lists. Few other keys sort between `a` and `a/`.
+  /// The number of keys that `find` lists to look up a path such as `a`. This is usually enough to
+  /// reach both the file `a` and the folder `a/`, because few other keys sort between them.
   private static final int LOOKUP_ENTRIES = 8;
 
   /// The number of attempts for a put, which is retried if its gateway fails.
@@ -64,7 +65,7 @@ final class StoredFolder {
 
     record Folder() implements Found {}
 
-    /// One exact version.
+    /// One exact version of a file.
     record File(
         ObjectRef ref, String etag, long sizeBytes, long createdMillis, FileAttributes attributes)
         implements Found {}
@@ -143,7 +144,7 @@ final class StoredFolder {
   }
 
   /// Returns whether a path is the only entry in its folder, so that removing it would make the
-  /// folder disappear.
+  /// folder disappear. Always false directly under the root of a whole bucket.
   boolean isLastInFolder(String path) {
     String head = folderPrefix(TreePaths.parent(path));
     if (head.isEmpty()) {
@@ -165,6 +166,7 @@ final class StoredFolder {
 
   /// Returns up to `maxEntries` files at any depth under a folder.
   List<Found.File> filesUnder(String folder, int maxEntries) {
+    // With an empty delimiter, the listing descends into subfolders.
     return page(folder, request(folderPrefix(folder), "").limitedTo(maxEntries)).entries().stream()
         .map(this::file)
         .toList();
@@ -186,11 +188,11 @@ final class StoredFolder {
         });
   }
 
-  /// Reads one byte, which makes the node retain the version for this reader even after an
-  /// unversioned bucket has deleted it.
+  /// Keeps a file readable after it has been deleted from an unversioned bucket. Reading one byte
+  /// is enough, because a node retains a version for a client that has started to read it.
   void retain(Found.File file) {
     try {
-      read(file, 0, 1, OutputStream.nullOutputStream());
+      read(file, /* offset= */ 0, /* length= */ 1, OutputStream.nullOutputStream());
     } catch (MillraceException _) {
       // A file that can't be read can still be removed.
     }
@@ -235,6 +237,8 @@ final class StoredFolder {
           && hasBytes(existing, body.get())) {
         return existing; // An earlier attempt succeeded, but its response was lost.
       }
+      // Drop the precondition only if access was denied and this user can't see a file at the path.
+      // Both are true of a user who may write but not read.
       if (e.code() != ErrorCode.ACCESS_DENIED || find(path) instanceof Found.File) {
         throw e;
       }
@@ -242,6 +246,7 @@ final class StoredFolder {
     }
   }
 
+  /// Whether the stored file has the same contents as `body`. An uploaded file's ETag is its MD5.
   private static boolean hasBytes(Found.File file, InputStream body) {
     try {
       MessageDigest md5 = Digests.md5();
@@ -279,6 +284,9 @@ final class StoredFolder {
     reads.add(file.ref(), file.sizeBytes());
   }
 
+  /// A mount sees `cp` only as a read and an unrelated write. So if this mount recently read files
+  /// of the same size, it reports them as possible sources, and the store records the one whose
+  /// contents match. An *erasure* (permanent removal) of the source can then find the copy.
   private void reportPossibleCopy(Found.File file) {
     var copied = new MoveOperations.Copied(file.ref(), reads.ofSize(file.sizeBytes()));
     if (copied.candidates().isEmpty()) {
@@ -297,13 +305,14 @@ final class StoredFolder {
     }
   }
 
+  /// Wraps an upload's body so that each read restarts the call's timeout.
   private static InputStream watched(InputStream body, Deadline.Progress progress) {
     return new BlockInput() {
       @Override
       public int read(byte[] target, int offset, int length) throws IOException {
         int count = body.read(target, offset, length);
-        // This throws if the put has been abandoned, after which its file may change. Checking
-        // after the read ensures that no changed bytes are sent.
+        // This throws if the caller has stopped waiting for the put, after which the file being
+        // uploaded may change. Checking after the read ensures that no changed bytes are sent.
         progress.restart();
         return count;
       }
@@ -362,7 +371,13 @@ final class StoredFolder {
   }
 
   private ListRequest request(String head, String delimiter) {
-    return new ListRequest(bucket, head, delimiter, false, Optional.empty(), Limits.PAGE_ENTRIES);
+    return new ListRequest(
+        bucket,
+        head,
+        delimiter,
+        /* allVersions= */ false,
+        /* after= */ Optional.empty(),
+        Limits.PAGE_ENTRIES);
   }
 
   private ListPage page(String path, ListRequest request) {

@@ -49,10 +49,11 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Backs the catalog up into the volumes, where the copies are stored like any other file. A *copy*
-/// is either a checkpoint, which is taken occasionally, or a range of log entries between
-/// checkpoints. Committing a copy also changes the catalog, but that alone doesn't trigger another
-/// copy. Only one thread at a time may call [#step].
+/// Backs up the catalog (the metadata database) as files in the store's own `.catalog` bucket, so
+/// that it can be restored from the data disks. A *copy* is either a checkpoint (a full snapshot),
+/// which is taken occasionally, or a range of entries from the catalog's log of changes. Committing
+/// a copy also changes the catalog, but that alone doesn't trigger another copy. Only one thread at
+/// a time may call [#step].
 ///
 /// The log copies form a chain: each starts right after the previous one, and every checkpoint
 /// coincides with the end of a log copy. A restore can therefore detect a gap, and can reach any
@@ -69,8 +70,8 @@ public final class CatalogCopier {
   private static final Logger LOG = LoggerFactory.getLogger(CatalogCopier.class);
 
   /// A new checkpoint is copied once the log copied since the last checkpoint exceeds both this
-  /// size and that checkpoint's size. The copies therefore total at most twice the size of the log,
-  /// for a catalog of any size.
+  /// size and that checkpoint's size. Each checkpoint is thus followed by at least its own size in
+  /// log copies, so all copies total at most twice the size of the log, for a catalog of any size.
   private static final long LOG_BYTES_PER_CHECKPOINT = 64 * ByteUnits.MIB;
 
   /// A new checkpoint is also copied after this many log copies, because old copies can be deleted
@@ -84,8 +85,8 @@ public final class CatalogCopier {
   /// before being copied, each copy would have to be a full checkpoint.
   private static final long EXPEDITE_BYTES = 16 * ByteUnits.MIB;
 
-  /// The interval for an expedited copy. It is far shorter than the minute for which chunks are
-  /// kept after the catalog stops referencing them.
+  /// The interval for an expedited copy. Chunks (pieces of file content) are kept for a minute
+  /// after the catalog stops referencing them, so that change is copied well before they are gone.
   private static final Duration EXPEDITED_INTERVAL = Duration.ofSeconds(10);
 
   /// The interval between checks that no copy has been lost.
@@ -113,13 +114,19 @@ public final class CatalogCopier {
 
   private boolean checkpointDue;
 
-  // The number and total size of the log copies since the last checkpoint, and its own size.
+  // The number and total size of the log copies since the last checkpoint.
   private long logCopies;
   private long logBytes;
+
+  /// The size of the last checkpoint.
   private long checkpointBytes;
 
   private long lastStepNanos;
+
+  /// The value of `backup.executedBytes()` at the last step. That method returns the total size of
+  /// the log entries since the catalog was opened.
   private long logBytesAtLastStep;
+
   private long lastLossCheckNanos;
 
   /// The catalog to back up, and the store that receives the copies.
@@ -173,8 +180,8 @@ public final class CatalogCopier {
     lastStepNanos = clock.nanoTime();
     logBytesAtLastStep = backup.executedBytes();
     long changes = changeCount.getAsLong();
-    // Even if nothing has changed, check occasionally whether a lost copy or an erasure calls for a
-    // new checkpoint. `findLastCopy` sets `checkpointDue` if a copy has been lost.
+    // Even if nothing has changed, check occasionally whether a new checkpoint is needed because a
+    // copy has been lost (`findLastCopy` then sets `checkpointDue`) or files have been erased.
     if (lastStepNanos - lastLossCheckNanos >= LOSS_CHECK_INTERVAL.toNanos()) {
       lastLossCheckNanos = lastStepNanos;
       if (content.losses().anyMayBeLost()) {
@@ -189,8 +196,8 @@ public final class CatalogCopier {
       findLastCopy();
       checkpointDue |= needsCheckpointAfterErasure();
     }
-    // Usually no checkpoint is due, and the last condition copies the log. If that fails because
-    // some of the entries have already been purged, a checkpoint is copied after all.
+    // Usually the first three conditions are false, so `copyLog` runs and does the step's work. It
+    // returns false if entries were purged before being copied, which also calls for a checkpoint.
     if (checkpointDue
         || logCopies >= LOG_COPIES_PER_CHECKPOINT
         || logBytes > Math.max(LOG_BYTES_PER_CHECKPOINT, checkpointBytes)
@@ -204,7 +211,7 @@ public final class CatalogCopier {
   /// after it. If a copy has been lost, a checkpoint becomes due, because a restore couldn't
   /// otherwise reach the present.
   private void findLastCopy() {
-    // The key prefix that all copies of the current lineage share.
+    // The key prefix that all copies of the current lineage share. The two indexes don't affect it.
     String life = new CopyName.Log(backup.lineage(), 0, 0).lifePrefix();
     Optional<Copy> last =
         copies(ListRequest.all(BucketName.CATALOG, life + "/checkpoint/"))
@@ -213,8 +220,8 @@ public final class CatalogCopier {
       checkpointDue = true;
       return;
     }
-    // Take a new checkpoint if the last one's chunk ids lack the `CatalogTag`. Without that tag, a
-    // restore must read the headers of all chunks to find the copies.
+    // A `CatalogTag` in a chunk's id lets a restore find the copies without reading the headers of
+    // all chunks. Old releases didn't add it, so take a new checkpoint if the last one lacks it.
     boolean due = !isTagged(last.get());
     LostChunks losses = content.losses();
     boolean anyLost = losses.anyMayBeLost();
@@ -243,9 +250,9 @@ public final class CatalogCopier {
     copiedIndex = end;
   }
 
-  /// Whether a checkpoint is due because copies from before an erasure still exist, and so still
-  /// contain the erased files' metadata. Old copies are deleted only after a checkpoint, so one is
-  /// taken each day until they are gone.
+  /// Whether a checkpoint is due because of an erasure, which permanently destroys files together
+  /// with their metadata. Copies from before the erasure still contain that metadata. Expired
+  /// copies are deleted only after a checkpoint, so one is taken each day until they are gone.
   private boolean needsCheckpointAfterErasure() {
     List<Listed> erasedLists = new ErasedListFile(catalog, content, ids).versions();
     if (erasedLists.isEmpty()) {
@@ -253,14 +260,19 @@ public final class CatalogCopier {
     }
     var lineagePrefixes =
         new ListRequest(
-            BucketName.CATALOG, "life/", "/", false, Optional.empty(), Limits.PAGE_ENTRIES);
+            BucketName.CATALOG,
+            /* prefix= */ "life/",
+            /* delimiter= */ "/",
+            /* allVersions= */ false,
+            /* after= */ Optional.empty(),
+            Limits.PAGE_ENTRIES);
     LongSummaryStatistics checkpointTimes =
         catalog.query(new CatalogQuery.ListObjects(lineagePrefixes)).commonPrefixes().stream()
             .flatMap(life -> copies(ListRequest.all(BucketName.CATALOG, life + "checkpoint/")))
             .mapToLong(copy -> ((CopyName.Checkpoint) copy.name()).madeMillis())
             .summaryStatistics();
-    // Assume that the erasure ended an hour after the list of erased files was written, because the
-    // list is written before the files are destroyed.
+    // The first of `erasedLists` is the newest version of the list of erased files. An erasure
+    // writes that list before it destroys the files, so assume that it ended an hour later.
     long endedMillis = erasedLists.getFirst().createdMillis() + Duration.ofHours(1).toMillis();
     return checkpointTimes.getMin() <= endedMillis
         && clock.currentMillis() - checkpointTimes.getMax() >= Duration.ofDays(1).toMillis();
@@ -302,7 +314,9 @@ public final class CatalogCopier {
     return true;
   }
 
+  /// Exports a checkpoint to `scratch`, stores it, and then deletes the expired copies.
   private void copyCheckpoint() {
+    // This stays set if the copy fails, so that the next step tries again.
     checkpointDue = true;
     FolderTree.remove(scratch);
     try {
@@ -325,7 +339,8 @@ public final class CatalogCopier {
           checkpoint.index(),
           checkpoint.sizeBytes());
     } catch (MillraceException e) {
-      copyLogOrWarn(); // There may still be space for the log.
+      // Even if the checkpoint didn't fit, there may still be space for the log.
+      copyLogOrWarn();
       throw e;
     } finally {
       FolderTree.remove(scratch);
@@ -360,18 +375,25 @@ public final class CatalogCopier {
 
   /// Stores a copy as a file in the `.catalog` bucket.
   ///
-  /// @param beforeEachWrite runs before each write
+  /// @param beforeEachWrite lets the caller keep copying the log while a large checkpoint is stored
   private void put(CopyName name, Body body, Runnable beforeEachWrite) {
     VersionId version = new VersionId(ids.timeOrdered());
     WrappedKey key = content.newDataKey();
     ContentWriter writer =
         content.write(
             new VersionWriteSpec(
-                BucketName.CATALOG, name.key(), version, key, 0, false, false, false));
+                BucketName.CATALOG,
+                name.key(),
+                version,
+                key,
+                /* piece= */ 0,
+                /* allowInline= */ false,
+                /* md5= */ false,
+                /* requireFull= */ false));
 
     try {
       body.writeTo(new WriterSink(writer, beforeEachWrite));
-      ContentWriter.Written written = writer.finish(true);
+      ContentWriter.Written written = writer.finish(/* lastPiece= */ true);
 
       catalog.execute(
           new CatalogCommand.CommitVersion(
@@ -387,13 +409,15 @@ public final class CatalogCopier {
           "catalog copy " + name.key() + ": " + e.getMessage() + ": tried again soon",
           e);
     } finally {
+      // This does nothing if the writer has finished.
       writer.abort();
     }
   }
 
-  /// Returns an ETag that is unique but isn't an MD5, as its `-` indicates. Computing the MD5 of
-  /// the copies would use as much CPU time as storing the small objects that they record, and
-  /// authenticated encryption already shows whether a copy is intact.
+  /// Returns a unique ETag. In S3, a suffix such as `-1` shows that an ETag isn't an MD5. The MD5
+  /// is skipped because it is costly: when clients store small objects, hashing the copies would
+  /// use as much CPU time as storing those objects. Authenticated encryption already shows whether
+  /// a copy is intact.
   private static String etag(VersionId version) {
     return version + "-1";
   }

@@ -46,8 +46,8 @@ public final class CatalogFromChunks {
   /// @param versions the number of restored versions
   /// @param incomplete the number of versions with missing chunks
   /// @param unreadable the number of versions with damaged bytes
-  /// @param left counts what the replaced catalog had and the new catalog lacks, or empty if the
-  ///   replaced catalog couldn't be read
+  /// @param left what was left behind: the counts of items that only the replaced catalog had.
+  ///   Empty if the replaced catalog couldn't be read
   public record Rebuilt(
       long buckets,
       long versions,
@@ -59,7 +59,7 @@ public final class CatalogFromChunks {
   ///
   /// @param forced whether to rebuild even if the catalog is intact or a copy of it exists
   /// @throws MillraceException INVALID_ARGUMENT, without changing anything, if the rebuild isn't
-  ///   forced and there is a better option
+  ///   forced and the catalog is intact or can be restored from a copy
   public Rebuilt rebuild(boolean forced) {
     Optional<IntactCatalog> intactCatalog = IntactCatalog.find(parts.config(location.catalog()));
     if (!forced) {
@@ -76,6 +76,7 @@ public final class CatalogFromChunks {
         rebuild.add(new CatalogCommand.CreateVolume(policy(), List.of(parts.node())));
       }
       // Add the complete versions. Count the incomplete ones, except for backups of the catalog.
+      // `first` is the header of an incomplete version's first surviving chunk.
       salvage.assemble(
           salvaged -> add(salvaged, rebuild, found),
           first -> found.incomplete += first.bucket().equals(BucketName.CATALOG) ? 0 : 1);
@@ -99,8 +100,8 @@ public final class CatalogFromChunks {
         intactCatalog.map(IntactCatalog::catalogOnlyCounts));
   }
 
-  /// Applies the recorded erasures to the rebuilt catalog, because the chunks of erased files may
-  /// not have been freed yet.
+  /// Destroys again the files that were permanently erased, using the stored list of erasures.
+  /// Their chunks may not have been freed yet, in which case the rebuild has brought them back.
   private void repeatErasures(Path rebuilt, Progress found) {
     ErasedCopies erased = ErasedCopies.find(parts);
     // A damaged copy of the list of erasures is reported as one more unreadable version.
@@ -156,14 +157,17 @@ public final class CatalogFromChunks {
           "catalog %s: it is complete, and a rebuilt one would lack %s: nothing was changed; for an earlier state use 'millrace catalog restore --to TIME', or add --force to rebuild anyway"
               .formatted(location.catalog(), describe(intactCatalog.get().catalogOnlyCounts())));
     }
-    if (new CatalogRecovery(parts, 0, () -> {}).hasReadableCheckpoint()) {
+    // A checkpoint is a backup copy of the catalog that is stored among the chunks.
+    if (new CatalogRecovery(parts, /* clusterLineage= */ 0, /* fetchUntaggedCopies= */ () -> {})
+        .hasReadableCheckpoint()) {
       throw MillraceException.invalid(
           "catalog %s: there is a copy of it, and a rebuilt one would lack all files of up to 4 KiB, and more: nothing was changed; run 'millrace catalog restore', or add --force"
               .formatted(location.catalog()));
     }
   }
 
-  /// Describes for the user what a rebuilt catalog lacks.
+  /// Describes for the user what a rebuilt catalog lacks. Files of up to 4 KiB are stored in the
+  /// catalog itself, so they have no chunks to rebuild them from.
   public static String describe(CatalogOnlyCounts left) {
     return "versions of files of up to 4 KiB (%s), deletions (%s), metadata of other versions (%s), job records (%s)"
         .formatted(left.smallVersions(), left.deleteMarkers(), left.withMetadata(), left.jobs());
@@ -183,7 +187,7 @@ public final class CatalogFromChunks {
 
   /// The MD5 of the bytes, or null when they can't be read.
   private @Nullable String md5(Salvaged salvaged) {
-    Stored stored = RecoveryParts.stored(salvaged, "");
+    Stored stored = RecoveryParts.stored(salvaged, /* etag= */ "");
     var digest = new DigestOutputStream(OutputStream.nullOutputStream(), Digests.md5());
     try {
       content.open(stored).transferTo(0, stored.sizeBytes(), digest);

@@ -34,22 +34,23 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/// Restores a lost or damaged catalog from its backup *copies* in the volumes. A copy is either a
-/// checkpoint of the catalog or a range of its log entries. The new catalog is created next to the
-/// old one, and replaces it only when it is complete. The old one is kept under another name.
+/// Restores a lost or damaged catalog (the metadata database) from its backup *copies*, which are
+/// stored as chunks in the volumes, like file data. A copy is either a checkpoint of the catalog or
+/// a range of its log entries. The new catalog is created next to the old one, and replaces it only
+/// when it is complete. The old one is kept under another name.
 ///
 /// Each restore starts a new history of the log, called a *lineage* (see `Lineage`). A lineage's
 /// generation number, which the code calls its *life*, is higher than that of all earlier ones.
 ///
-/// Copies are ordered by their position in the log ([CopyHistory]). A position (`Place`) is a
-/// lineage and an entry's index in it. A *plan* selects a checkpoint (its `base`) and the log
-/// copies that follow it without a gap. A plan `omits` a copy if that copy has requested entries
-/// that the plan can't reach. When a copy turns out to be damaged, it is left out, and a new plan
-/// is made from the others.
+/// A restore has three steps:
 ///
-/// To find the copies, this class first reads only the chunks whose ids carry the [CatalogTag].
-/// Older releases didn't tag their copies, so if an untagged copy may matter, it then reads the
-/// headers of all chunks.
+/// 1. Find the copies, and order them ([CopyHistory]) by their position (`Place`), which is a
+///    lineage and a log index. At first, only chunks whose ids carry the [CatalogTag] are read.
+///    Older releases didn't tag their copies, so if an untagged copy may matter, the headers of all
+///    chunks are read.
+/// 2. Make a *plan*: a checkpoint (its `base`), and the log copies that follow it without a gap. A
+///    plan `omits` a copy that should be restored but is out of reach, such as one after a gap.
+/// 3. Carry out the plan. If a copy turns out to be damaged, leave it out and plan again.
 public final class CatalogRecovery {
   /// The maximum number of copies after a gap that a restore lists in its result.
   private static final int MAX_LISTED_COPIES = 100;
@@ -77,8 +78,9 @@ public final class CatalogRecovery {
   /// @param lastIndex the index of the last log entry in the restored catalog
   /// @param lastMillis that entry's timestamp
   /// @param entries the number of entries applied after the checkpoint
-  /// @param disagreeing the number of entries whose timestamps are on the wrong side of the
-  ///   requested moment, because the clock was changed or wrong
+  /// @param disagreeing the number of entries that were restored although they are dated after the
+  ///   requested moment, or left out although they are dated before it. This happens if the clock
+  ///   was changed or wrong
   /// @param passedOver the damaged copies that weren't needed, each with the reason
   /// @param lacking the requested copies that couldn't be restored, each with the reason
   /// @param access a message about what happened to accounts, credentials and links, if there are
@@ -116,6 +118,7 @@ public final class CatalogRecovery {
   ///   a newer release wrote the catalog or its copies. In these cases, nothing is changed
   public Restored restore(Optional<Instant> upTo) {
     Optional<IntactCatalog> intactCatalog = IntactCatalog.find(parts.config(location.catalog()));
+    // Try with the `TAGGED` chunks first, and then with `ALL` of them.
     for (ChunkScan.Scope scope : ChunkScan.Scope.values()) {
       if (scope == ChunkScan.Scope.ALL) {
         fetchUntaggedCopies.run();
@@ -145,8 +148,8 @@ public final class CatalogRecovery {
         if (upTo.isPresent()) {
           moment = Optional.of(search(history, upTo.get()));
         }
-        // The log position to restore up to. It is empty if no moment was requested, which means
-        // the newest state, or if the moment predates all copies, in which case there is no plan.
+        // The log position to restore up to. It is empty in two cases. If no moment was requested,
+        // the plan is for the newest state. If the moment predates all copies, there is no plan.
         Optional<Place> requestedPosition = moment.flatMap(PointInTimeSearch::bestPosition);
         Optional<Plan> plan =
             moment.isPresent() && requestedPosition.isEmpty()
@@ -181,10 +184,11 @@ public final class CatalogRecovery {
   /// Whether a plan that was made from only the tagged copies is the same as one made from all
   /// copies.
   ///
-  /// That is so if the plan has no gap and its last log copy has an entry in data format 9 or
-  /// later. No untagged copy can be newer than that entry, because the releases that write untagged
-  /// copies can't run with format 9. An older untagged copy that the plan needed would show up as a
-  /// gap.
+  /// That is so if both of these hold:
+  ///
+  /// - The plan has no gap, so it needs no older untagged copy.
+  /// - Its last log copy has an entry in data format 9 or later, so there is no newer untagged
+  ///   copy. The releases that write untagged copies can't run with that format.
   private boolean taggedCopiesSuffice(CopyHistory tagged, Plan plan) {
     // The plan stops where its chain of copies ends, or at the requested entry if that comes first.
     // `FeatureFormat.INDEXES` is format 9.
@@ -317,8 +321,9 @@ public final class CatalogRecovery {
     return search;
   }
 
-  /// Carries out a plan: unpacks its checkpoint, applies the log entries that follow, repeats the
-  /// later erasures, revocations and chunk replacements, and installs the result.
+  /// Carries out a plan: unpacks its checkpoint, applies the log entries that follow, and installs
+  /// the result. Erasures, revocations and chunk replacements from after the restored state are
+  /// applied too, so that a restore doesn't bring back erased files or revoked access.
   private Restored restore(CopyHistory history, Plan plan, long disagreeing) {
     Path unpacked = location.freshFolder(".checkpoint");
     Path target = location.freshFolder(".new");
@@ -359,8 +364,9 @@ public final class CatalogRecovery {
     }
   }
 
-  /// In a cluster, replays the `ReplaceChunks` commands that were logged after the restored state.
-  /// Otherwise, restored versions would reference chunks that have since been freed.
+  /// In a cluster (`clusterLineage > 0`), replays the `ReplaceChunks` commands that were logged
+  /// after the restored state. Such a command points versions at new chunks with the same data, and
+  /// the old chunks are then freed. Without it, restored versions would refer to those old chunks.
   private void replayChunkReplacements(CopyHistory history, Place restored, Catalog catalog) {
     history
         .copies()
@@ -436,6 +442,7 @@ public final class CatalogRecovery {
   /// Iterates over the entries after the checkpoint, without duplicates. Only one copy is decoded
   /// at a time.
   private Iterator<CatalogBackup.Entry> entries(CopyHistory history, Plan plan) {
+    // Log copies may overlap, so skip the entries up to the end of the previous copy.
     AtomicLong last = new AtomicLong(plan.base().name().lastIndex());
     return history
         .log(plan.base(), plan.throughIndex())
@@ -463,7 +470,7 @@ public final class CatalogRecovery {
   }
 
   private InputStream stream(CatalogCopy copy) {
-    ContentReader reader = content.open(RecoveryParts.stored(copy.content(), ""));
+    ContentReader reader = content.open(RecoveryParts.stored(copy.content(), /* etag= */ ""));
     return new ReaderStream(reader);
   }
 

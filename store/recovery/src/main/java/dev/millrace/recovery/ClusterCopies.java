@@ -40,14 +40,19 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/// Collects the copies of a cluster's catalog from its nodes onto one disk, from which the catalog
-/// is then restored as on a standalone node. An instance is used once, by one thread.
+/// Collects the backups of a cluster's lost catalog (the metadata database) from its nodes onto one
+/// disk, from which the catalog is then restored as on a standalone node. An instance is used once,
+/// by one thread, on a master (a node that stores the catalog).
 ///
-/// The catalog (the metadata database) is backed up as files, whose chunks are spread over the
-/// storage nodes. Once the catalog is lost, only each chunk's encrypted *recovery header* tells
-/// which file the chunk belongs to. The constructor finds out which nodes respond. [#collectTagged]
-/// or [#collectAll] then reads their headers and downloads the backups' chunks. After the restore,
-/// [#addLaterVolumes] registers the volumes (groups of chunks) that the backup didn't know.
+/// Each backup, called a *catalog copy*, is a stored file whose chunks are spread over the storage
+/// nodes. Without the catalog, only a chunk's encrypted *recovery header* tells which file the
+/// chunk belongs to. The steps are:
+///
+/// 1. The constructor finds out which nodes respond.
+/// 2. [#collectTagged] reads those nodes' headers and downloads the catalog copies' chunks. The
+///    restore can fall back on the slower [#collectAll].
+/// 3. After the restore, [#addLaterVolumes] registers the volumes (groups of chunks) that were
+///    created after the backup.
 public final class ClusterCopies {
   private static final Duration FIRST_RESPONSE = Duration.ofSeconds(15);
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
@@ -60,6 +65,8 @@ public final class ClusterCopies {
   private final Set<NodeId> missing = new TreeSet<>();
 
   private final List<String> absentDisks = new ArrayList<>();
+
+  /// Records which volumes were seen on which nodes, for [#addLaterVolumes].
   private final LaterVolumes volumes = new LaterVolumes();
 
   /// The nodes that can list just the chunks whose ids are tagged as part of a catalog copy. Any
@@ -71,8 +78,13 @@ public final class ClusterCopies {
   private final Map<ChunkId, ObjectKey> unread = new HashMap<>();
 
   /// The location of one shard of an erasure-coded chunk of a catalog copy.
+  ///
+  /// @param chunk the id of the whole chunk
+  /// @param part the node that has the shard, and the volume id under which it stores the shard
+  /// @param copy the key of the catalog copy that the chunk belongs to
   private record FoundShard(ChunkId chunk, VolumePart part, ObjectKey copy) {}
 
+  /// Serializes shard locations, so that they can be sorted in temporary files.
   private static final ExternalSort.Codec<FoundShard> SHARDS =
       new ExternalSort.Codec<>() {
         @Override
@@ -120,6 +132,7 @@ public final class ClusterCopies {
     }
   }
 
+  /// Asks one node for its state, and records either the response or that the node is missing.
   private void ask(NodeId node) {
     RestoreCalls.ClusterInfo info;
     try {
@@ -143,8 +156,8 @@ public final class ClusterCopies {
     if (info.findsTagged()) {
       nodesSupportingTags.add(node);
     }
-    // The cluster map of the restoring master may be too old to list all storage nodes, so add
-    // those that this node knows. The constructor later removes the ones that responded.
+    // This master's cluster map may be too old to list all storage nodes. So count every storage
+    // node that `node` knows as missing for now. The constructor removes those that responded.
     missing.addAll(info.storageNodes());
     lineage = Math.max(lineage, info.lineage());
   }
@@ -159,9 +172,9 @@ public final class ClusterCopies {
     return lineage;
   }
 
-  /// Stores in `target` one instance of each chunk whose id carries the
-  /// [dev.millrace.model.CatalogTag], which marks the catalog's copies. A damaged chunk is taken
-  /// from the next node that has it.
+  /// Downloads to `target` each chunk whose id is tagged as part of a catalog copy (see
+  /// [dev.millrace.model.CatalogTag]). One replica of each chunk is enough. If it is damaged, the
+  /// chunk is taken from the next node that has it.
   ///
   /// @param scratch a folder for temporary files
   public void collectTagged(Disks target, Path scratch) {
@@ -171,7 +184,7 @@ public final class ClusterCopies {
   /// Stores the chunks of all catalog copies in `target`, including untagged ones. This has to read
   /// the headers of all chunks on all nodes.
   public void collectAll(Disks target, Path scratch) {
-    collect(Set.of(), target, scratch);
+    collect(/* onlyTagged= */ Set.of(), target, scratch);
   }
 
   /// Collects in two passes. The first reads every node's headers, downloads the chunks that are
@@ -185,11 +198,13 @@ public final class ClusterCopies {
       for (NodeId node : respondingNodes) {
         var headers =
             onlyTagged.contains(node) ? RestoreCalls.TAGGED_HEADERS : RestoreCalls.HEADERS;
+        // Fetch the headers page by page. Each page starts after the previous page's last chunk.
         Page.<ChunkInfo>stream(last ->
                 peers.call(
                     node, headers, last.map(ChunkInfo::id).orElse(RestoreCalls.BEGINNING), TIMEOUT))
             .forEach(chunk -> collect(node, chunk, target, shards));
       }
+      // Sorting puts each chunk's shards together. Gather them until the next chunk begins.
       List<FoundShard> shardsOfChunk = new ArrayList<>();
       shards
           .sorted()
@@ -205,6 +220,9 @@ public final class ClusterCopies {
     }
   }
 
+  /// Handles one entry of a node's listing, `stored`, which is a whole chunk or a shard of one. If
+  /// it belongs to a catalog copy and `target` lacks the chunk, a whole chunk is downloaded, and a
+  /// shard is added to `shards`. A missing or damaged entry is skipped.
   private void collect(
       NodeId node, ChunkInfo stored, Disks target, ExternalSort<FoundShard> shards) {
     VolumePart part = new VolumePart(node, stored.id().volume());
@@ -216,6 +234,7 @@ public final class ClusterCopies {
       if (recovery.bucket().equals(BucketName.CATALOG) && !target.contains(id)) {
         // A shard is stored under another id than its chunk, so equal ids mean a whole chunk.
         if (id.equals(stored.id())) {
+          // The chunk counts as unread until `keep` has stored it.
           unread.put(id, recovery.key());
           keep(peers.call(node, RestoreCalls.CHUNK, id, TIMEOUT), target);
         } else {
@@ -229,6 +248,8 @@ public final class ClusterCopies {
     }
   }
 
+  /// Downloads one chunk's shards until there are enough to reconstruct it, and stores the chunk in
+  /// `target`. Missing or damaged shards are skipped.
   private void reassembleFromShards(List<FoundShard> shardsOfChunk, Disks target) {
     ChunkAssembly assembly = new ChunkAssembly();
     for (FoundShard shard : shardsOfChunk) {
@@ -250,10 +271,10 @@ public final class ClusterCopies {
   }
 
   private void keep(EncryptedChunk chunk, Disks target) {
-    // A volume accepts a write only if it is open in the write's epoch (version number), so create
-    // and open it in epoch 1 first.
-    target.advanceEpoch(chunk.id().volume(), new VolumeEpoch(1, true));
-    target.append(chunk, 1);
+    // Every write carries an epoch (a version number of the volume), and is accepted only if the
+    // volume is open in that epoch. So first create the volume and open it in epoch 1.
+    target.advanceEpoch(chunk.id().volume(), new VolumeEpoch(/* number= */ 1, /* open= */ true));
+    target.append(chunk, /* epoch= */ 1);
     unread.remove(chunk.id());
   }
 
@@ -280,10 +301,10 @@ public final class ClusterCopies {
         .toList();
   }
 
-  /// Adds to the restored catalog the volumes that were created after the restored state. Otherwise
-  /// their numbers would be reused. Their chunks would also be deleted as orphans without the usual
-  /// grace period of a day.
+  /// Registers the volumes that the restored catalog doesn't know, because they were created after
+  /// the backup. Without this step, their numbers would be reused, and their chunks would be
+  /// deleted as orphans without the usual grace period of a day.
   public void addLaterVolumes(Catalog restored) {
-    volumes.addTo(restored, respondingNodes.getFirst());
+    volumes.addTo(restored, /* anyNode= */ respondingNodes.getFirst());
   }
 }

@@ -23,9 +23,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Reassembles file versions without a catalog, from the *recovery headers* stored with their
-/// chunks. Each header gives the chunk's file and its position in that file. A version consists of
-/// one or more *pieces*, each written separately by a job's task or as part of an upload. Each
-/// piece is a sequence of chunks, which are called its *extents*.
+/// chunks. This is used to rebuild a lost catalog (the metadata database). Each header gives the
+/// chunk's file and its position in that file.
+///
+/// A version consists of one or more *pieces*, each written separately by a job's task or as part
+/// of an upload. Each piece is a sequence of chunks, which are called its *extents*.
 ///
 /// Chunks may be added in any order. They are sorted in temporary files, and only one version's
 /// extents are in memory at a time.
@@ -38,10 +40,15 @@ import org.jspecify.annotations.Nullable;
 /// taken to have the same bytes, and the first is used.
 final class VersionSalvage implements AutoCloseable {
   /// A version that can be restored.
+  ///
+  /// @param dataKey the key that decrypts the chunks, itself in encrypted form
+  /// @param manifest the version's chunks, in order
   record Salvaged(
       BucketName bucket, ObjectKey key, VersionId version, WrappedKey dataKey, Manifest manifest) {}
 
   /// A chunk, and the file position that its header claims for it.
+  ///
+  /// @param plainBytes the length of the file data in the chunk
   private record Claim(ChunkId chunk, int plainBytes, RecoveryHeader recovery) {}
 
   private static final Comparator<Claim> ORDER =
@@ -49,6 +56,7 @@ final class VersionSalvage implements AutoCloseable {
           .thenComparingInt(claim -> claim.recovery().piece())
           .thenComparingInt(claim -> claim.recovery().extent());
 
+  /// Serializes claims for the temporary files. `read` takes the fields in the order of `write`.
   private static final ExternalSort.Codec<Claim> CLAIMS =
       new ExternalSort.Codec<>() {
         @Override
@@ -118,7 +126,10 @@ final class VersionSalvage implements AutoCloseable {
                 first.key(),
                 first.version(),
                 first.dataKey(),
-                new Manifest(candidate.extents, Optional.empty(), OptionalLong.empty())));
+                new Manifest(
+                    candidate.extents,
+                    /* shortfall= */ Optional.empty(),
+                    /* leasedMillis= */ OptionalLong.empty())));
       } else {
         incomplete.accept(first);
       }
@@ -130,7 +141,7 @@ final class VersionSalvage implements AutoCloseable {
     private final List<Extent> extents = new ArrayList<>();
     private @Nullable Claim last;
 
-    // The position that the next chunk must claim.
+    // The position that the next chunk must claim. `extent` and `offset` count within the piece.
     private int piece;
     private int extent;
     private long offset;
@@ -159,6 +170,7 @@ final class VersionSalvage implements AutoCloseable {
       extents.add(new Extent(claim.chunk(), claim.plainBytes()));
       // `lastPiece` is set only in the last extent of the last piece.
       ended = recovery.lastPiece();
+      // After a piece's last extent, expect the start of the next piece.
       piece += recovery.lastExtent() ? 1 : 0;
       extent = recovery.lastExtent() ? 0 : extent + 1;
       offset = recovery.lastExtent() ? 0 : offset + claim.plainBytes();

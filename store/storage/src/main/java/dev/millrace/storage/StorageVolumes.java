@@ -42,10 +42,14 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Executes the leader's commands for volumes (groups of chunks) on this node's own disks: opening
-/// and sealing a volume, copying its chunks from another node (*pull*), reconstructing them from
-/// shards (*rebuild*), and listing its intact chunks (*census*). The *inventory* summarises all the
-/// node's disks and volumes. Thread-safe.
+/// Executes the cluster leader's commands for volumes (groups of chunks) on this node's own disks.
+/// Thread-safe. The main commands are:
+///
+/// - `open` and `seal`, which allow and stop writes to a volume;
+/// - `pull`, which copies a volume's chunks from another node;
+/// - `rebuild`, which reconstructs them from the erasure-coded shards on other nodes;
+/// - `census`, which lists a volume's intact chunks;
+/// - `inventory`, which summarises all the node's disks and volumes.
 ///
 /// A volume's *epoch* is the version number of its catalog entry. Commands carry it so that the
 /// disks can reject writes that were meant for an older state of the volume.
@@ -72,16 +76,16 @@ public final class StorageVolumes implements VolumeService {
   private final Disks store;
   private final StorageNodes others;
   private final Predicate<VolumeId> isScrubOverdue;
-  private final Semaphore pullBytes = new Semaphore(MAX_PULL_BYTES, true);
+  private final Semaphore pullBytes = new Semaphore(MAX_PULL_BYTES, /* fair= */ true);
   private final Semaphore listedChunks = new Semaphore(MAX_LISTED_CHUNKS);
 
-  /// The inventory's revision, which increases when files vanish. It starts from the clock, so that
-  /// it differs from the revisions of earlier processes.
+  /// The inventory's revision, which increases when a volume's files have vanished from a disk. It
+  /// starts from the clock, so that it differs from the revisions of earlier processes.
   private final AtomicLong revision = new AtomicLong(Clock.system().nanoTime());
 
   /// @param store the node's disks, which the caller must close
   /// @param others the nodes from which chunks are pulled
-  /// @param isScrubOverdue tells whether a volume's scrub is overdue
+  /// @param isScrubOverdue tells whether a volume's scrub (its periodic verification) is overdue
   public StorageVolumes(
       NodeId node, Disks store, StorageNodes others, Predicate<VolumeId> isScrubOverdue) {
     this.node = node;
@@ -110,7 +114,9 @@ public final class StorageVolumes implements VolumeService {
     store.volumes().forEach(volume -> forgetVanishedFiles(volume.id()));
     for (DiskStore disk : store.disks()) {
       disk.checkPresence();
-      if (disk.info().absent()) { // Checking a later volume may have revealed this.
+      // The disk may have turned out to be absent only after some of its volumes had passed the
+      // check above, so check them again.
+      if (disk.info().absent()) {
         disk.volumes().forEach(volume -> forgetVanishedFiles(volume.id()));
       }
     }
@@ -148,12 +154,12 @@ public final class StorageVolumes implements VolumeService {
 
   @Override
   public void open(VolumeId volume, long epoch) {
-    DiskThreads.run(() -> store.advanceEpoch(volume, new VolumeEpoch(epoch, true)));
+    DiskThreads.run(() -> store.advanceEpoch(volume, new VolumeEpoch(epoch, /* open= */ true)));
   }
 
   @Override
   public void seal(VolumeId volume, long epoch) {
-    DiskThreads.run(() -> store.advanceEpoch(volume, new VolumeEpoch(epoch, false)));
+    DiskThreads.run(() -> store.advanceEpoch(volume, new VolumeEpoch(epoch, /* open= */ false)));
   }
 
   /// Copies chunks from the node `from`, and returns those of which neither node has a good copy.
@@ -182,8 +188,9 @@ public final class StorageVolumes implements VolumeService {
     return ChunkSet.of(missing);
   }
 
-  /// Copies small chunks that are missing on this node with a single request and a single sync, and
-  /// returns the ids of those that were copied.
+  /// Copies the chunks that this node lacks with a single request and a single sync, and returns
+  /// the ids of those that were copied. The source leaves large chunks out of a batch, and no batch
+  /// is requested for just one chunk.
   private List<ChunkId> pullBatch(ChunkService source, List<ChunkId> ids, long epoch) {
     int bytes = 2 * ChunkBatch.MAX_BYTES; // the response, plus the decoded chunks
     List<ChunkId> absent =
@@ -222,8 +229,8 @@ public final class StorageVolumes implements VolumeService {
     return ChunkSet.of(missing);
   }
 
-  /// Reconstructs a chunk or shard from other nodes and stores it. Only one runs at a time, because
-  /// the chunk and all its shards are held in memory.
+  /// Reconstructs a chunk or shard from other nodes and stores it. The chunk and all its shards are
+  /// held in memory, so this takes the whole `pullBytes` budget, and only one call runs at a time.
   private boolean rebuild(ChunkId id, long epoch, List<VolumePart> sources) {
     pullBytes.acquireUninterruptibly(MAX_PULL_BYTES);
     try {
@@ -279,6 +286,8 @@ public final class StorageVolumes implements VolumeService {
     }
   }
 
+  /// Lists a volume's intact chunks. `expected` is a hint that saves network traffic, and isn't
+  /// needed for a local call.
   @Override
   public ChunkSet census(VolumeId volume, ChunkSet expected) {
     return DiskThreads.call(() -> intact(volume));

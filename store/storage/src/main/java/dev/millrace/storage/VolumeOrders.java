@@ -30,8 +30,13 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/// Serves the leader's volume commands (*orders*) on this node's disks. A fencing token is used to
-/// reject orders from a leader that has been replaced. Thread-safe.
+/// Carries out the cluster leader's commands (*orders*) for the volumes on this node's disks. A
+/// *volume* is a group of chunks (sections of files) that are stored on the same nodes.
+/// Thread-safe.
+///
+/// Every order carries its leader's *fencing token*. A later leader has a newer token, so an order
+/// from a leader that has been replaced can be recognised and rejected. Semaphores limit the number
+/// of concurrent orders, both for the node and for each disk.
 final class VolumeOrders implements Registration {
   /// The maximum number of concurrent orders; further orders fail with BUSY. This is below the 64
   /// requests that a peer may have outstanding, so that orders that are stuck on a hung disk still
@@ -61,9 +66,15 @@ final class VolumeOrders implements Registration {
     this.procedures = procedures;
     // Load the newest token from the disks, which also checks that they belong to this cluster.
     recordFencingToken(FencingToken.NONE);
-    // PULL copies chunks from another node, and REBUILD reconstructs them from shards. Both respond
-    // with the chunks that are still missing. CENSUS lists a volume's chunks, but sends only the
-    // groups (hash buckets) whose hashes differ from those that the leader expects.
+    // OPEN lets a volume accept writes, and FENCE closes it to writes (this is unrelated to the
+    // fencing token). DROP deletes a whole volume, and FREE deletes some of its chunks. A volume's
+    // `epoch` is a number that increases whenever the set of nodes that store it changes.
+    //
+    // PULL copies chunks from another node, and REBUILD reconstructs them from erasure-coded
+    // shards. Both respond with the chunks that are still missing.
+    //
+    // CENSUS lists a volume's chunks. The chunks are divided into groups ("buckets"), and the
+    // leader sends the hash that it expects for each. Only the groups that differ are returned.
     this.served =
         Registration.of(
             serveWithoutResult(
@@ -92,7 +103,7 @@ final class VolumeOrders implements Registration {
                 request ->
                     withDiskPermit(
                             request.volume(),
-                            () -> volumes.census(request.volume(), ChunkSet.EMPTY))
+                            () -> volumes.census(request.volume(), /* expected= */ ChunkSet.EMPTY))
                         .differenceFrom(
                             request.hashes(),
                             request.firstBucket(),

@@ -26,12 +26,15 @@ final class Appender {
   }
 
   /// A chunk that has been written to a segment, but is not in the index yet.
+  ///
+  /// @param localId the part of the chunk's id that identifies it within this volume
   private record PendingChunk(long localId, Segment segment, Location location) {}
 
   /// Writes the chunks in order, and syncs them together. If a chunk fails, the chunks before it
   /// are still stored.
   ///
-  /// @param epoch the epoch under which the writer leased the volume
+  /// @param epoch the volume's epoch (a version number) as the writer knows it. The write fails
+  ///   with STALE_EPOCH if the volume has another epoch, or is closed to writes
   /// @param maxVolumeBytes the volume's size limit, or `Long.MAX_VALUE` for no limit on either its
   ///   size or its number of chunks
   void append(List<EncryptedChunk> chunks, long epoch, long maxVolumeBytes) {
@@ -95,6 +98,7 @@ final class Appender {
   /// Syncs and publishes chunks, and clears the list.
   private void syncAndPublish(List<PendingChunk> written) {
     try {
+      // `commit` waits until everything written to a segment is durable.
       written.stream().map(PendingChunk::segment).distinct().forEach(volume::commit);
       written.forEach(one -> publish(one.localId(), one.location()));
       volume.context.totals().appends.add(written.size());
@@ -105,7 +109,8 @@ final class Appender {
     }
   }
 
-  /// Reserves space for a chunk that isn't stored yet, unless the volume or the disk is full.
+  /// Reserves space for a chunk that isn't stored yet, and marks its id as being written. Fails if
+  /// the volume or the disk is full. `extentBytes` is the size of the chunk's record in the file.
   @GuardedBy("volume.lock")
   private Reservation reserveSpace(long localId, RecordLayout layout, long maxVolumeBytes) {
     if (volume.index.liveBytes() + layout.extentBytes() > maxVolumeBytes) {
@@ -137,12 +142,14 @@ final class Appender {
   private void publish(long localId, Location location) {
     volume.lock.lock();
     try {
-      volume.index.set(localId, null, location);
+      volume.index.set(localId, /* old= */ null, location);
     } finally {
       volume.lock.unlock();
     }
   }
 
+  /// Ends a chunk's write, whether it succeeded or failed. Releases the claim on free disk space
+  /// that `reserveSpace` made, and wakes the threads that are waiting for this chunk id.
   private void noLongerPending(long localId, Segment segment, RecordLayout layout) {
     volume.context.space().release(layout.extentBytes());
     volume.lock.lock();

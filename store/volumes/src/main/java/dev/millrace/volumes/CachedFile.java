@@ -18,7 +18,8 @@ final class CachedFile implements SegmentFile {
   private volatile boolean closed;
 
   /// The hash of the segment's inode ([DiskIo#inodeKey]) when it was first opened, used to detect a
-  /// replaced file. Index runs detect this with a nonce in their pages instead.
+  /// replaced file. It is `NO_FILE` until then. It stays `NO_FILE` for an index run, which detects
+  /// a replacement by a nonce in its pages instead.
   private volatile int inodeKey = DiskIo.NO_FILE;
 
   @FunctionalInterface
@@ -44,6 +45,8 @@ final class CachedFile implements SegmentFile {
     return volume.folder.resolve(name());
   }
 
+  /// Opens the underlying file. The first time, this records a segment's inode, and afterwards it
+  /// checks that the file hasn't been replaced.
   SegmentFile openOnDisk() throws IOException {
     if (inodeKey != DiskIo.NO_FILE) {
       checkNotReplaced();
@@ -59,9 +62,11 @@ final class CachedFile implements SegmentFile {
     var _ = isInPlace();
   }
 
-  /// Returns false if nothing is at this file's path any more, and true if the original file is
-  /// still there or no inode was recorded. Throws if the disk is absent, or if a different file has
-  /// taken the path while this one hasn't been closed.
+  /// Returns whether the original file is still at its path. That is assumed if no inode was
+  /// recorded.
+  ///
+  /// A missing file only yields false, but an absent disk throws. So does a different file at the
+  /// path, unless this one has already been closed.
   private boolean isInPlace() throws IOException {
     if (inodeKey == DiskIo.NO_FILE) {
       return true;
@@ -79,6 +84,7 @@ final class CachedFile implements SegmentFile {
   /// durable.
   private void requireInPlace() throws IOException {
     if (!isInPlace()) {
+      // If the cause is an absent disk or a replaced folder, report that instead.
       volume.context.io().checkNotReplaced(volume.folder);
       throw new IOException("the file was deleted or moved while it was open");
     }
@@ -141,8 +147,8 @@ final class CachedFile implements SegmentFile {
     try {
       syncHandle();
     } catch (IOException e) {
-      // A file whose handle was evicted has no unsynced writes, so failing to reopen it is
-      // harmless.
+      // `NO_HANDLE` means that the file had to be reopened, but the process is out of file handles.
+      // That is harmless, because a file whose handle was evicted has no unsynced writes.
       if (IoFailure.of(e) != IoFailure.NO_HANDLE) {
         throw e;
       }
@@ -152,6 +158,7 @@ final class CachedFile implements SegmentFile {
 
   private void syncHandle() throws IOException {
     run(handle -> {
+      // Read the write count first, because the sync may not cover writes that arrive during it.
       long writes = files().writes(handle);
       try {
         handle.file.sync();

@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/// A [SegmentFile] on the real file system.
+/// A [SegmentFile] (one of the data files that hold stored chunks) on the real file system.
 ///
 /// Interrupting a thread that is using a [FileChannel] closes the channel for all threads. When
 /// that happens, reads and writes are retried on a new channel. A sync must not be retried, because
@@ -25,6 +25,8 @@ final class ChannelFile implements SegmentFile {
   private final Path path;
   private final Object lock = new Object();
   private final ReentrantLock writeLock = new ReentrantLock();
+
+  /// Writes whole pages with `O_DIRECT`, which bypasses the page cache.
   private final DirectWrites direct;
 
   @GuardedBy("lock")
@@ -60,18 +62,19 @@ final class ChannelFile implements SegmentFile {
             path,
             Set.of(
                 StandardOpenOption.CREATE_NEW, StandardOpenOption.READ, StandardOpenOption.WRITE)),
-        true);
+        /* writable= */ true);
   }
 
   /// Opens an existing file, falling back to read-only access if it can't be opened for writing.
   static ChannelFile open(Path path) throws IOException {
     try {
-      return new ChannelFile(path, openChannel(path, true), true);
+      return new ChannelFile(path, openChannel(path, /* writable= */ true), /* writable= */ true);
     } catch (FileSystemException e) {
+      // `NO_HANDLE` means too many open files, which is temporary and no reason to give up writing.
       if (IoFailure.of(e) == IoFailure.NO_HANDLE) {
         throw e;
       }
-      return new ChannelFile(path, openChannel(path, false), false);
+      return new ChannelFile(path, openChannel(path, /* writable= */ false), /* writable= */ false);
     }
   }
 
@@ -97,8 +100,9 @@ final class ChannelFile implements SegmentFile {
       int restStart = source.position();
       writeAll(source, restStart, position + restStart - start);
     } catch (IOException e) {
-      // Callers assume that nothing was written if a write fails for lack of file handles. That may
-      // not be true here, so report a different error.
+      // Callers assume that nothing was written if a write fails for lack of file handles. But here
+      // that error can come from reopening the channel after an interrupt, in the middle of the
+      // write. So report a different error.
       throw IoFailure.of(e) == IoFailure.NO_HANDLE
           ? new IOException("interrupted, and the file can't be opened again", e)
           : e;
@@ -107,6 +111,8 @@ final class ChannelFile implements SegmentFile {
     }
   }
 
+  /// Writes `source`, from its index `start` on, at `position` in the file. If `run` repeats the
+  /// operation, it begins again at `start`.
   private void writeAll(ByteBuffer source, int start, long position) throws IOException {
     run(file -> {
       source.position(start);
@@ -149,6 +155,8 @@ final class ChannelFile implements SegmentFile {
     run(file -> file.truncate(size));
   }
 
+  /// Punches a hole: zeroes the range `[from, to)` and frees its disk blocks. Returns false if the
+  /// system doesn't support that, and then doesn't try again.
   @Override
   public boolean punch(long from, long to) throws IOException {
     if (to <= from) {
@@ -174,7 +182,7 @@ final class ChannelFile implements SegmentFile {
       }
       FileChannel sync = syncChannel;
       if (sync == null) {
-        sync = openChannel(path, true);
+        sync = openChannel(path, /* writable= */ true);
         syncChannel = sync;
       }
       return sync;
@@ -215,6 +223,7 @@ final class ChannelFile implements SegmentFile {
     }
   }
 
+  /// Reopens the channel, unless the file is closed or another thread has already reopened it.
   private void replace(FileChannel broken) throws IOException {
     synchronized (lock) {
       if (!closed && channel.equals(broken)) {

@@ -10,10 +10,12 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A [DiskIo] wrapper that checks that a disk's files are still the ones that the store opened. If
-/// the disk vanishes, or a folder or segment is replaced, the disk is *absent* until the store is
-/// reopened. No file on an absent disk is opened or changed, because the store's in-memory state
-/// describes different files. Thread-safe.
+/// A [DiskIo] wrapper that notices when a disk is unmounted or swapped while the store is running.
+/// It does so by comparing the inodes of the lock file and of folders with those seen earlier.
+///
+/// If the disk vanishes, or a folder or segment (data file) is replaced, the disk is *absent* until
+/// the store is reopened. No file on an absent disk is opened or changed, because the store's
+/// in-memory state describes different files. Thread-safe.
 final class CheckedDisk implements DiskIo {
   private static final Logger LOG = LoggerFactory.getLogger(CheckedDisk.class);
 
@@ -67,6 +69,8 @@ final class CheckedDisk implements DiskIo {
       throw markAbsent(lock);
     }
     try {
+      // Record the folder's key, and fail if it differs from the recorded one. A folder that
+      // reappears after it had vanished also counts as replaced.
       folders.compute(
           folder,
           (_, recordedKey) -> {
@@ -113,6 +117,8 @@ final class CheckedDisk implements DiskIo {
   @Override
   public void createFolder(Path folder) throws IOException {
     checkParent(folder);
+    // Forget any old key, so that the new folder isn't mistaken for a replacement. The check at the
+    // end records its key.
     folders.remove(folder);
     disk.createFolder(folder);
     checkNotReplaced(folder);

@@ -14,9 +14,9 @@ import org.slf4j.LoggerFactory;
 /// in an LSM tree. The in-memory changes are merged with the newest small runs into a new run, and
 /// then the manifest is written.
 ///
-/// The state is captured while no change is in progress and all records are durable. The saved
-/// index therefore matches a scan of the segments up to their saved lengths. Writers are blocked
-/// only while the state is captured, not while the files are written.
+/// A save first captures the volume's state, at a moment when no change is in progress and all
+/// records are durable. The saved index therefore describes exactly the records that the segments
+/// held at that moment. Writers are blocked during the capture, but not while files are written.
 final class Checkpoint {
   private static final Logger LOG = LoggerFactory.getLogger(Checkpoint.class);
 
@@ -32,6 +32,7 @@ final class Checkpoint {
 
   /// The captured state that is to be saved.
   ///
+  /// @param view the index's in-memory changes, and its runs, newest first
   /// @param manifest the manifest to write, with its list of runs still empty
   /// @param sync whether to sync the index files, which is skipped for small volumes
   private record State(VolumeIndex.View view, IndexManifest manifest, boolean sync) {}
@@ -44,7 +45,7 @@ final class Checkpoint {
     try {
       State state = volume.context.unsaved().contains(volume) ? captureState() : null;
       if (state != null) {
-        write(state, true);
+        write(state, /* withManifest= */ true);
       }
     } catch (IndexRun.Unreadable e) {
       var _ = volume.indexDamaged(e);
@@ -63,6 +64,7 @@ final class Checkpoint {
   /// Saves the index unless a change is in progress, in which case the volume's writers will save
   /// it later.
   void saveIfIdle() {
+    // Each change in progress holds the read lock of `changing`.
     if (volume.changing.getReadLockCount() == 0) {
       save();
     }
@@ -71,15 +73,17 @@ final class Checkpoint {
   /// Logs the failure, and puts the volume back on the list of volumes with unsaved changes.
   private void recordFailedSave(String reason) {
     LOG.warn("event=index-unsaved folder={} reason=\"{}\"", volume.folder, reason);
-    volume.context.unsaved().add(volume, 0);
+    volume.context.unsaved().add(volume, /* extentBytes= */ 0);
   }
 
   /// Moves the in-memory changes to a run while the volume is being opened, without writing a
   /// manifest.
   void spill() throws IOException {
-    write(state(), false);
+    write(state(), /* withManifest= */ false);
   }
 
+  /// Makes all records durable and captures the state. Returns null if the index isn't safe to
+  /// save.
   private @Nullable State captureState() {
     // Every change to the volume holds the read lock of `changing`. Taking the write lock therefore
     // waits for the changes in progress, and blocks new ones.
@@ -125,6 +129,7 @@ final class Checkpoint {
     volume.lock.lock();
     try {
       List<Segment> segments = volume.segments.all();
+      // No write is in progress, so the segments can free the objects that coordinate their syncs.
       segments.forEach(Segment::releaseGroupCommit);
       IndexManifest manifest =
           new IndexManifest(
@@ -133,7 +138,7 @@ final class Checkpoint {
               volume.index.chunkCount(),
               volume.segments.last(),
               segments.stream().map(Segment::state).toList(),
-              List.of());
+              /* runs= */ List.of());
       long bytes = segments.stream().mapToLong(Segment::usedBytes).sum();
       boolean sync = bytes >= volume.context.budget().syncedVolumeBytes();
       return new State(volume.index.view(), manifest, sync);
@@ -142,6 +147,9 @@ final class Checkpoint {
     }
   }
 
+  /// Writes the in-memory changes and the newest runs (`merged`) to one new run. It then switches
+  /// the index to the new run plus the remaining older ones (`runs`), and deletes the merged runs.
+  /// `newRun` is null if there are no entries to write.
   private void write(State state, boolean withManifest) throws IOException {
     List<IndexRun> old = state.view().runs();
     List<IndexRun> merged = old.subList(0, runsToMerge(state.view()));

@@ -22,14 +22,16 @@ import org.slf4j.LoggerFactory;
 /// records each deletion as a *tombstone*. Compaction copies the live chunks of mostly dead
 /// segments to the end of the volume, and then deletes those segments.
 ///
-/// Each batch of chunks is written, synced, read back and verified, and then published in the
-/// index. If a chunk is deleted while it is being moved, its new copy gets its own tombstone. The
-/// old segment is unlinked once it has no live chunks, and once those of its tombstones that are
-/// still needed have been copied to another segment.
+/// Each batch of chunks is written, synced, read back and verified. The copies are then
+/// *published*, which means that the volume's index is pointed at them. If a chunk is deleted while
+/// it is being moved, its new copy gets its own tombstone. The old segment is unlinked once it has
+/// no live chunks, and once those of its tombstones that are still needed have been copied to
+/// another segment.
 ///
-/// Until then, a moved chunk has two identical records. After a crash, the later one counts (see
-/// [Location#supersedes]). The earlier record is dead, but has no tombstone. A segment that may
-/// hold such records is called *unsettled*, and has the flag `mayHaveUntombstonedRecords`.
+/// Until the old segment is unlinked, a moved chunk has two identical records. After a crash, the
+/// later one counts (see [Location#supersedes]). The earlier record is dead, but has no tombstone.
+/// A segment that may hold such records is called *unsettled*, and has the flag
+/// `mayHaveUntombstonedRecords`.
 final class Compaction {
   private static final Logger LOG = LoggerFactory.getLogger(Compaction.class);
   private static final long BATCH_BYTES = 32L << 20;
@@ -40,7 +42,9 @@ final class Compaction {
   /// The copies of the current batch to which the index already points.
   private final Set<Copy> published = new HashSet<>();
 
+  /// A reusable buffer for one chunk's encrypted bytes.
   private byte[] scratch = new byte[0];
+
   private long movedChunks;
   private long movedBytes;
 
@@ -82,8 +86,8 @@ final class Compaction {
   }
 
   /// Returns the segments that are no longer being written, and are empty or more than half
-  /// garbage. An active segment that is mostly garbage is first closed to new records, unless it is
-  /// still small.
+  /// garbage. An *active* segment is one that accepts new records. If it is mostly garbage, it is
+  /// first closed to them (deactivated), unless it is still small or a write to it is in progress.
   private List<Segment> candidates() {
     volume.lock.lock();
     try {
@@ -113,6 +117,7 @@ final class Compaction {
     }
   }
 
+  /// Copies all live chunks out of a segment.
   private void move(Segment source) throws IOException, DamagedRecord {
     IndexScan.ByPlace scan = new IndexScan(volume).chunksIn(source);
     for (var page = scan.next(); !page.isEmpty(); page = scan.next()) {
@@ -123,6 +128,7 @@ final class Compaction {
     }
   }
 
+  /// Copies and publishes the next chunks from `remainingEntries`, up to the limits of one batch.
   private void moveBatch(Segment source, Iterator<VolumeIndex.Entry> remainingEntries)
       throws IOException, DamagedRecord {
     List<Copy> batch = new ArrayList<>();
@@ -142,7 +148,7 @@ final class Compaction {
           }
         }
         if (!batch.isEmpty()) {
-          setUnsettled(source, true);
+          setUnsettled(source, /* unsettled= */ true);
           publish(batch);
         }
         done = true;
@@ -160,7 +166,8 @@ final class Compaction {
     volume.lock.lock();
     try {
       segment.mayHaveUntombstonedRecords = unsettled;
-      volume.context.unsaved().add(volume, 0);
+      // Note that the volume has an unsaved change, although no record was written.
+      volume.context.unsaved().add(volume, /* extentBytes= */ 0);
     } finally {
       volume.lock.unlock();
     }
@@ -179,6 +186,8 @@ final class Compaction {
     }
   }
 
+  /// Reads a chunk, and appends it to the volume as a new record. The copy isn't synced or
+  /// published yet.
   private Copy copy(Segment source, VolumeIndex.Entry entry) throws IOException, DamagedRecord {
     Location at = entry.at();
     RecordFile records = volume.context.records();
@@ -207,6 +216,8 @@ final class Compaction {
     return new Copy(entry, reservation.segment(), copied);
   }
 
+  /// Reads and verifies a chunk's encrypted blocks (frames). Leaves them in `scratch`, and returns
+  /// their length.
   private int readAllFrames(Segment segment, VolumeIndex.Entry entry, Location at)
       throws IOException, DamagedRecord {
     if (scratch.length < at.layout().encryptedBytes()) {
@@ -244,7 +255,7 @@ final class Compaction {
   private void drop(Segment segment) throws IOException {
     for (Segment other : sealUnsettled(segment)) {
       writeTombstones(other, header -> tombstoneTargetIfDead(other, header));
-      setUnsettled(other, false);
+      setUnsettled(other, /* unsettled= */ false);
     }
     writeTombstones(segment, header -> tombstoneTargetIfStillNeeded(segment, header));
     // Save the index first. If it still listed chunks in the deleted segment, it would have to be
@@ -258,9 +269,11 @@ final class Compaction {
     }
   }
 
-  /// Closes the other unsettled segments to new records, and returns them. A dead record in one of
-  /// them has no tombstone of its own, so it may rely on a tombstone for the same chunk that is
-  /// about to be deleted with `dropped`.
+  /// Closes the unsettled segments other than `dropped` to new records, and returns them.
+  ///
+  /// Their dead records need tombstones before `dropped` is deleted. For example, suppose a chunk
+  /// was moved out of such a segment and later deleted. Its only tombstone may be in `dropped`, and
+  /// without that tombstone the old record could bring the chunk back after a crash.
   private List<Segment> sealUnsettled(Segment dropped) {
     volume.lock.lock();
     try {
@@ -281,6 +294,8 @@ final class Compaction {
     }
   }
 
+  /// Returns a tombstone target for a chunk record that the index doesn't point to. Returns null
+  /// for any other record.
   private @Nullable TombstoneTarget tombstoneTargetIfDead(Segment segment, RecordHeader header) {
     if (!(header instanceof RecordHeader.Chunk chunk)) {
       return null;
@@ -322,6 +337,7 @@ final class Compaction {
             SegmentHeader.BLOCK_BYTES,
             found -> {
               TombstoneTarget target = targetFor.apply(found.header());
+              // Collect the target (`add` always returns true), and write out each full batch.
               if (target != null && targets.add(target) && targets.size() == BATCH_RECORDS) {
                 tombstoneAndClear(targets);
               }

@@ -20,9 +20,14 @@ import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A disk's top-level folder. Manages the folders of its volumes, its identity file, and its
-/// fencing token, which identifies the newest leader so that requests from an earlier leader can be
-/// rejected.
+/// The top-level folder of a disk on which a node stores file data. It contains:
+///
+/// - `disk`, the identity file, with the ids of the disk and of the node that owns it.
+/// - `mandate`, the fencing token. It identifies the cluster's newest leader, so that requests from
+///   an earlier leader can be rejected.
+/// - `volumes`, with a folder for each *volume*, which is a container for chunks of file data.
+///
+/// @param io performs the file operations, and notices if the disk is unmounted or swapped
 record DiskFolder(CheckedDisk io, Path path, DiskIdentity identity) {
   private static final Logger LOG = LoggerFactory.getLogger(DiskFolder.class);
   private static final String IDENTITY = "disk";
@@ -90,6 +95,7 @@ record DiskFolder(CheckedDisk io, Path path, DiskIdentity identity) {
 
   private static void checkEmpty(DiskIo io, Path path) throws IOException {
     for (String name : io.list(path)) {
+      // The `volumes` folder is tolerated only if it is empty.
       boolean oldVolumes = name.equals(VOLUMES) && !io.list(path.resolve(VOLUMES)).isEmpty();
       if (!IGNORED.contains(name) || oldVolumes) {
         throw MillraceException.invalid(
@@ -182,6 +188,7 @@ record DiskFolder(CheckedDisk io, Path path, DiskIdentity identity) {
   List<VolumeId> volumeIds() {
     try {
       // A volume's folder is named after its id, a positive long, in 16 hexadecimal digits.
+      // `io.list` sorts the names, which puts the ids in order.
       return io.list(path.resolve(VOLUMES)).stream()
           .filter(name -> name.matches("[0-7][0-9a-f]{15}") && !name.equals("0".repeat(16)))
           .map(name -> new VolumeId(Long.parseLong(name, 16)))
@@ -224,8 +231,9 @@ record DiskFolder(CheckedDisk io, Path path, DiskIdentity identity) {
     Path folder = volumePath(id);
     try {
       if (io.exists(folder)) {
-        // Delete the segment files in order. A tombstone comes after the record that it deletes, so
-        // the opposite order could bring deleted chunks back after a crash.
+        // A volume is a log of chunks and deletion records (tombstones), split into segment files.
+        // Delete the oldest segment first. Otherwise, a crash could leave a deleted chunk without
+        // its later tombstone, which would bring the chunk back.
         for (String name : io.list(folder)) {
           io.delete(folder.resolve(name));
         }

@@ -49,6 +49,9 @@ import org.slf4j.LoggerFactory;
 ///
 /// A *volume* is a group of chunks that are stored on the same nodes. Its *epoch* increases
 /// whenever those nodes change. Writes carry an epoch, so that outdated writers can be rejected.
+///
+/// A disk whose folder vanishes or is replaced while it is open, for example because it was
+/// unmounted, is marked as *absent*. It isn't used again until the store is reopened.
 public final class DiskStore implements ChunkStore {
   private static final Logger LOG = LoggerFactory.getLogger(DiskStore.class);
 
@@ -103,14 +106,14 @@ public final class DiskStore implements ChunkStore {
   ///   identity file is damaged, or INVALID_ARGUMENT if the folder contains other files
   public static DiskStore openOrCreate(
       Path path, NodeId owner, StoreOptions options, IdSource ids, Clock clock) {
-    return open(new RealDisk(), path, owner, options, ids, clock, true);
+    return open(new RealDisk(), path, owner, options, ids, clock, /* create= */ true);
   }
 
   /// Opens an existing disk. Fails with NO_SUCH_FILE if the folder has no identity file, for
   /// example because the disk isn't mounted.
   public static DiskStore open(
       Path path, NodeId owner, StoreOptions options, IdSource ids, Clock clock) {
-    return open(new RealDisk(), path, owner, options, ids, clock, false);
+    return open(new RealDisk(), path, owner, options, ids, clock, /* create= */ false);
   }
 
   static DiskStore open(
@@ -121,7 +124,8 @@ public final class DiskStore implements ChunkStore {
       IdSource ids,
       Clock clock,
       boolean create) {
-    // A simulated disk represents a separate machine, so it gets its own budget.
+    // All real disks share the process's resource limits (`StoreBudget`). A simulated disk
+    // represents a separate machine, so it gets its own.
     StoreBudget budget = io instanceof RealDisk ? StoreBudget.PROCESS : StoreBudget.defaults();
     return open(DiskFolder.open(io, path, owner, ids, create), options, ids, clock, budget);
   }
@@ -180,14 +184,15 @@ public final class DiskStore implements ChunkStore {
   }
 
   /// Checks that the disk's folder is still the one that was opened. If not, the disk is marked as
-  /// absent, and isn't used again until the store is reopened.
+  /// absent, which is a side effect of `isPresent`.
   public void checkPresence() {
     var _ = folder.isPresent();
   }
 
-  /// Forgets a volume's chunks if its files were deleted while they were open. Such files can still
-  /// be read and written, but no longer count as a copy. If the files were replaced instead, the
-  /// whole disk is marked as absent and forgets all its volumes.
+  /// Forgets a volume's chunks if someone deleted its files while this store had them open. The
+  /// open files can still be read and written, but their data won't survive, so they must not count
+  /// as a replica. If the files were replaced by others, the whole disk is marked as absent and
+  /// forgets all its volumes.
   ///
   /// @return whether any files had vanished
   public boolean forgetVanished(VolumeId id) {
@@ -208,7 +213,8 @@ public final class DiskStore implements ChunkStore {
     }
   }
 
-  /// Whether the volume has damaged chunks whose ids didn't fit in the node's memory budget.
+  /// Whether the volume has *unrecorded damage*: damaged chunks that were only counted, because
+  /// their ids didn't fit in the node's memory budget.
   boolean hasUnrecordedDamage(VolumeId id) {
     DiskVolume volume = volumes.get(id);
     return volume != null && volume.damaged.unrecordedFindings() > 0;
@@ -221,6 +227,7 @@ public final class DiskStore implements ChunkStore {
     }
   }
 
+  /// Returns how much of the heap budget for volumes is in use, in percent.
   int volumeHeapPercent() {
     StoreBudget.Gauge heap = context.budget().volumeHeapBytes;
     return (int) (100 * heap.used() / heap.limit);
@@ -274,8 +281,8 @@ public final class DiskStore implements ChunkStore {
               volume.delete(copy.id());
             }
           }
-          // Ignore the size limit. A repair may copy the chunks of several nodes, each of which has
-          // different unreferenced chunks, so the total may exceed the limit if the volume is full.
+          // Ignore the volume's size limit. A repair may copy chunks from several nodes, and each
+          // node holds different garbage (unreferenced chunks), so the total can exceed the limit.
           volume.append(copies, epoch, Long.MAX_VALUE);
           copies.forEach(volume.reader()::checkSame);
         });
@@ -307,6 +314,7 @@ public final class DiskStore implements ChunkStore {
     return volumes.call(id, action);
   }
 
+  /// Returns a chunk's volume. An *inline* chunk has none, because it is stored in the catalog.
   private static VolumeId volumeOf(ChunkId id) {
     Check.that(!id.inline(), "chunk %s is inline", id);
     return id.volume();
@@ -400,6 +408,8 @@ public final class DiskStore implements ChunkStore {
         .orElse(null);
   }
 
+  /// Reads and verifies a volume's chunks, and repairs damaged ones. A failure is ignored if the
+  /// disk has become absent.
   @Override
   public ScrubReport scrub(VolumeId id, ScrubThrottle throttle, ChunkRepair repair) {
     Optional<ScrubReport> report = Optional.empty();
@@ -431,6 +441,7 @@ public final class DiskStore implements ChunkStore {
       progress.run();
       volumes.rebuildIfDamaged(volume);
     }
+    // Save the indexes that have changed.
     context.unsaved().volumes().forEach(volume -> new Checkpoint(volume).saveIfIdle());
     return report;
   }
@@ -470,6 +481,7 @@ public final class DiskStore implements ChunkStore {
 
   @Override
   public void close() {
+    // `volumes.close()` returns false if the store was already closed.
     if (!volumes.close()) {
       return;
     }

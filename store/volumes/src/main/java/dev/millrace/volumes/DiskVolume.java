@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
 /// durable, the chunk is removed from the index and its blocks are returned to the file system.
 ///
 /// Two rules allow the index to be rebuilt from the segments:
-/// 1. If a chunk has several valid records, the record with the highest sequence number counts.
+/// 1. If a chunk has several valid records, the newest (by its *sequence number*) counts.
 /// 2. A *dead* record, whose chunk was deleted or rewritten elsewhere, has a tombstone for as long
 ///    as its header is still in a segment. The tombstone identifies that segment, and so can be
 ///    dropped once that segment is gone.
@@ -68,7 +68,7 @@ final class DiskVolume {
   final ReentrantLock runLock = new ReentrantLock();
 
   /// Every change holds the read lock from its first record until the index has been updated. A
-  /// [Checkpoint] takes the write lock.
+  /// [Checkpoint], which saves the index, takes the write lock.
   final ReentrantReadWriteLock changing = new ReentrantReadWriteLock();
 
   /// The highest file number given to an index run so far.
@@ -84,8 +84,8 @@ final class DiskVolume {
   private final WriteAdmission admission;
   final DamagedChunks damaged = new DamagedChunks(this);
 
-  private volatile @Nullable String readOnlyReason;
-  private volatile @Nullable String indexDamage;
+  private volatile @Nullable String readOnlyReason; // null until an error makes it read-only
+  private volatile @Nullable String indexDamage; // why an index run is unreadable, or null
   private volatile boolean unreadable;
   private volatile boolean opened;
   private volatile boolean closed;
@@ -130,7 +130,8 @@ final class DiskVolume {
   // --- appending
 
   /// Writes the chunks in order, and syncs them together. If a chunk fails, the chunks before it
-  /// are still stored.
+  /// are still stored. `epoch` must be the volume's current epoch, a number that the leader raises
+  /// to shut out writers that have outdated information.
   void append(List<EncryptedChunk> chunks, long epoch, long maxVolumeBytes) {
     beginChange();
     try {
@@ -178,8 +179,8 @@ final class DiskVolume {
     }
     Location at = writeChunk(reservation, copy, reservation.sequence());
     commit(reservation.segment());
-    // Point the index at the new record, unless the chunk was deleted or moved during the write.
-    // The record that loses is dead, and gets a tombstone.
+    // Point the index at the new record, which makes the old one dead. If the chunk was deleted or
+    // moved during the write, the new record is dead instead. The dead record gets a tombstone.
     if (movePublished(local, old, at)) {
       damaged.remove(local);
       writeTombstonesOrTurnReadOnly(List.of(TombstoneTarget.ofRecord(local, old)));
@@ -242,8 +243,8 @@ final class DiskVolume {
 
   /// Runs `write`, which fills the reserved extent, and releases the extent if that fails.
   ///
-  /// @param record the new record's position and fingerprint. The saved index stores them for the
-  ///   last record that it covers, to check later that it still belongs to these segments
+  /// @param record the new record's position and fingerprint. When the index is saved, it stores
+  ///   these for the newest record, so that a later open can check that it matches the segments
   private void write(Reservation reservation, IndexManifest.LastRecord record, Write write) {
     Segment segment = reservation.segment();
     boolean done = false;
@@ -253,6 +254,7 @@ final class DiskVolume {
       segment.file.whileOpen(write);
       done = true;
     } catch (IOException e) {
+      // If the process had no file handle left, the file wasn't opened, so nothing was written.
       mayHaveWritten = IoFailure.of(e) != IoFailure.NO_HANDLE;
       if (IoFailure.isPermanent(e)) {
         turnReadOnly("write to " + segment.path() + ": " + IoFailure.reason(e));
@@ -344,7 +346,7 @@ final class DiskVolume {
     }
   }
 
-  /// Writes tombstones and waits until they are durable.
+  /// Writes tombstones, of one granule (512 bytes) each, and waits until they are durable.
   void writeTombstones(List<TombstoneTarget> targets) {
     Set<Segment> written = new HashSet<>();
     for (TombstoneTarget target : targets) {
@@ -567,8 +569,8 @@ final class DiskVolume {
     lock.lock();
     try {
       if (opened && !closed && readOnlyReason == null && needsRebuild()) {
-        // The index will be rebuilt by scanning the segments. A *mark* record proves that the
-        // records before it were durable, so the scan won't mistake damage for a torn write.
+        // The index will be rebuilt by scanning the segments. A *mark* record proves that those
+        // before it were durable, so the scan won't mistake damage for an unfinished write.
         segments.appendMarks();
       }
       closeFiles();

@@ -31,19 +31,25 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A [ChunkStore] that combines all of a node's disks. The disks may differ in size, and can be
-/// added while the store is in use. Each volume is stored entirely on one disk, and a new volume
-/// goes to the writable disk that has space for the most volumes. A disk failure affects only that
-/// disk's volumes.
+/// added while the store is in use. File data is stored as chunks, which are grouped into
+/// *volumes*. Each volume is stored entirely on one disk, and a new volume goes to the writable
+/// disk that has space for the most volumes. A disk failure affects only that disk's volumes.
+///
+/// Writes carry the volume's *epoch*, a number that the cluster's leader raises to shut out writers
+/// with outdated information. The first call of [#advanceEpoch] for a volume creates it.
 public final class Disks implements ChunkStore {
   private final CopyOnWriteArrayList<DiskStore> disks = new CopyOnWriteArrayList<>();
 
-  /// Guards the addition of a disk against the creation of one of its volumes on another disk.
+  /// Held while a disk is added, and while the right to create a volume is claimed. Otherwise a
+  /// volume could be created on one disk just as another disk that already holds it is added.
   private final ReentrantLock adding = new ReentrantLock();
 
   /// The volumes that are being created, each with a future that completes when the attempt ends.
   private final Map<VolumeId, CompletableFuture<Boolean>> placing = new ConcurrentHashMap<>();
 
   private final Set<VolumeId> volumesWithNewDamage = ConcurrentHashMap.newKeySet();
+
+  /// The folders of the disks that the node should have, but that are missing or can't be opened.
   private final Set<Path> absent = new ConcurrentSkipListSet<>();
 
   /// Takes ownership of the disks in `first`, in order. Closing this object closes them.
@@ -71,7 +77,8 @@ public final class Disks implements ChunkStore {
         }
         for (VolumeUsage volume : disk.volumes()) {
           boolean onBothDisks = other.holds(volume.id());
-          // `abandon` forgets a volume only if it is empty, so this fails if both have chunks.
+          // If a volume is on both disks, drop whichever copy is empty. `abandon` returns false for
+          // a copy that has chunks, so the disk is rejected if both copies do.
           if (onBothDisks && !disk.abandon(volume.id()) && !other.abandon(volume.id())) {
             throw duplicateError(disk, other, "volume " + volume.id());
           }
@@ -84,8 +91,8 @@ public final class Disks implements ChunkStore {
     }
   }
 
-  /// Reports a folder as an absent disk until it is added again or forgotten, and closes any disk
-  /// that is open there.
+  /// Marks the disk in `folder` as absent, and closes it if it is open. [#usage] lists it as absent
+  /// until it is added again or [#forgetAbsent] is called.
   public void noteAbsent(Path folder) {
     absent.add(folder);
     for (DiskStore disk : disks) {
@@ -130,8 +137,8 @@ public final class Disks implements ChunkStore {
     return Optional.ofNullable(disks.size() > 1 ? diskHolding(volume) : null).map(DiskStore::id);
   }
 
-  /// Like `diskOf`, but fails at once if the disk is hung, so that more calls don't pile up behind
-  /// it.
+  /// Like `diskOf`, but fails at once if the disk is *hung*, so that more calls don't pile up
+  /// behind it. A disk is hung while an operation has been running for over ten seconds.
   ///
   /// @throws MillraceException UNAVAILABLE if the disk's writes (or reads, if `write` is false) are
   ///   hung
@@ -166,11 +173,14 @@ public final class Disks implements ChunkStore {
     }
   }
 
-  /// Creates a volume, unless a concurrent call has already done so. If another call is creating
-  /// it, this one waits for that call for up to `SLOW_THRESHOLD`, and then fails. No lock is held
-  /// while waiting for a disk, so volumes can still be created on the other disks.
+  /// Creates a volume, or only advances its epoch if a concurrent call has already created it. If
+  /// another call is still creating it, this one waits, and fails if that takes longer than
+  /// `SLOW_THRESHOLD`. No lock is held while waiting for a disk, so volumes can still be created on
+  /// the other disks.
   private void createOnce(VolumeId volume, VolumeEpoch epoch) {
     CompletableFuture<Boolean> attempt = new CompletableFuture<>();
+    // While another call holds the claim, wait for its attempt to end, and then try again. `join`
+    // returns false on a timeout. The timeout is set on a copy, so it affects no other waiter.
     for (var other = claim(volume, attempt); other != null; other = claim(volume, attempt)) {
       if (!other
           .copy()
@@ -196,6 +206,8 @@ public final class Disks implements ChunkStore {
 
   /// Claims the right to create a volume. Returns null on success, or the existing claim if another
   /// call holds it.
+  ///
+  /// @param end the future that the caller will complete when its attempt ends
   private @Nullable CompletableFuture<Boolean> claim(
       VolumeId volume, CompletableFuture<Boolean> end) {
     adding.lock();
@@ -267,8 +279,8 @@ public final class Disks implements ChunkStore {
     return disk;
   }
 
-  /// Stores another member's copy of a chunk that is missing or damaged on this node, and verifies
-  /// it by reading it back. Fails like [#append], but never with VOLUME_FULL.
+  /// Stores another node's copy of a chunk that is missing or damaged on this node, and verifies it
+  /// by reading it back. Fails like [#append], but never with VOLUME_FULL.
   public void restore(EncryptedChunk copy, long epoch) {
     requireDisk(copy.id().volume()).restore(List.of(copy), epoch);
   }
@@ -284,14 +296,14 @@ public final class Disks implements ChunkStore {
     return disk == null ? 0 : disk.chunkCount(volume);
   }
 
-  /// The chunks of a volume that a read or a scrub has found damaged.
+  /// The chunks of a volume that a read or a scrub (an integrity check) has found damaged.
   public ChunkSet damagedChunks(VolumeId volume) {
     DiskStore disk = diskHolding(volume);
     return disk == null ? ChunkSet.EMPTY : disk.damagedChunks(volume);
   }
 
-  /// Marks a chunk as damaged because a previous process found it to be. Successfully reading the
-  /// whole chunk clears the mark.
+  /// Marks a chunk as damaged, to restore what the node knew before it restarted. Successfully
+  /// reading the whole chunk clears the mark.
   public void markDamaged(ChunkId id) {
     DiskStore disk = diskHolding(id.volume());
     if (disk != null) {
@@ -312,8 +324,8 @@ public final class Disks implements ChunkStore {
     disks.forEach(disk -> disk.markUnrecordedDamage(volume));
   }
 
-  /// Returns the percentage of the volumes' heap budget that is in use. At 100, new volumes are
-  /// refused.
+  /// Returns how much of the Java heap budget for open volumes is in use, as a percentage. At 100,
+  /// new volumes are refused.
   public int volumeHeapPercent() {
     return disks.stream().mapToInt(DiskStore::volumeHeapPercent).max().orElse(0);
   }
@@ -337,7 +349,8 @@ public final class Disks implements ChunkStore {
   }
 
   /// Picks the disk for a new volume, or returns null if none is writable. It prefers a disk that
-  /// isn't slow, then the disk with space for the most volumes, and then the disk with the fewest.
+  /// isn't slow, and then the disk with space for the most volumes. A tie goes to the disk that
+  /// holds the fewest volumes, because recently created volumes haven't used their space yet.
   private @Nullable DiskStore bestDisk(List<DiskStore> excluded) {
     return disks.stream()
         .filter(disk -> !excluded.contains(disk) && disk.info().writable())
@@ -349,12 +362,12 @@ public final class Disks implements ChunkStore {
         .orElse(null);
   }
 
-  /// Returns how many more full volumes would fit on the disk. `bestDisk` breaks a tie in favour of
-  /// the disk with fewer volumes, because recently created volumes haven't used their space yet.
+  /// Returns how many more full volumes would fit on the disk.
   private static long volumesThatFit(DiskStore disk) {
     return Math.floorDiv(bytesAboveHeadroom(disk.info()), disk.volumeBytes());
   }
 
+  /// Returns the free space minus the headroom, a reserve that ordinary writes may not use.
   private static long bytesAboveHeadroom(DiskInfo disk) {
     return disk.freeBytes() - disk.headRoomBytes();
   }
@@ -447,6 +460,8 @@ public final class Disks implements ChunkStore {
 
   @Override
   public StoreUsage usage() {
+    // Add up the open disks, starting with all counters at zero. Then append the absent disks,
+    // which are listed but add nothing to the counters.
     StoreUsage sum = new StoreUsage(List.of(), 0, 0, 0, 0, 0, 0, 0);
     for (DiskStore disk : disks) {
       sum = sum.plus(disk.usage());

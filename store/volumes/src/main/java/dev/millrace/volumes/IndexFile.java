@@ -27,17 +27,19 @@ import org.slf4j.LoggerFactory;
 /// files (*segments*).
 ///
 /// The saved index is only a cache. It is ignored if it is missing or damaged, has an unknown
-/// version, or describes different segments. To detect different segments, the manifest stores each
-/// segment's length and its random id (`nonce`), and a fingerprint of the last record that it
-/// covers. If the index is merely older than the segments, it is brought up to date by scanning the
-/// records beyond the recorded lengths.
+/// version, or describes different segments. To detect that last case, the manifest stores each
+/// segment's length and random id (`nonce`), and a fingerprint of the last record in the index.
+///
+/// If the index is merely older than the segments, it is loaded. The volume then brings it up to
+/// date by scanning the records beyond the stored lengths.
 final class IndexFile {
   private static final Logger LOG = LoggerFactory.getLogger(IndexFile.class);
   private static final String NAME = "index";
   private static final String NEW_NAME = "index.new";
   private static final Pattern RUN_NAME = Pattern.compile("[0-3][0-9a-f]{7}\\" + IndexRun.SUFFIX);
 
-  /// Large enough for a manifest, or a version 1 header, with more than 50,000 segments.
+  /// How much of the file `index` is read at most. That is enough for more than 50,000 segments,
+  /// both in a manifest and in the header of the older format (version 1), which `read` converts.
   private static final int MAX_HEAD_BYTES = 4 << 20;
 
   private final DiskVolume volume;
@@ -45,7 +47,7 @@ final class IndexFile {
   private final List<String> names;
   private final Map<Segment, Long> sizes;
 
-  /// @param names the names of the files in the volume's folder
+  /// @param names the names of the files in the volume's folder, sorted
   /// @param sizes the size of each existing segment file
   IndexFile(DiskVolume volume, List<String> names, Map<Segment, Long> sizes) {
     this.volume = volume;
@@ -55,6 +57,8 @@ final class IndexFile {
   }
 
   /// Atomically replaces the manifest file.
+  ///
+  /// @param sync whether to also make the change durable
   static void write(DiskVolume volume, IndexManifest manifest, boolean sync) throws IOException {
     DiskIo io = volume.context.io();
     if (sync) {
@@ -73,7 +77,7 @@ final class IndexFile {
 
   /// The segment states loaded from the saved index.
   ///
-  /// @param segments the states by segment number
+  /// @param segments the states by segment number, or an empty map if the index was ignored
   /// @param converted whether the index was converted from version 1
   record Known(Map<Long, IndexManifest.SegmentState> segments, boolean converted) {}
 
@@ -98,7 +102,7 @@ final class IndexFile {
     if (!runNames.isEmpty()) {
       volume.runNumbers.set(Long.parseLong(runNames.getLast(), 0, 8, 16));
     }
-    Known loaded = new Known(Map.of(), false);
+    Known loaded = new Known(Map.of(), /* converted= */ false);
     if (trusted && names.contains(NAME)) {
       try {
         loaded = read();
@@ -125,7 +129,7 @@ final class IndexFile {
       file.read(ByteBuffer.wrap(bytes), 0);
       Optional<IndexManifest> manifest = IndexManifest.decode(bytes);
       if (manifest.isPresent()) {
-        return new Known(adopt(manifest.get()), false);
+        return new Known(adopt(manifest.get()), /* converted= */ false);
       }
       // It isn't a valid manifest, so try the version 1 format.
       IndexCodec.Head head =
@@ -136,7 +140,7 @@ final class IndexFile {
       for (IndexCodec.SegmentState state : head.segments()) {
         checkSegment(state.number(), state.nonce(), state.lengthBytes());
       }
-      return new Known(adopt(new IndexConversion(volume, file, head).run()), true);
+      return new Known(adopt(new IndexConversion(volume, file, head).run()), /* converted= */ true);
     }
   }
 
@@ -150,7 +154,8 @@ final class IndexFile {
     }
     Map<Long, IndexManifest.SegmentState> states = new HashMap<>();
     for (IndexManifest.SegmentState state : manifest.segments()) {
-      // An empty segment may be missing, because compaction unlinks it after saving the index.
+      // Check every segment, except one that has no live data and no longer exists. That is normal,
+      // because compaction deletes such a segment after saving the index.
       if (state.liveBytes() > 0 || volume.segments.get(state.number()) != null) {
         checkSegment(state.number(), state.nonce(), state.lengthBytes());
         states.put(state.number(), state);
@@ -176,6 +181,7 @@ final class IndexFile {
     return states;
   }
 
+  /// Fails unless the segment exists, has this random id, and is at least this long.
   @GuardedBy("volume.lock")
   private void checkSegment(long number, long nonce, long lengthBytes) throws IOException {
     Segment segment = volume.segments.get(number);
@@ -186,6 +192,9 @@ final class IndexFile {
     }
   }
 
+  /// Fails unless the record at the manifest's last position has the manifest's fingerprint. A
+  /// slightly damaged header is accepted if it can be corrected. The check is skipped if the
+  /// record's segment no longer exists.
   @GuardedBy("volume.lock")
   private void checkLastRecord(IndexManifest.LastRecord last) throws IOException {
     Segment segment = volume.segments.get(last.segment());
@@ -205,9 +214,9 @@ final class IndexFile {
     }
   }
 
-  /// Returns the position and fingerprint that a manifest stores for the last record that it
-  /// covers. Chunks and tombstones (deletion records) have one. Returns null for a mark, which is a
-  /// record that has no chunk and doesn't affect the index.
+  /// Returns the position and fingerprint that a manifest would store if this were its last record.
+  /// Only chunks and tombstones (deletion records) have a fingerprint. Returns null for a *mark*,
+  /// which is a record that has no chunk and doesn't affect the index.
   static IndexManifest.@Nullable LastRecord lastRecord(Segment segment, RecordHeader header) {
     long offset = header.place().offset();
     return switch (header) {

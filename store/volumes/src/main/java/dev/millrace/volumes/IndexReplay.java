@@ -11,10 +11,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Updates a volume's chunk index from the records found by scanning its data files (segments),
-/// following the rules in [DiskVolume]. An external merge sort groups the records by `local`, the
-/// chunk's id within the volume, so only a bounded number of them are in memory. The rest are
-/// spilled to temporary sorted files, called *runs*. If runs can't be written to the disk, the
-/// entries stay in memory for as long as the memory budget allows.
+/// following the rules in [DiskVolume]. The caller passes each record to `add`, and then calls
+/// [#finish], which decides where each chunk is now, or that it was deleted.
+///
+/// That needs the records grouped by `local`, the chunk's id within the volume. An external merge
+/// sort groups them, so only a bounded number are in memory. The rest are spilled to temporary
+/// sorted files, called *runs*. If runs can't be written to the disk, the entries stay in memory
+/// for as long as the memory budget allows.
 ///
 /// A *tombstone* is a record that deletes an earlier record, its *target*. During the sort, it is
 /// represented as a deletion entry that has the target's sequence number and position.
@@ -47,6 +50,7 @@ final class IndexReplay implements AutoCloseable {
   private void addRecord(Segment segment, RecordHeader header) {
     // Count the record as a change that the saved index doesn't include yet.
     volume.context.unsaved().add(volume, header.extentBytes());
+    // Keep track of the volume's last chunk or tombstone. `last` is null for any other record.
     IndexManifest.LastRecord last = IndexFile.lastRecord(segment, header);
     if (last != null) {
       volume.segments.recordWritten(last);
@@ -61,7 +65,13 @@ final class IndexReplay implements AutoCloseable {
         segment.addTombstone(it.targetSegment());
         long target = IndexEntry.place(it.targetSegment(), it.targetOffset());
         // An entry with zero lengths is a deletion.
-        add(new IndexEntry(it.id().local(), it.upToSequence(), target, 0, 0));
+        add(
+            new IndexEntry(
+                it.id().local(),
+                it.upToSequence(),
+                target,
+                /* plainBytes= */ 0,
+                /* recoveryBytes= */ 0));
       }
       case RecordHeader.Mark _ -> {
         // A mark is a record without a chunk, so it doesn't affect the index.
@@ -71,6 +81,7 @@ final class IndexReplay implements AutoCloseable {
 
   @GuardedBy("volume.lock")
   private void add(IndexEntry entry) {
+    // Make sure that future records get higher sequence numbers than this one.
     volume.index.skipSequence(entry.sequence());
     unsorted.add(entry);
     if (unsorted.size() >= budget.sortedEntries()) {
@@ -82,7 +93,9 @@ final class IndexReplay implements AutoCloseable {
   /// merged into the new run, and deleted.
   private void spillUnsorted() throws IOException {
     boolean mergeAllRuns = sorted.size() >= MAX_RUNS;
-    IndexRun run = IndexRun.write(volume, mergeAllRuns ? merged() : sortedOnHeap(), false);
+    // The result is null if there are no entries.
+    IndexRun run =
+        IndexRun.write(volume, mergeAllRuns ? merged() : sortedOnHeap(), /* sync= */ false);
     if (mergeAllRuns) {
       close();
     }
@@ -92,10 +105,11 @@ final class IndexReplay implements AutoCloseable {
     unsorted.clear();
   }
 
-  /// Moves entries to the disk by running `write`. If the disk refuses, they stay in memory, and
-  /// this fails once the budget is exhausted.
+  /// Moves entries to the disk by running `write`. After a write has failed, no more are attempted.
+  /// The entries then stay in memory, and this method throws once they exhaust the memory budget.
   ///
-  /// @param uncounted the number of entries in memory that the budget doesn't include
+  /// @param uncounted the number of entries in memory that `budget.heldChanges` doesn't count. It
+  ///   counts only the changes that have been applied to an index
   private void spill(DiskVolume.Write write, int uncounted) {
     try {
       if (!spillFailed) {
@@ -160,14 +174,12 @@ final class IndexReplay implements AutoCloseable {
       }
       decide(local, records, targets);
       if (volume.index.changeCount() >= budget.sortedEntries()) {
-        spill(new Checkpoint(volume)::spill, 0);
+        spill(new Checkpoint(volume)::spill, /* uncounted= */ 0);
       }
     }
   }
 
-  /// Decides a chunk's location: the newest of its records that no tombstone deletes. The chunk's
-  /// other records are dead, and each should have a tombstone. If a crash left one without, its
-  /// segment is flagged with `mayHaveUntombstonedRecords`, so that the tombstone is written later.
+  /// Decides a chunk's location: the newest of its records that no tombstone deletes.
   @GuardedBy("volume.lock")
   private void decide(long local, List<Location> records, List<TombstoneTarget> targets) {
     Location saved = volume.index.get(local);
@@ -186,6 +198,9 @@ final class IndexReplay implements AutoCloseable {
     if (best == null ? saved != null : !best.equals(saved)) {
       volume.index.set(local, saved, best);
     }
+    // All records but `best` are dead, and each should have a tombstone that targets its segment.
+    // If a crash left one without, flag the segment, so that the tombstone is written later.
+    // `segment` is null if there is nothing to check: the record is `best`, or its segment is gone.
     for (Location at : records) {
       Segment segment = at.equals(best) ? null : volume.segments.get(at.segment());
       if (segment != null

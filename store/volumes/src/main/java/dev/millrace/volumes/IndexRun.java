@@ -10,10 +10,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One immutable file of a volume's chunk index. Its entries are sorted by local id (the chunk's id
-/// within the volume), and stored in checksummed pages (see [IndexPage]). The file is read page by
-/// page, never memory-mapped. Every read verifies its pages, and throws an [IOException] if one is
-/// damaged. Thread-safe.
+/// A *run*: one immutable, sorted file of a volume's chunk index. Thread-safe.
+///
+/// The entries have a fixed size, and each starts with its sort key, the *local id*. That is the
+/// chunk's id within the volume, an unsigned 64-bit number. Entries are stored in checksummed pages
+/// (see [IndexPage]). The file is read page by page, never memory-mapped. Every read verifies its
+/// pages, and throws an [IOException] if one is damaged.
 final class IndexRun {
   static final String SUFFIX = ".run";
 
@@ -24,7 +26,9 @@ final class IndexRun {
   /// falls back to bisection.
   private static final int INTERPOLATED_STEPS = 4;
 
+  /// The run's file number, entry count and id range, and the random nonce that its pages carry.
   final IndexManifest.Run state;
+
   private final DiskVolume volume;
   private final CachedFile file;
 
@@ -36,6 +40,8 @@ final class IndexRun {
 
   /// Writes a new run, and deletes its file if that fails.
   ///
+  /// @param entries the entries, sorted by local id
+  /// @param sync whether to flush the file to the disk before returning
   /// @return the run, or null if there are no entries
   static @Nullable IndexRun write(DiskVolume volume, Entries entries, boolean sync)
       throws IOException {
@@ -56,6 +62,8 @@ final class IndexRun {
         entry.encode(out);
         last = entry.local();
         entry = entries.next();
+        // Finish the page if it is full, and then write the buffer if that is full. Do both after
+        // the last entry.
         if (++count % IndexPage.ENTRIES == 0 || entry == null) {
           IndexPage.finish(out, nonce, IndexPage.pageCount(count) - 1);
         }
@@ -78,6 +86,7 @@ final class IndexRun {
     }
   }
 
+  /// Allocates a buffer for this many pages.
   private static ByteBuffer pages(long count) {
     return ByteBuffer.allocate((int) count * IndexPage.BYTES).order(ByteOrder.LITTLE_ENDIAN);
   }
@@ -132,6 +141,7 @@ final class IndexRun {
       return null;
     }
     ByteBuffer page = pages(1);
+    // `search` loads the right page into `page`. Then do a binary search of that page's entries.
     int low = 0;
     int high = entriesIn(search(local, page)) - 1;
     while (low <= high) {
@@ -151,6 +161,8 @@ final class IndexRun {
   /// Finds the page for an id by interpolation search, leaves its contents in `page`, and returns
   /// its number. If the id falls between two pages, either may be returned.
   private long search(long local, ByteBuffer page) throws IOException {
+    // The pages from `low` to `high` remain candidates. Their ids lie between `lowLocal` and
+    // `highLocal`.
     long low = 0;
     long high = pageCount() - 1;
     long lowLocal = state.firstLocal();

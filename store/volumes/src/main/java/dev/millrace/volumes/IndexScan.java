@@ -13,8 +13,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Reads a volume's chunk index in pages, ordered by chunk id or by *place*: the chunk's data file
-/// (segment) and its offset there. The caller must hold none of the volume's locks except
-/// `maintenance`. An unreadable index file is reported through [DiskVolume#indexDamaged].
+/// (segment) and its offset there. The index consists of sorted files (*runs*), plus the recent
+/// changes, which are in memory.
+///
+/// The caller must hold none of the volume's locks except `maintenance`. An unreadable index file
+/// is reported through [DiskVolume#indexDamaged].
 final class IndexScan {
   private static final Comparator<IndexEntry> BY_PLACE =
       Comparator.comparingLong(IndexEntry::place);
@@ -28,7 +31,8 @@ final class IndexScan {
   /// Lists up to `limit` chunks in id order, starting after `after`, or at the beginning if it is
   /// null.
   List<ChunkId> ids(@Nullable ChunkId after, int limit) {
-    // Ids are unsigned, so -1 is the highest possible id, and nothing follows it.
+    // `local` is a chunk's id within its volume. It is unsigned, so -1 is the highest possible id,
+    // and nothing follows it.
     if (after != null && after.local() == -1) {
       return List.of();
     }
@@ -56,7 +60,8 @@ final class IndexScan {
     private final long end;
     private long from;
 
-    /// @param end the position (segment and offset) at which the range ends, exclusive
+    /// @param from the place at which the range starts. It advances with each page
+    /// @param end the place at which the range ends, exclusive
     ByPlace(long from, long end) {
       this.from = from;
       this.end = end;
@@ -69,9 +74,14 @@ final class IndexScan {
       }
       int limit = volume.context.budget().sortedEntries();
       List<IndexEntry> page =
-          withEntries(() -> view(0, Integer.MAX_VALUE), 0, it -> lowestPlaces(it, limit));
+          withEntries(
+              () -> view(/* from= */ 0, /* chunks= */ Integer.MAX_VALUE),
+              /* from= */ 0,
+              it -> lowestPlaces(it, limit));
+      // A page that isn't full is the last one.
       from = page.size() < limit ? end : page.getLast().place() + 1;
-      // Convert lazily, because index entries need only a third of the memory that locations do.
+      // Convert each element on access, because an `IndexEntry` needs only a third of the memory of
+      // the converted form.
       return new AbstractList<>() {
         @Override
         public VolumeIndex.Entry get(int index) {
@@ -121,8 +131,8 @@ final class IndexScan {
     }
   }
 
-  /// Takes a snapshot of the index. It has all the index's files, but only enough of the in-memory
-  /// changes to list `chunks` chunks, starting at the id `from`.
+  /// Takes a snapshot of the index. It has all the runs, but only enough of the in-memory changes
+  /// to list `chunks` chunks, starting at the id `from`.
   private VolumeIndex.View view(long from, int chunks) {
     volume.lock.lock();
     try {
@@ -139,8 +149,9 @@ final class IndexScan {
   }
 
   /// Passes the entries of the live chunks to `reading`, in id order. They are merged from the
-  /// in-memory changes and the index's sorted files (*runs*), which can't be replaced meanwhile.
+  /// in-memory changes and the runs. Holding `runLock` keeps the runs from being replaced.
   ///
+  /// @param viewer takes the snapshot to read, once that lock is held
   /// @param from the id to start at. Some entries before it may be passed too
   private <T> T withEntries(Supplier<VolumeIndex.View> viewer, long from, Reading<T> reading) {
     volume.runLock.lock();
@@ -150,8 +161,8 @@ final class IndexScan {
       for (IndexRun run : view.runs()) {
         sources.add(from == 0 ? run.all() : run.cursorNear(from));
       }
-      // Keep the newest entry for each id. `false` leaves out the ids that have been deleted.
-      return reading.from(Entries.newest(sources, false));
+      // Keep the newest entry for each id.
+      return reading.from(Entries.newest(sources, /* includeDeletions= */ false));
     } catch (IOException e) {
       throw volume.indexDamaged(e);
     } finally {

@@ -13,10 +13,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// An LRU cache that keeps a bounded number of [CachedFile]s open. A file is never evicted while it
-/// is in use, or between a write and the following sync, because the kernel may report a failed
-/// write only to a handle that was open at the time. No disk I/O is done under the lock.
+/// An LRU cache that keeps a bounded number of storage files ([CachedFile]s) open, so that a node
+/// with many files doesn't run out of file handles. No disk I/O is done under the lock.
 /// Thread-safe.
+///
+/// A file is never evicted while it is in use. Nor is it evicted between a write and the following
+/// sync, because the kernel may report a failed write only to a handle that was open at the time.
 final class OpenFiles {
   private static final Logger LOG = LoggerFactory.getLogger(OpenFiles.class);
   private static final int MIN_FILES = 16;
@@ -31,7 +33,12 @@ final class OpenFiles {
   /// An open file. Its counters are guarded by the lock of [OpenFiles].
   static final class Handle {
     final SegmentFile file;
+
+    /// The number of `acquire` calls that haven't been released, starting with the one that opened
+    /// the file.
     private int users = 1;
+
+    // The number of writes so far, and how many of them a completed sync has covered.
     private long writes;
     private long syncedWrites;
 
@@ -43,7 +50,8 @@ final class OpenFiles {
   private final int limit;
 
   @GuardedBy("this")
-  private final LinkedHashMap<CachedFile, Handle> open = new LinkedHashMap<>(16, 0.75f, true);
+  private final LinkedHashMap<CachedFile, Handle> open =
+      new LinkedHashMap<>(16, 0.75f, /* accessOrder= */ true);
 
   OpenFiles(int limit) {
     this.limit = limit;
@@ -54,6 +62,7 @@ final class OpenFiles {
     try {
       for (String line : Files.readAllLines(Path.of("/proc/self/limits"))) {
         if (line.startsWith(LIMIT_LINE)) {
+          // The line reads `Max open files  SOFT  HARD  files`.
           String soft = line.substring(LIMIT_LINE.length()).strip().split(" ", 2)[0];
           return Math.clamp(Long.parseLong(soft) / HANDLE_LIMIT_DIVISOR, MIN_FILES, MAX_FILES);
         }
@@ -66,7 +75,7 @@ final class OpenFiles {
 
   /// Opens a file if need be, and keeps it open until [#release].
   Handle acquire(CachedFile file) throws IOException {
-    Handle handle = use(file, null);
+    Handle handle = use(file, /* fresh= */ null);
     if (handle != null) {
       return handle;
     }
@@ -74,7 +83,8 @@ final class OpenFiles {
     try {
       handle = use(file, fresh);
     } finally {
-      // Another thread may have opened or closed the file in the meantime.
+      // Close the new handle if it wasn't cached, because another thread has opened or closed the
+      // file in the meantime.
       if (!fresh.equals(handle)) {
         close(fresh);
       }
@@ -101,6 +111,8 @@ final class OpenFiles {
     return fresh;
   }
 
+  /// Removes the least recently used handles that are idle and fully synced, until the cache is
+  /// within its limit. Returns them for the caller to close outside the lock.
   private synchronized List<Handle> evict() {
     List<Handle> evicted = new ArrayList<>(1);
     for (Iterator<Handle> all = open.values().iterator(); open.size() > limit && all.hasNext(); ) {
@@ -125,6 +137,7 @@ final class OpenFiles {
     handle.writes++;
   }
 
+  /// Returns the number of writes so far. Read it before a sync, and pass it to `recordSync`.
   synchronized long writes(Handle handle) {
     return handle.writes;
   }

@@ -15,7 +15,7 @@ import java.nio.ByteBuffer;
 /// Writes records to a volume's data files (segments), and reads chunk records back while verifying
 /// their checksums. A chunk's record has a header, a *recovery blob* that identifies the chunk's
 /// file if the catalog is lost, a table of checksums, and then the chunk's data in fixed-size
-/// *frames*.
+/// *frames*. Everything before the frames is called `meta` here.
 final class RecordFile {
   private static final byte[] ZEROS = new byte[RecordLayout.LARGE_ALIGNMENT_BYTES];
 
@@ -31,12 +31,17 @@ final class RecordFile {
 
   /// Writes a chunk's complete record. If it doesn't fit in one buffer, the frames are written
   /// first and the header last, so that a failed write leaves no header.
+  ///
+  /// @param place where in the segment the record goes
+  /// @param sequence the record's number in the volume. Of several records for one chunk, the one
+  ///   with the highest number counts
   void write(Segment segment, RecordHeader.Place place, EncryptedChunk chunk, long sequence)
       throws IOException {
     RecordLayout layout = new RecordLayout(chunk.plainBytes(), chunk.recovery().length());
     byte[] meta = encodeMeta(place, chunk, sequence, layout);
     ByteBuffer buffer = buffers.take();
     try {
+      // `extentBytes` is the size of the whole record, including its padding to a full disk sector.
       if (layout.extentBytes() <= BufferPool.BUFFER_BYTES) {
         buffer.put(meta).put(chunk.buffer(), 0, chunk.encryptedBytes());
         pad(buffer, layout.extentBytes() - buffer.position());
@@ -64,12 +69,13 @@ final class RecordFile {
   private static byte[] encodeMeta(
       RecordHeader.Place place, EncryptedChunk chunk, long sequence, RecordLayout layout) {
     byte[] meta = new byte[layout.dataOffset()];
-    RecordCodec.writeTable(chunk, layout, meta, 0);
+    RecordCodec.writeTable(chunk, layout, meta, /* at= */ 0);
     System.arraycopy(
         chunk.recovery().toArray(), 0, meta, RecordCodec.HEADER_BYTES, layout.recoveryBytes());
-    int bodyCrc = RecordCodec.bodyCrc(layout, meta, 0);
+    // The header is filled in last, because it holds the CRC of the recovery blob and the table.
+    int bodyCrc = RecordCodec.bodyCrc(layout, meta, /* at= */ 0);
     RecordCodec.encode(
-        new RecordHeader.Chunk(chunk.id(), sequence, layout, bodyCrc, place), meta, 0);
+        new RecordHeader.Chunk(chunk.id(), sequence, layout, bodyCrc, place), meta, /* at= */ 0);
     return meta;
   }
 
@@ -103,6 +109,7 @@ final class RecordFile {
 
   /// Reads and verifies frames of a chunk, and copies them to the start of `target`.
   ///
+  /// @param at the position and layout of the chunk's record, according to the volume's index
   /// @return the number of bytes read
   int readFrames(
       Segment segment, ChunkId id, Location at, int firstFrame, int frameCount, byte[] target)
@@ -113,8 +120,9 @@ final class RecordFile {
     Check.that(to - from <= target.length, "%d bytes into %d", to - from, target.length);
     ByteBuffer buffer = buffers.take();
     try {
-      // A small record's header and frames are fetched in a single read. For a large record, each
-      // frame is read separately, into the start of the buffer.
+      // `from` and `to` are offsets within the record. For a small record, `readMeta` fetches
+      // everything up to `to` in a single read, so each frame is at its own offset in the buffer.
+      // For a large record, each frame is read separately, into the start of the buffer.
       boolean oneRead = to <= BufferPool.BUFFER_BYTES && !layout.large();
       byte[] meta = readMeta(segment, id, at, buffer, oneRead ? to : 0);
       // One frame at a time, so that its bytes are still in the CPU cache when they are checked.
@@ -137,19 +145,20 @@ final class RecordFile {
   Bytes readRecovery(Segment segment, ChunkId id, Location at) throws IOException, DamagedRecord {
     ByteBuffer buffer = buffers.take();
     try {
-      byte[] meta = readMeta(segment, id, at, buffer, 0);
+      byte[] meta = readMeta(segment, id, at, buffer, /* minBytes= */ 0);
       return Bytes.copyOf(meta, RecordCodec.HEADER_BYTES, at.layout().recoveryBytes());
     } finally {
       buffers.release(buffer);
     }
   }
 
-  /// Reads and verifies a record's header, recovery blob and frame table. Afterwards, `buffer`
-  /// holds at least the first `minBytes` bytes of the record.
+  /// Reads, verifies and returns a record's header, recovery blob and table of frame checksums.
+  /// Afterwards, `buffer` holds at least the first `minBytes` bytes of the record.
   private static byte[] readMeta(
       Segment segment, ChunkId id, Location at, ByteBuffer buffer, int minBytes)
       throws IOException, DamagedRecord {
     RecordLayout layout = at.layout();
+    // `decode` needs an array of at least one disk sector (`GRANULE_BYTES`).
     int metaBytes = Math.max(layout.metaBytes(), RecordLayout.GRANULE_BYTES);
     int length = Math.max(metaBytes, minBytes);
     int bytesRead = segment.file.read(buffer.clear().limit(length), at.offset());
@@ -158,7 +167,7 @@ final class RecordFile {
     }
     byte[] meta = new byte[metaBytes];
     buffer.get(0, meta, 0, Math.min(bytesRead, metaBytes));
-    switch (RecordCodec.decode(meta, 0, segment.expectedPositionAt(at.offset()))) {
+    switch (RecordCodec.decode(meta, /* at= */ 0, segment.expectedPositionAt(at.offset()))) {
       case Decoded.Intact<RecordHeader>(RecordHeader header) -> {
         if (!(header instanceof RecordHeader.Chunk chunk)
             || !chunk.id().equals(id)
@@ -166,7 +175,7 @@ final class RecordFile {
             || !chunk.layout().equals(layout)) {
           throw new DamagedRecord("header: another record is there", at.offset());
         }
-        int crc = RecordCodec.bodyCrc(layout, meta, 0);
+        int crc = RecordCodec.bodyCrc(layout, meta, /* at= */ 0);
         if (crc != chunk.bodyCrc()) {
           throw new DamagedRecord(
               "recovery blob or frame table: CRC32C is %08x, was %08x"
@@ -192,7 +201,7 @@ final class RecordFile {
 
   private static void verifyFrame(Location at, int frame, byte[] meta, int crc)
       throws DamagedRecord {
-    int expected = RecordCodec.frameCrc(at.layout(), frame, meta, 0);
+    int expected = RecordCodec.frameCrc(at.layout(), frame, meta, /* at= */ 0);
     if (crc != expected) {
       throw new DamagedRecord(
           "frame %d: CRC32C is %08x, was %08x".formatted(frame, crc, expected),

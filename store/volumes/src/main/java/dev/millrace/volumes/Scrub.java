@@ -10,7 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Verifies all chunks of a volume by reading them in their order on disk, and replaces damaged
-/// chunks if a good copy is available.
+/// chunks if a good copy is available. A volume is a group of chunks, stored in files called
+/// *segments*. Each chunk consists of *frames*, which are read and verified a few at a time.
 final class Scrub {
   private static final Logger LOG = LoggerFactory.getLogger(Scrub.class);
 
@@ -20,7 +21,11 @@ final class Scrub {
   private final DiskVolume volume;
   private final ScrubThrottle throttle;
   private final ChunkRepair repair;
+
+  /// The damaged chunks to list in the report: up to `ScrubReport.MAX_LISTED` that were repaired,
+  /// and up to the same number that weren't.
   private final List<Damage> damaged = new ArrayList<>();
+
   private byte[] scratch = new byte[0];
   private long chunks;
   private long bytes;
@@ -28,6 +33,7 @@ final class Scrub {
   /// The number of repaired chunks that are listed in `damaged`.
   private long listedRepairs;
 
+  // These totals include the chunks that aren't listed in `damaged`.
   private long damagedCount;
   private long repairedCount;
 
@@ -49,12 +55,15 @@ final class Scrub {
   }
 
   private void checkAll() {
-    // When there is no memory left for the ids of damaged chunks, findings are only counted. A
-    // complete scrub finds any remaining damage again, so it subtracts the earlier count.
+    // When the volume has no memory left for the ids of damaged chunks, it only counts them, as
+    // *unrecorded findings*. This scrub finds those chunks again if they are still damaged. So if
+    // it runs to the end, it subtracts the earlier count, to avoid counting them twice.
     long earlierUnrecordedFindings = volume.damaged.unrecordedFindings();
     IndexScan.ByPlace scan = new IndexScan(volume).all();
     for (var page = scan.next(); !page.isEmpty(); page = scan.next()) {
       for (VolumeIndex.Entry entry : page) {
+        // Skip a chunk whose segment no longer exists. Stop if the volume has been discarded, or if
+        // the throttle ends the scrub.
         Segment segment = volume.segmentOf(entry.at());
         if (volume.discarded() || (segment != null && !check(segment, entry))) {
           return;
@@ -76,6 +85,7 @@ final class Scrub {
       scratch = new byte[encryptedBytes];
     }
     chunks++;
+    // The extent is all the space that the chunk's record takes in its segment.
     bytes += at.layout().extentBytes();
     try {
       for (int frame = 0; frame < at.layout().frameCount(); frame += FRAMES_AT_A_TIME) {
@@ -108,6 +118,7 @@ final class Scrub {
     }
   }
 
+  /// Asks for a good copy of a damaged chunk, and stores it. Returns whether that succeeded.
   private boolean tryRepair(VolumeIndex.Entry entry, Damage damage) {
     Optional<EncryptedChunk> copy = repair.repair(damage);
     try {

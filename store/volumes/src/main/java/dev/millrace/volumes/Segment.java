@@ -15,8 +15,9 @@ import org.jspecify.annotations.Nullable;
 /// One of the append-only files in which a volume stores its records: chunks, tombstones (which
 /// record deletions) and marks (which record that everything before them is durable). This class
 /// tracks how much of the file is live or garbage, and lets concurrent writers share one sync.
-/// Mutable fields are guarded by the volume's lock. An idle segment uses little memory, because a
-/// node may have hundreds of thousands.
+///
+/// Mutable fields are guarded by the volume's lock. A node may have hundreds of thousands of
+/// segments, so an idle one must use little memory.
 final class Segment {
   static final String SUFFIX = ".seg";
 
@@ -28,8 +29,8 @@ final class Segment {
 
   final CachedFile file;
 
-  /// Tracks which ranges of the file are reserved, written and durable. Guarded by the volume's
-  /// lock.
+  /// Tracks which ranges of the file are reserved, written and durable. Its `tail()` is the end of
+  /// the reserved space, where the next record goes. Guarded by the volume's lock.
   final ExtentTracker extentTracker;
 
   /// The number of chunks that have reserved space here but aren't in the index yet. Guarded by the
@@ -37,20 +38,22 @@ final class Segment {
   int unpublishedChunks;
 
   /// Whether the segment may hold dead records that have no tombstone, which happens when
-  /// compaction has copied chunks out of it. Guarded by the volume's lock.
+  /// compaction has copied chunks out of it. The saved index calls this `unsettled`. Guarded by the
+  /// volume's lock.
   boolean mayHaveUntombstonedRecords;
 
   private final DiskVolume volume;
 
-  // Guarded by the volume's lock.
+  /// Lets concurrent writers share one sync. It is created on demand. Guarded by the volume's lock.
   private @Nullable GroupCommit commit;
 
-  /// The number of tombstones in this segment, by the segment whose records they delete.
+  /// The number of tombstones in this segment, by the number of the segment whose records they
+  /// delete. To save memory, it is the shared empty map until the first tombstone is added.
   private Map<Long, Integer> tombstoneCountsByTarget = Map.of();
 
   private long liveBytes;
 
-  /// The offset at which the latest known mark ends, or the file's header if there is none.
+  /// The offset at which the latest known mark ends. Without a mark, it is the end of the header.
   private long markedThrough = SegmentHeader.BLOCK_BYTES;
 
   Segment(DiskVolume volume, CachedFile file, long nonce) {
@@ -104,10 +107,13 @@ final class Segment {
     shared.commit();
   }
 
+  /// Returns the position that is written into the header of a new record at `offset`. It includes
+  /// how much of the file is durable at this moment.
   RecordHeader.Place placeAt(long offset) {
     return new RecordHeader.Place(nonce, offset, extentTracker.durableThrough());
   }
 
+  /// Returns the position that the header of a record read from `offset` must match.
   RecordCodec.ExpectedPosition expectedPositionAt(long offset) {
     return new RecordCodec.ExpectedPosition(volume.id.value(), nonce, offset);
   }
@@ -124,13 +130,14 @@ final class Segment {
     return extentTracker.durableThrough() == extentTracker.tail();
   }
 
+  /// Returns the state that is saved with the volume's index, and later restored by [#load].
   IndexManifest.SegmentState state() {
     return new IndexManifest.SegmentState(
         number(),
         nonce,
         extentTracker.tail(),
         liveBytes,
-        markedThrough >= extentTracker.tail(),
+        /* marked= */ markedThrough >= extentTracker.tail(),
         mayHaveUntombstonedRecords,
         tombstoneCountsByTarget);
   }
@@ -165,6 +172,8 @@ final class Segment {
     return liveBytes;
   }
 
+  /// The space used by tombstones that are still needed. Each takes `GRANULE_BYTES`, the smallest
+  /// size of a record.
   private long tombstoneBytes() {
     long count = 0;
     for (int ofTarget : tombstoneCountsByTarget.values()) {

@@ -45,7 +45,8 @@ final class SegmentRecovery {
 
   private byte[] scratch = new byte[0];
 
-  /// The offset that divides the file in two, as the class comment describes.
+  /// The offset up to which the file is known to have been synced. An error below it is damage, and
+  /// an error above it is an unfinished write.
   private long durableThrough;
 
   /// The end of the data to keep.
@@ -86,9 +87,11 @@ final class SegmentRecovery {
             accept(beyondDurable.removeFirst());
           }
         });
-    durableThrough =
-        Math.max(durableThrough, scan.unreadableEnd()); // Never wipe an unreadable region.
+    // Treat a region that the disk couldn't read as durable, so that it is never wiped.
+    durableThrough = Math.max(durableThrough, scan.unreadableEnd());
     tail = Math.max(tail, durableThrough);
+    // A torn chunk is dropped, and an intact record is kept and rewritten. A record that can't be
+    // read is kept too, but is reported as damage.
     for (SegmentScan.Found found : beyondDurable) {
       try {
         if (found.header() instanceof RecordHeader.Chunk chunk
@@ -98,7 +101,11 @@ final class SegmentRecovery {
         unsynced.add(found);
       } catch (IOException e) {
         damage.add(
-            new Damage(null, segment.path(), found.offset(), "unreadable: " + IoFailure.reason(e)));
+            new Damage(
+                /* chunk= */ null,
+                segment.path(),
+                found.offset(),
+                "unreadable: " + IoFailure.reason(e)));
       }
       accept(found);
     }
@@ -107,19 +114,20 @@ final class SegmentRecovery {
       if (gap.from() >= durableThrough) {
         wipes.add(gap);
       } else {
-        damage.add(new Damage(null, segment.path(), gap.from(), gap.what()));
+        damage.add(new Damage(/* chunk= */ null, segment.path(), gap.from(), gap.what()));
       }
     }
     if (size < durableThrough) {
       damage.add(
           new Damage(
-              null,
+              /* chunk= */ null,
               segment.path(),
               size,
               "end: the file had at least " + durableThrough + " bytes"));
     }
   }
 
+  /// Keeps a record, and reports any damage that the scan found in its header.
   private void accept(SegmentScan.Found found) {
     onAccepted.accept(found.header());
     if (found.header() instanceof RecordHeader.Mark) {
@@ -150,7 +158,8 @@ final class SegmentRecovery {
       volume
           .context
           .records()
-          .readFrames(segment, chunk.id(), at, 0, chunk.layout().frameCount(), scratch);
+          .readFrames(
+              segment, chunk.id(), at, /* firstFrame= */ 0, chunk.layout().frameCount(), scratch);
       return false;
     } catch (DamagedRecord e) {
       LOG.warn(
@@ -168,6 +177,7 @@ final class SegmentRecovery {
   void repair() throws IOException {
     boolean changed = false;
     for (SegmentScan.Gap wipe : wipes) {
+      // A range beyond `tail` needs no zeros, because the file is truncated there.
       if (wipe.from() < Math.min(tail, size)) {
         volume.context.records().writeZeros(segment.file, wipe.from(), Math.min(wipe.to(), size));
         changed = true;
@@ -188,7 +198,8 @@ final class SegmentRecovery {
     resume();
   }
 
-  /// Sets the segment's append position to the end of the recovered data.
+  /// Sets the segment's append position to the end of the recovered data, but never inside the
+  /// file's header block. Also tells the segment if its last record is a mark.
   void resume() {
     volume.lock.lock();
     try {
@@ -201,6 +212,7 @@ final class SegmentRecovery {
     }
   }
 
+  /// Writes a range back unchanged, so that the next sync is sure to put it on the disk.
   private void rewrite(long from, long to) throws IOException {
     ByteBuffer buffer = ByteBuffer.allocate(BufferPool.BUFFER_BYTES);
     for (long at = from; at < to; at += buffer.limit()) {

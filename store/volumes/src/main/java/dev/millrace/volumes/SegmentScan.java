@@ -12,8 +12,9 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the records in a segment (one of a volume's append-only data files) by reading only their
-/// headers. Every record starts at a multiple of 512 bytes, a unit that is called a *granule*.
+/// Finds the records in a *segment*, one of the append-only files in which a storage node keeps its
+/// data, by reading only their headers. Every record starts at a multiple of 512 bytes, a unit that
+/// is called a *granule*. `extentBytes()` is a record's total size in the file.
 ///
 /// After each header, the scan skips to the end of that record. If there is no valid header there,
 /// it probes every 512 bytes until it finds one, because a crash may have interrupted one write
@@ -37,7 +38,7 @@ final class SegmentScan {
     }
   }
 
-  /// A range of bytes that is neither a valid record nor zeros.
+  /// A range of bytes that is neither a valid record nor zeros. `what` describes the problem.
   record Gap(long from, long to, String what) {}
 
   private final Segment segment;
@@ -50,7 +51,11 @@ final class SegmentScan {
   private final List<Gap> gaps = new ArrayList<>();
   private long windowStart;
   private int windowBytes;
+
+  /// How many more granules may fail to be read before the scan fails. It is 0 unless the scan is
+  /// [#tolerant].
   private int unreadableAllowance;
+
   private long unreadableEnd;
 
   SegmentScan(Segment segment, long size) {
@@ -65,7 +70,8 @@ final class SegmentScan {
     return scan;
   }
 
-  /// An upper bound for the end of any record whose header may be in an unreadable granule.
+  /// Returns the offset up to which there may be records that the scan missed, because their
+  /// headers were unreadable. The caller must not wipe that data. It is 0 if every read succeeded.
   long unreadableEnd() {
     return unreadableEnd;
   }
@@ -78,6 +84,7 @@ final class SegmentScan {
   ///
   /// @param records receives each record, in file order
   void run(long start, Consumer<Found> records) throws IOException {
+    // Size the window for the rest of the file, rounded up to whole granules, within its limit.
     window =
         new byte
             [Math.clamp(
@@ -118,6 +125,7 @@ final class SegmentScan {
     }
   }
 
+  /// Records the granule at `at` as a gap, or extends the previous gap if that ends here.
   private void addGap(long at, String what) {
     long to = at + RecordLayout.GRANULE_BYTES;
     if (!gaps.isEmpty() && gaps.getLast().to() == at) {
@@ -136,7 +144,8 @@ final class SegmentScan {
       try {
         fill(at, window.length);
       } catch (IOException _) {
-        fill(at, RecordLayout.GRANULE_BYTES); // The bad sector may be further on.
+        // The bad sector may be later in the window, so try to read just this granule.
+        fill(at, RecordLayout.GRANULE_BYTES);
       }
     }
     return (int) (at - windowStart);

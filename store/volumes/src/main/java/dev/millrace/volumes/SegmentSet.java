@@ -17,6 +17,9 @@ import org.slf4j.LoggerFactory;
 /// A volume's segments, the append-only files that hold its chunk records and tombstones (deletion
 /// records). At most one segment is active and receives new records. All methods require the
 /// volume's lock.
+///
+/// A record's *place* is its segment number and offset, packed into one `long`. The *saved index*
+/// is the copy of the volume's index on disk, which avoids scanning all segments at startup.
 final class SegmentSet {
   private static final Logger LOG = LoggerFactory.getLogger(SegmentSet.class);
 
@@ -28,7 +31,7 @@ final class SegmentSet {
   private @Nullable Segment active;
   private long nextNumber = 1;
 
-  /// The chunk or tombstone at the highest position. The saved index stores it, to check later that
+  /// The chunk or tombstone at the highest place. The saved index stores it, to check later that
   /// the index still belongs to these segments.
   private IndexManifest.LastRecord last = IndexManifest.LastRecord.NONE;
 
@@ -79,8 +82,8 @@ final class SegmentSet {
     forgetNeedlessTombstones();
   }
 
-  /// Stops counting the tombstones that refer to a segment that no longer exists. They have nothing
-  /// left to delete, and count as garbage from then on.
+  /// Turns tombstones into garbage once they have nothing left to delete. That is the case when the
+  /// segment that held the deleted record (the tombstone's *target*) no longer exists.
   private void forgetNeedlessTombstones() {
     segments.forEach(segment -> segment.forgetTombstonesFor(target -> get(target) == null));
   }
@@ -94,7 +97,7 @@ final class SegmentSet {
     return last;
   }
 
-  /// The position (segment and offset) just after the last record.
+  /// The place just after the last record.
   long end() {
     return segments.isEmpty()
         ? 0
@@ -108,6 +111,8 @@ final class SegmentSet {
 
   /// Returns the segment for a new record, creating a new segment if the record doesn't fit in the
   /// active one.
+  ///
+  /// @param extentBytes the space that the record needs in the file
   Segment activeFor(int extentBytes, int alignmentBytes) {
     Segment current = active;
     long limit = volume.context.options().segmentBytes();
@@ -147,8 +152,10 @@ final class SegmentSet {
     Path temporaryPath = path.resolveSibling(path.getFileName() + Segment.NEW_SUFFIX);
     try {
       volume.statsCache.changeFiles(() -> {
+        // The store has never used this number, so an existing file means that the disk's content
+        // was replaced. `markAbsent` takes the disk out of use.
         if (io.exists(path)) {
-          throw io.markAbsent(path); // The store didn't create this file.
+          throw io.markAbsent(path);
         }
         writeHeader(temporaryPath, header);
         io.move(temporaryPath, path);
@@ -187,7 +194,7 @@ final class SegmentSet {
     segments.remove(segment);
     volume.context.budget().volumeHeapBytes.add(-StoreBudget.SEGMENT_HEAP_BYTES);
     // The saved index lists the segments, so it has to be saved again.
-    volume.context.unsaved().add(volume, 0);
+    volume.context.unsaved().add(volume, /* extentBytes= */ 0);
     forgetNeedlessTombstones();
     segment.file.close();
   }
@@ -215,6 +222,8 @@ final class SegmentSet {
     return any;
   }
 
+  /// Appends one mark, which takes one disk sector (`GRANULE_BYTES`). Returns false if the write
+  /// fails.
   private boolean appendMarks(Segment segment) {
     ExtentTracker.Extent extent =
         segment.extentTracker.reserve(RecordLayout.GRANULE_BYTES, RecordLayout.GRANULE_BYTES);

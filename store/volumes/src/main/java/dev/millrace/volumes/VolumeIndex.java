@@ -11,16 +11,20 @@ import org.jspecify.annotations.Nullable;
 
 /// Maps a volume's chunks to their locations in its segment files, and tracks pending appends and
 /// the live bytes in each segment. A chunk is identified by `local`, its number within the volume.
+/// Bytes are *live* while they belong to a chunk that hasn't been deleted or moved.
+///
 /// The index is a log-structured merge tree (O'Neil et al., 1996): recent changes are in memory,
-/// and everything else is in a few sorted files ([IndexRun]s), which [Checkpoint] writes and
-/// merges. See decision 79.
+/// and everything else is in a few sorted files called *runs* ([IndexRun]), which [Checkpoint]
+/// writes and merges. See `docs/decisions/0079-on-disk-chunk-index.md`.
 ///
 /// All methods require the volume's lock. **[#get], [#move] and [#remove] release the lock while
-/// they read from the disk**, so call them before checking any other condition that must hold
-/// atomically with their result.
+/// they read from the disk**, so anything that the caller checked before such a call may have
+/// changed when it returns. Make the call first, and check other conditions afterwards.
 final class VolumeIndex {
   private final DiskVolume volume;
   private final SegmentSet segments;
+
+  /// The entries that aren't in a run yet, by `local`. They override those in the runs.
   private final TreeMap<Long, IndexEntry> changes = new TreeMap<>(Long::compareUnsigned);
 
   /// The chunks whose append is *pending*: space is reserved for them, but the append hasn't
@@ -51,7 +55,7 @@ final class VolumeIndex {
     liveBytes = segments.all().stream().mapToLong(Segment::liveBytes).sum();
   }
 
-  /// The sequence number of the next record.
+  /// The sequence number for the next record that is written to the volume's segment files.
   long nextSequence() {
     return nextSequence;
   }
@@ -182,6 +186,7 @@ final class VolumeIndex {
     // An entry with zero lengths is a deletion, which hides any entry for the chunk in the runs.
     IndexEntry entry = now == null ? new IndexEntry(local, 0, 0, 0, 0) : now.entry(local);
     if (changes.put(local, entry) == null) {
+      // `changes` has grown, so update the shared count of index entries that are held in memory.
       volume.context.unsaved().adjustHeldEntries(1);
     }
   }
@@ -225,7 +230,10 @@ final class VolumeIndex {
   }
 
   /// Installs the runs that a checkpoint has written, and drops the in-memory changes of `view`,
-  /// which those runs now contain.
+  /// which those runs contain. A chunk that has changed again since `view` was taken keeps its
+  /// newer entry.
+  ///
+  /// @param now the complete new list of runs
   void installSavedRuns(View view, List<IndexRun> now) {
     runs = List.copyOf(now);
     runsVersion++;

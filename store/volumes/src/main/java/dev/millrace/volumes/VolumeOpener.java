@@ -25,11 +25,15 @@ final class VolumeOpener {
   private static final Logger LOG = LoggerFactory.getLogger(VolumeOpener.class);
   private static final String SET_ASIDE_SUFFIX = ".damaged";
 
+  /// A segment's file name is its number in eight hex digits, followed by the suffixes.
   private static final Pattern SEGMENT_NAME =
       Pattern.compile("[0-7][0-9a-f]{7}\\" + Segment.SUFFIX + "(\\" + SET_ASIDE_SUFFIX + ")?");
 
   private final DiskVolume volume;
+
+  /// The file size in bytes of each segment that could be opened.
   private final Map<Segment, Long> sizes = new HashMap<>();
+
   private final List<Damage> damage = new ArrayList<>();
   private boolean allSegmentsIndexed;
 
@@ -74,20 +78,23 @@ final class VolumeOpener {
     findSegments(names);
     IndexFile.Known savedIndex = new IndexFile(volume, names, sizes).load(withIndex);
     allSegmentsIndexed = !sizes.isEmpty() && savedIndex.segments().size() == sizes.size();
+    // A segment that the saved index doesn't list may not have a durable directory entry yet.
     if (!allSegmentsIndexed) {
       syncFolder();
     }
     // If the saved index had the old format or was ignored, it must be replaced even if no record
     // has changed, so flag the volume as unsaved.
     if (savedIndex.converted() || !withIndex) {
-      volume.context.unsaved().add(volume, 0);
+      volume.context.unsaved().add(volume, /* extentBytes= */ 0);
     }
     try (IndexReplay replay = new IndexReplay(volume)) {
       for (Segment segment : volume.segments.all()) {
         IndexManifest.SegmentState state = savedIndex.segments().get(segment.number());
         recover(segment, state == null ? 0 : state.lengthBytes(), replay);
       }
+      // True if the replay was so large that it had to spill entries to disk.
       boolean replayedMany = replay.finish();
+      // New records will be appended to the last segment.
       volume.segments.resume();
       return replayedMany || savedIndex.converted() || !withIndex;
     }
@@ -109,6 +116,8 @@ final class VolumeOpener {
     }
   }
 
+  /// Opens the segment files among the folder's `names`, and deletes half-created ones. A file that
+  /// was set aside earlier is reported as damage again, and its number is not reused.
   @GuardedBy("volume.lock")
   private void findSegments(List<String> names) throws IOException {
     for (String name : names) {
@@ -124,11 +133,19 @@ final class VolumeOpener {
       if (name.endsWith(Segment.SUFFIX)) {
         openSegment(path, new CachedFile(volume, number, Segment.SUFFIX));
       } else {
-        damage.add(new Damage(null, path, 0, "segment header: the file was set aside"));
+        damage.add(
+            new Damage(
+                /* chunk= */ null,
+                path,
+                /* offset= */ 0,
+                "segment header: the file was set aside"));
       }
     }
   }
 
+  /// Reads a segment's header, and adds the segment if the header is intact or could be corrected.
+  /// Otherwise the file is set aside, unless the header has another format version, in which case
+  /// the volume fails to open.
   @GuardedBy("volume.lock")
   private void openSegment(Path path, CachedFile file) throws IOException {
     byte[] block = new byte[SegmentHeader.BLOCK_BYTES];
@@ -136,7 +153,7 @@ final class VolumeOpener {
     switch (SegmentHeader.decode(block)) {
       case Decoded.Intact<SegmentHeader>(SegmentHeader header) -> add(path, file, header);
       case Decoded.Damaged<SegmentHeader>(String what, SegmentHeader corrected) -> {
-        damage.add(new Damage(null, path, 0, what));
+        damage.add(new Damage(/* chunk= */ null, path, /* offset= */ 0, what));
         if (corrected != null) {
           add(path, file, corrected);
         } else if (SegmentHeader.hasOtherVersion(block)) {
@@ -149,7 +166,7 @@ final class VolumeOpener {
         }
       }
       case Decoded.Blank<SegmentHeader>() -> {
-        damage.add(new Damage(null, path, 0, "segment header: zeros"));
+        damage.add(new Damage(/* chunk= */ null, path, /* offset= */ 0, "segment header: zeros"));
         setAside(path, file);
       }
     }
@@ -164,9 +181,9 @@ final class VolumeOpener {
     if (!belongsHere) {
       damage.add(
           new Damage(
-              null,
+              /* chunk= */ null,
               path,
-              0,
+              /* offset= */ 0,
               "segment header: it is segment %d of volume %016x of disk %s"
                   .formatted(header.segmentNumber(), header.volumeNumber(), header.disk())));
       setAside(path, file);
@@ -214,6 +231,7 @@ final class VolumeOpener {
       recovery.repair();
     } catch (IOException e) {
       volume.turnReadOnly("repair " + segment.path() + ": " + IoFailure.reason(e));
+      // Still set the segment's end to where the recovered data ends, as `repair` would have done.
       recovery.resume();
     }
     damage.addAll(recovery.damage());

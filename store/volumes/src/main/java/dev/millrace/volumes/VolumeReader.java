@@ -42,7 +42,8 @@ final class VolumeReader {
                   .records()
                   .readFrames(segment, chunk, at, firstFrame, frameCount, target);
           if (frameCount == totalFrames) {
-            volume.clearDamage(chunk); // An earlier error may have been transient.
+            // The whole chunk is intact, so any damage recorded earlier was a transient error.
+            volume.clearDamage(chunk);
           }
           return length;
         });
@@ -50,11 +51,12 @@ final class VolumeReader {
 
   /// Reads all frames of a chunk, and returns whether they are intact. Damage is not recorded.
   boolean readsIntact(ChunkId chunk) {
+    // After a failed read, look the chunk up again, and retry only if it has moved in the meantime.
     Location tried = null;
     for (Location at = volume.locate(chunk);
         at != null && !at.equals(tried);
         at = volume.locate(chunk)) {
-      tried = at; // Retry if the chunk moves in the meantime.
+      tried = at;
       Segment segment = volume.segmentOf(at);
       if (segment != null && readsIntact(chunk, segment, at)) {
         return true;
@@ -68,15 +70,18 @@ final class VolumeReader {
         new byte[Math.min(at.layout().encryptedBytes(), EncryptedChunk.ENCRYPTED_FRAME_BYTES)];
     try {
       for (int number = 0; number < at.layout().frameCount(); number++) {
-        volume.context.records().readFrames(segment, chunk, at, number, 1, frame);
+        volume.context.records().readFrames(segment, chunk, at, number, /* frameCount= */ 1, frame);
       }
       return true;
     } catch (IOException | DamagedRecord _) {
+      // If the read failed because the volume was closed, throw instead of blaming the chunk.
       volume.checkOpen();
       return false;
     }
   }
 
+  /// Returns a chunk's unencrypted size and its *recovery* header, from which its catalog entry can
+  /// be rebuilt. Returns empty if the volume doesn't have the chunk.
   Optional<ChunkInfo> stat(ChunkId chunk) {
     Location found = volume.locate(chunk);
     if (found == null) {
@@ -99,7 +104,8 @@ final class VolumeReader {
   void checkSame(EncryptedChunk chunk) {
     Optional<ChunkInfo> stored = stat(chunk.id());
     if (stored.isEmpty()) {
-      return; // Deleted since the lookup, so treat this call as preceding the delete.
+      // The chunk was deleted after the caller found it, so there is nothing to differ from.
+      return;
     }
     ChunkInfo same = new ChunkInfo(chunk.id(), chunk.plainBytes(), chunk.recovery());
     if (!stored.get().equals(same) || !sameFrames(chunk)) {
@@ -112,7 +118,7 @@ final class VolumeReader {
   private boolean sameFrames(EncryptedChunk chunk) {
     byte[] frame = new byte[Math.min(chunk.encryptedBytes(), EncryptedChunk.ENCRYPTED_FRAME_BYTES)];
     for (int number = 0, at = 0; at < chunk.encryptedBytes(); number++) {
-      int end = at + read(chunk.id(), number, 1, frame);
+      int end = at + read(chunk.id(), number, /* frameCount= */ 1, frame);
       if (!Arrays.equals(frame, 0, end - at, chunk.buffer(), at, end)) {
         return false;
       }
@@ -126,8 +132,9 @@ final class VolumeReader {
     T from(Segment segment, Location at) throws IOException, DamagedRecord;
   }
 
-  /// Reads a chunk's record. If the read fails because the chunk was moved or deleted concurrently,
-  /// it is looked up again instead of being reported as damaged.
+  /// Reads a chunk's record, starting at the location `first`. A failed read counts as damage only
+  /// if the chunk is still at the same location afterwards. Otherwise it was moved or deleted
+  /// concurrently, and the loop looks it up again.
   private <T> T readRecord(ChunkId chunk, Location first, Reading<T> reading) {
     for (Location at = first; ; at = find(chunk)) {
       Segment segment = volume.segmentOf(at);
@@ -168,6 +175,7 @@ final class VolumeReader {
     return at;
   }
 
+  /// Lists a page of chunk ids, starting after `after`, or at the beginning if that is null.
   List<ChunkId> chunks(@Nullable ChunkId after, int limit) {
     Check.that(limit > 0, "page of %d", limit);
     return new IndexScan(volume).ids(after, limit);

@@ -22,6 +22,10 @@ import org.slf4j.LoggerFactory;
 
 /// Opens, creates and drops the volumes on one disk. It also reopens a volume whose index is
 /// damaged or whose files have vanished. Thread-safe.
+///
+/// A *volume* is a folder that stores chunks (pieces of files) in data files called *segments*. Its
+/// *index* says where each chunk is, and can be rebuilt by scanning the segments. To *discard* a
+/// `DiskVolume` closes it without saving its index, and deletes nothing.
 final class VolumeSet {
   private static final Logger LOG = LoggerFactory.getLogger(VolumeSet.class);
 
@@ -52,8 +56,11 @@ final class VolumeSet {
       put(opened.volume());
       damage.addAll(opened.damage());
       clean &= opened.clean();
+      // Opening can leave index changes in memory. Save some if too many have accumulated.
       context.unsaved().makeRoom();
     }
+    // The previous process may have left directory entries unsynced. Sync them, unless the volumes
+    // show that it didn't (see `Opened`). If the sync fails, the volumes accept no more writes.
     if (!clean || volumes.isEmpty()) {
       String failure = folder.syncFolders();
       if (!failure.isEmpty()) {
@@ -71,17 +78,22 @@ final class VolumeSet {
   /// created over its files.
   private Opened openOrKeepUnreadable(VolumeId id) {
     try {
-      return open(id, true);
+      return open(id, /* withIndex= */ true);
     } catch (MillraceException e) {
       if (e.code() != ErrorCode.IO_ERROR) {
         throw e;
       }
       DiskVolume volume = new DiskVolume(id, folder.volumePath(id), context);
       volume.discard();
+      // Mark the index as damaged, so that a rebuild is tried later.
       var _ = volume.indexDamaged(new IOException(e.getMessage(), e));
       turnUnreadable(volume, e);
       return new Opened(
-          volume, List.of(new Damage(null, volume.folder, 0, "volume: it can't be read")), false);
+          volume,
+          List.of(
+              new Damage(
+                  /* chunk= */ null, volume.folder, /* offset= */ 0, "volume: it can't be read")),
+          /* clean= */ false);
     }
   }
 
@@ -98,7 +110,7 @@ final class VolumeSet {
     } catch (RuntimeException e) {
       volume.discard();
       if (withIndex && volume.needsRebuild()) {
-        return open(id, false);
+        return open(id, /* withIndex= */ false);
       }
       throw e;
     }
@@ -149,8 +161,9 @@ final class VolumeSet {
     }
     try {
       T result = action.apply(volume);
-      // If a rebuild closed the volume in the meantime, the result may be incomplete, as with a
-      // scrub that ended early. The action is then repeated below.
+      // Return the result, unless another thread discarded the volume for a rebuild meanwhile. The
+      // result may then be incomplete, as with a verification pass that ended early, so the action
+      // is repeated below.
       if (!volume.discarded() || !volume.needsRebuild()) {
         return Optional.of(result);
       }
@@ -181,6 +194,7 @@ final class VolumeSet {
     lock.lock();
     try {
       checkOpen();
+      // Another thread may already have rebuilt or removed it.
       if (!old.equals(volumes.get(old.id))) {
         return;
       }
@@ -199,7 +213,7 @@ final class VolumeSet {
 
   private DiskVolume reopenWithoutIndex(DiskVolume old) {
     try {
-      return open(old.id, false).volume();
+      return open(old.id, /* withIndex= */ false).volume();
     } catch (MillraceException e) {
       if (!old.isUnreadable()) {
         turnUnreadable(old, e);
@@ -221,7 +235,8 @@ final class VolumeSet {
   /// is reopened from the remaining files, or forgotten if its folder or disk is gone. Implements
   /// [DiskStore#forgetVanished].
   ///
-  /// @return whether the volume's chunks may have changed, because of this or an index rebuild
+  /// @return whether the volume's chunks may have changed, either because files have vanished or
+  ///   because its index was rebuilt since the last call
   boolean forgetVanished(VolumeId id) {
     DiskVolume volume = volumes.get(id);
     if (volume == null || (!isReplaced(id) && hasItsFiles(volume))) {
@@ -249,7 +264,7 @@ final class VolumeSet {
   /// failed [#rebuild], and maintenance retries later.
   private void reopenFromRemainingFiles(DiskVolume old) {
     try {
-      put(open(old.id, true).volume());
+      put(open(old.id, /* withIndex= */ true).volume());
     } catch (MillraceException e) {
       var _ = old.indexDamaged(new IOException(e.getMessage(), e));
       turnUnreadable(old, e);
@@ -257,10 +272,10 @@ final class VolumeSet {
   }
 
   /// Checks whether the disk, the volume's folder or one of its open segment files has been
-  /// replaced, and marks the disk as absent if so. Other segment files are checked when they are
-  /// opened.
+  /// replaced by another at the same path. If so, the whole disk is marked as *absent*, and is no
+  /// longer used. Other segment files are checked when they are opened.
   ///
-  /// @return whether the disk is absent
+  /// @return whether the disk is absent, because of this check or an earlier one
   boolean isReplaced(VolumeId id) {
     DiskVolume volume = volumes.get(id);
     try {
@@ -278,6 +293,8 @@ final class VolumeSet {
     return context.io().isAbsent();
   }
 
+  /// Whether the volume's folder and all its segments still exist. The segments are assumed to
+  /// exist when they can't be checked reliably.
   private boolean hasItsFiles(DiskVolume volume) {
     if (!context.io().exists(volume.folder)) {
       return false;
@@ -294,6 +311,7 @@ final class VolumeSet {
         Set<String> names = new HashSet<>(context.io().list(volume.folder));
         return segments.stream().allMatch(segment -> names.contains(segment.file.name()));
       } catch (IOException _) {
+        // The folder can't be listed, so check the files one by one.
         return segments.stream().map(Segment::path).allMatch(context.io()::exists);
       }
     } finally {
@@ -339,14 +357,18 @@ final class VolumeSet {
     }
   }
 
-  /// Implements [ChunkStore#drop].
+  /// Deletes a volume and all its chunks. Implements [ChunkStore#drop].
+  ///
+  /// @param epoch a number that increases whenever the set of nodes that store the volume changes.
+  ///   If the volume already has a later epoch, the request is out of date and deletes nothing
   void drop(VolumeId id, long epoch) {
     lock.lock();
     try {
       checkOpen();
       DiskVolume volume = volumes.get(id);
       if (volume != null) {
-        volume.admission().advanceEpoch(new VolumeEpoch(epoch, false));
+        // This stops further writes, and throws if `epoch` is out of date.
+        volume.admission().advanceEpoch(new VolumeEpoch(epoch, /* open= */ false));
         remove(volume);
         volume.discard();
       }

@@ -16,7 +16,8 @@ import java.util.Optional;
 /// @param address the client machine's address, for throttling and the audit log; empty for an
 ///   in-process caller
 /// @param credential the id of the session or token that was presented, or empty
-/// @param limit the restriction on that credential, which is already applied to `role` and `grants`
+/// @param limit the bucket, folder and permissions to which that credential is restricted. It is
+///   already applied to `role` and `grants`
 /// @param policy that credential's policy, in the AWS policy language. Only S3 access keys have one
 /// @param confidential whether the request came over HTTPS or from this machine. The S3 endpoint
 ///   doesn't set it
@@ -34,7 +35,13 @@ public record Caller(
   /// The caller that has direct access to the node's data directory (the home), or presents the
   /// administrator token that is stored there. No account can have this name.
   public static final Caller HOME =
-      new Caller("home", "(home)", Role.ADMINISTRATOR, true, List.of(), "");
+      new Caller(
+          "home",
+          "(home)",
+          Role.ADMINISTRATOR,
+          /* mayRunCommands= */ true,
+          List.of(),
+          /* address= */ "");
 
   public Caller {
     grants = List.copyOf(grants);
@@ -88,7 +95,8 @@ public record Caller(
 
   /// Returns a caller that is not signed in and has no permissions.
   public static Caller anonymous(String address) {
-    return new Caller("", "(anonymous)", Role.USER, false, List.of(), address);
+    return new Caller(
+        /* id= */ "", "(anonymous)", Role.USER, /* mayRunCommands= */ false, List.of(), address);
   }
 
   /// Returns a copy with another client address.
@@ -135,7 +143,8 @@ public record Caller(
     return id.equals(HOME.id);
   }
 
-  /// Whether the caller has a permission on a key, or on all keys with this prefix.
+  /// Whether the caller has a permission on an object key. If `key` is a prefix, such as `scans/`,
+  /// the permission must cover all keys under it.
   public boolean may(Right right, BucketName bucket, String key) {
     return administrator() || grants.stream().anyMatch(grant -> grant.allows(right, bucket, key));
   }

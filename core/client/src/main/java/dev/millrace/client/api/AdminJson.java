@@ -16,7 +16,9 @@ import java.util.List;
 import java.util.Map;
 
 /// Converts node and disk information, the results of maintenance tasks, and errors to and from the
-/// JSON of the HTTP API.
+/// JSON of the HTTP API. Each `of` method encodes a value, and the method named after the value,
+/// such as `node` or `disk`, decodes it. Some fields were added in later releases, so the decoders
+/// supply a default for them when an older server omits them.
 public final class AdminJson {
   private AdminJson() {}
 
@@ -72,6 +74,8 @@ public final class AdminJson {
         json.flag("writable"));
   }
 
+  /// Encodes the result of replacing the master key: the new key's number, and how many data keys
+  /// were encrypted again (rewrapped) with it.
   public static JsonObject of(KeyRotation rotation) {
     return new JsonObject()
         .with("masterKeyNumber", rotation.masterKeyNumber())
@@ -82,6 +86,9 @@ public final class AdminJson {
     return new KeyRotation(json.integer("masterKeyNumber"), json.number("rewrapped"));
   }
 
+  /// Encodes the result of a scrub, which is an integrity check of all stored chunks. The `damaged`
+  /// list may be truncated, and `repaired` counts only the chunks in that list. `damagedCount` and
+  /// `repairedCount` are the full totals.
   public static JsonObject of(ScrubSummary report) {
     return new JsonObject()
         .with("chunks", report.chunks())
@@ -115,6 +122,8 @@ public final class AdminJson {
         json.parsed("node", NodeId::parse), scrub(json), json.optionalText("failure"));
   }
 
+  /// Encodes the result of a node's sandbox self-test: one finding for each tested property, and
+  /// the best sandbox level that the machine offers.
   public static JsonObject of(Checkup checkup) {
     return new JsonObject()
         .withObjects("sandbox", checkup.sandbox(), AdminJson::of)
@@ -127,7 +136,7 @@ public final class AdminJson {
         json.has("level") ? sandboxLevel(json) : SandboxLevel.FULL);
   }
 
-  /// Reads the field `level`.
+  /// Decodes the `level` field, which says how strictly the sandbox isolates programs.
   public static SandboxLevel sandboxLevel(JsonObject json) {
     return SandboxLevel.ofLabel(json.text("level"))
         .orElseThrow(() ->
@@ -135,6 +144,8 @@ public final class AdminJson {
                 "level: not a sandbox level: use full, watched, restricted or none"));
   }
 
+  /// Encodes the test of one sandbox property. `holds` says whether the test passed, and `needed`
+  /// whether the node refuses to run programs if it fails.
   private static JsonObject of(Finding finding) {
     return new JsonObject()
         .with("name", finding.name())
@@ -144,6 +155,7 @@ public final class AdminJson {
         .with("remedy", finding.remedy());
   }
 
+  /// Decodes a finding. If the `needed` field is missing, it defaults to true.
   private static Finding finding(JsonObject json) {
     return new Finding(
         json.text("name"),
@@ -161,13 +173,14 @@ public final class AdminJson {
         .with("message", message);
   }
 
-  /// A failure with its details, if it has any.
+  /// Encodes an exception as an error, and adds a `details` field if it has any details.
   public static JsonObject error(MillraceException failure) {
     JsonObject json = error(failure.code(), String.valueOf(failure.getMessage()));
     Map<String, String> details = failure.info().details();
     return details.isEmpty() ? json : json.withTextMap("details", details);
   }
 
+  /// Decodes an error into an exception for the caller to throw.
   public static MillraceException error(JsonObject json) {
     return new MillraceException(ErrorCode.ofNumber(json.integer("code")), json.text("message"))
         .withDetails(json.has("details") ? json.textMap("details") : Map.of());

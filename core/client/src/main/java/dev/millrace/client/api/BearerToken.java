@@ -57,7 +57,7 @@ public final class BearerToken {
     return text.length() == 2 * BYTES && text.chars().allMatch(HexFormat::isHexDigit);
   }
 
-  /// The secret itself, for [#parse].
+  /// Returns the secret itself, in the form that [#parse] accepts.
   public String reveal() {
     return text;
   }
@@ -131,9 +131,12 @@ public final class BearerToken {
         authorization.getBytes(US_ASCII), (SCHEME + text).getBytes(US_ASCII));
   }
 
-  /// Returns a hexadecimal HMAC-SHA256 that proves that a holder of this token vouches for a
-  /// certificate authority, without revealing the token. A gateway publishes this for its own
-  /// authority. A client that computes the same value knows that it is safe to send the token.
+  /// Returns a hexadecimal HMAC-SHA256 of a certificate authority's fingerprint, keyed with this
+  /// token. It lets a client check a server before sending it the token.
+  ///
+  /// A gateway (a node that serves the API) publishes this value for the authority that issued its
+  /// certificate. If the client computes the same value, the gateway already knows the token, so it
+  /// is safe to send. The value doesn't reveal the token.
   public String proofOf(Fingerprint authority) {
     Mac mac = Digests.hmacSha256(text.getBytes(US_ASCII));
     return HexFormat.of()

@@ -28,7 +28,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /// Converts a cluster's status, its redundancy report (the ledger) and its join tokens to and from
-/// the JSON of the HTTP API.
+/// the JSON of the HTTP API. Each `of` method writes JSON, and the method after it reads the same
+/// fields back. A field that is tested with `has` is optional.
 public final class ClusterJson {
   private ClusterJson() {}
 
@@ -50,9 +51,11 @@ public final class ClusterJson {
 
   private static JsonObject of(NodeStatus node) {
     NodeUsage usage = node.usage();
-    // Three fields describe the leader's contact with the node: `silentMillis` is the time since
-    // the last contact, `byPulse` is whether UDP heartbeats get through, and `badLine` means that
-    // the leader hears from the node, but no other node can send data to it.
+    // These fields come from the leader's last contact with the node:
+    // - `silentMillis`: the time since that contact.
+    // - `byPulse`: whether UDP heartbeats get through.
+    // - `busy`: the number of requests and tasks that were in progress.
+    // - `badLine`: whether the leader hears from the node, but no other node can send data to it.
     return of(node.member())
         .with("pid", node.pid())
         .with("version", node.version())
@@ -72,6 +75,8 @@ public final class ClusterJson {
         .with("equipment", of(node.equipment()));
   }
 
+  /// Writes a node's resources. `sandbox` has the results of its sandbox's self-test: the name of
+  /// each property, and whether it `holds`.
   private static JsonObject of(Equipment equipment) {
     return new JsonObject()
         .with("cores", equipment.cores())
@@ -120,6 +125,8 @@ public final class ClusterJson {
         equipment(json.object("equipment")));
   }
 
+  /// Writes a node's membership entry. `generation` counts the node's starts, `standing` says
+  /// whether it is in service or being drained, and `liveness` whether the leader hears from it.
   private static JsonObject of(Member member) {
     Addresses addresses = member.addresses();
     return new JsonObject()
@@ -153,7 +160,7 @@ public final class ClusterJson {
         json.integer("generation"),
         json.parsed("standing", Standing::valueOf),
         json.parsed("liveness", Liveness::valueOf),
-        Bytes.EMPTY);
+        /* tlsKey= */ Bytes.EMPTY);
   }
 
   /// Reads the field `roles`.
@@ -161,6 +168,8 @@ public final class ClusterJson {
     return Set.copyOf(json.texts("roles").stream().map(Role::parse).toList());
   }
 
+  /// Writes a master's status. `raft` and `data` are its addresses, `answers` says whether it
+  /// responds to the leader, and `missingEntries` is how far its Raft log is behind.
   private static JsonObject of(MasterStatus voter) {
     return new JsonObject()
         .with("id", voter.master().id().toString())
@@ -227,6 +236,7 @@ public final class ClusterJson {
             Duration.ofMillis(repairing.number("etaMillis"))));
   }
 
+  /// Writes a problem. A `reminder` is only advice, and doesn't make the cluster unhealthy.
   private static JsonObject of(Problem problem) {
     return new JsonObject()
         .with("what", problem.what())

@@ -31,11 +31,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/// Converts job requests, jobs and their progress to and from the JSON of the HTTP API.
+/// Converts job requests, jobs and their progress to and from the JSON of the HTTP API. The `of`
+/// methods encode a value, and methods such as `request`, `progress` and `job` decode one.
 public final class JobJson {
-  /// Marks a request whose program uses features that release 0.1 lacks. That release would
-  /// silently ignore unknown fields inside the program. It rejects this unknown top-level field
-  /// instead, and prints the field's name.
+  /// Marks a request whose program uses features that release 0.1 lacks. A node on 0.1 ignores
+  /// unknown fields inside the program, so it would silently run the job without those features. It
+  /// does reject unknown top-level fields, such as this marker, and its error message then shows
+  /// the field's name, which tells the user which release is needed.
   private static final String NEEDS_RELEASE_02 = "needsRelease0.2";
 
   /// Marks a request whose program would be misread by release 0.2, so that such a node refuses the
@@ -74,9 +76,10 @@ public final class JobJson {
 
   public static JsonObject of(JobRequest request) {
     JsonObject json = withOwner(request.owner());
-    // `extended` means that the program uses a feature that release 0.1 lacks. Automatic splitting
-    // alone doesn't count, because a command without --split must still run on release 0.1. That
-    // release splits the input by lines, and shows this in the job's progress.
+    // `extended` means that the program uses a feature that release 0.1 lacks. `withoutAutoCut`
+    // leaves out one such feature, automatic splitting of the input. It is the default, and a
+    // command without --split must still run on release 0.1. That release splits the input by
+    // lines instead, and shows this in the job's progress.
     if (request.program().withoutAutoCut().extended()) {
       json.with(NEEDS_RELEASE_02, true);
     }
@@ -98,8 +101,9 @@ public final class JobJson {
     if (request.orphans().prune()) {
       json.with("prune", true);
     }
-    // `localFolders` goes among the options, because release 0.2 ignores unknown options and can
-    // run the job without it.
+    // `localFolders` lists the client's folders that the inputs came from, and only serves to find
+    // outputs whose inputs are gone (`orphans`). It goes among the options, because release 0.2
+    // ignores unknown options and can run the job without it.
     JsonObject options = ProgramJson.of(request.options());
     if (!request.orphans().localFolders().isEmpty()) {
       options.withObjects("localFolders", request.orphans().localFolders(), JobJson::of);
@@ -161,7 +165,8 @@ public final class JobJson {
         orphans(json));
   }
 
-  /// Reads how the job treats earlier outputs whose input files no longer exist.
+  /// Reads how the job treats *orphans*: earlier outputs whose input files no longer exist. With
+  /// `prune`, it deletes them.
   private static Orphans orphans(JsonObject request) {
     boolean local = request.has("options") && request.object("options").has("localFolders");
     return new Orphans(
@@ -187,6 +192,9 @@ public final class JobJson {
     return Optional.of(new JobOwner(owner.text("id"), owner.text("name")));
   }
 
+  /// Encodes an input that stands for all files under a key prefix. `before` is the number of
+  /// individually listed inputs that precede these files, `labelHead` is prepended to each key to
+  /// form its label, and `only` filters the keys.
   private static JsonObject of(PrefixInput prefix) {
     JsonObject json =
         new JsonObject()
@@ -235,6 +243,8 @@ public final class JobJson {
             .formatted(Text.printable(name), List.of(JobRequest.Reuse.values())));
   }
 
+  /// Encodes a job's progress. A *piece* is the part of the input that one task processes, `stall`
+  /// describes a task that has stopped reading, and `spread` is the job's distribution over nodes.
   public static JsonObject of(JobProgress progress) {
     JsonObject json =
         new JsonObject()
@@ -304,6 +314,7 @@ public final class JobJson {
         json.number("cancelled"));
   }
 
+  /// Encodes the description of an *instruction*: a built-in or plug-in program, such as `grep`.
   public static JsonObject of(InstructionInfo info) {
     return new JsonObject()
         .with("name", info.name())

@@ -38,6 +38,7 @@ public final class JsonObject {
           .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
           .build();
 
+  /// Each value is a `String`, `Long`, `Double`, `Boolean` or `JsonObject`, or a `List` of values.
   private final Map<String, Object> fields;
 
   public JsonObject() {
@@ -75,7 +76,8 @@ public final class JsonObject {
     }
   }
 
-  /// Tracks the remaining heap budget for parsing, based on the sizes of the JDK's objects.
+  /// Tracks the remaining heap budget for parsing. The constants estimate the heap overhead of each
+  /// value, object and field name.
   private static final class Room {
     private static final int VALUE_BYTES = 64;
     private static final int OBJECT_BYTES = 160;
@@ -100,7 +102,8 @@ public final class JsonObject {
     }
 
     void chargeName(String name) {
-      remainingBytes -= NAME_BYTES + name.length(); // objects share one string per name
+      // A name is charged less than a string value, because objects share one string per name.
+      remainingBytes -= NAME_BYTES + name.length();
       requireWithinBudget();
     }
 
@@ -323,6 +326,9 @@ public final class JsonObject {
     return this;
   }
 
+  /// Reads a field that must have the given type.
+  ///
+  /// @param what describes that type in the error message, such as "a whole number"
   private <T> T required(String name, Class<T> type, String what) {
     Object value = fields.get(name);
     if (!type.isInstance(value)) {

@@ -19,13 +19,18 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/// Converts read plans, write plans and share link plans to and from JSON. A plan lets a client
-/// transfer a file's chunks directly to or from the storage nodes, bypassing the gateway. It has
-/// the decryption key and a *pass* (a temporary permission) for each node. Byte strings are written
-/// in base64url.
+/// Converts read plans, write plans and share link plans to and from JSON. A client normally sends
+/// and receives a file through a gateway node. A *plan* lets it transfer the file's chunks
+/// (sections) directly to or from the storage nodes instead. It provides the encryption key, and a
+/// *pass* (a temporary permission) for each node.
+///
+/// The `of` methods encode, and the other public methods decode. Byte strings are written in
+/// base64url.
 public final class PlanJson {
   private PlanJson() {}
 
+  /// Encodes a read plan. `extents` lists the file's chunks in order, and `volumes` says where they
+  /// are stored. A *volume* is a group of chunks on the same nodes, which are called its *members*.
   public static JsonObject of(Plans.ReadPlan plan) {
     return new JsonObject()
         .with("version", VersionJson.of(plan.version()))
@@ -47,7 +52,8 @@ public final class PlanJson {
         .withTexts("nodes", plan.nodes().stream().map(Endpoint::toString).toList());
   }
 
-  /// Encodes a request for [Plans#place], which [#position] and [#avoid] read.
+  /// Encodes a [Plans#place] request, which asks where to store a chunk. Here, `extent` is the
+  /// chunk's index in the file. [#position] and [#avoid] decode the request.
   public static JsonObject of(ChunkPosition position, Set<NodeId> avoid) {
     return new JsonObject()
         .with("extent", position.extent())
@@ -57,13 +63,16 @@ public final class PlanJson {
         .withTexts("avoid", avoid.stream().map(NodeId::toString).toList());
   }
 
+  /// Encodes the response to [Plans#place]. `recovery` is an encrypted header to store with the
+  /// chunk, from which lost metadata can be rebuilt.
   public static JsonObject of(Plans.Placed placed) {
     return of(placed.holders())
         .with("chunk", placed.chunk().toString())
         .with("recovery", toBase64(placed.recovery()));
   }
 
-  /// Encodes a request for [Plans#failed], which [#chunk] and [#reasons] read.
+  /// Encodes a [Plans#failed] request, which reports the error from each node that didn't accept a
+  /// chunk. [#chunk] and [#reasons] decode the request.
   public static JsonObject of(ChunkId chunk, Map<NodeId, ErrorCode> reasons) {
     return new JsonObject()
         .with("chunk", chunk.toString())
@@ -76,6 +85,7 @@ public final class PlanJson {
                     .with("code", reason.getValue().number()));
   }
 
+  /// Encodes a volume with a pass for each member. `epoch` is the version of the volume's metadata.
   private static JsonObject of(Plans.Holders holders) {
     return new JsonObject()
         .with("volume", holders.volume().value())
@@ -83,6 +93,8 @@ public final class PlanJson {
         .withObjects("members", holders.passes(), PlanJson::of);
   }
 
+  /// Encodes a pass. `silent` means that the cluster's leader isn't hearing from the node. `proof`
+  /// is the key that authenticates requests made with the token.
   private static JsonObject of(Plans.Pass pass) {
     return new JsonObject()
         .with("node", pass.node().toString())
@@ -108,7 +120,8 @@ public final class PlanJson {
   }
 
   public static ChunkPosition position(JsonObject json) {
-    // An upload has a single writer, so that writer's last chunk is also the whole version's last.
+    // A `ChunkPosition` has two flags: the last chunk of one writer, and the last chunk of the
+    // whole file. An upload has a single writer, so they are equal.
     boolean last = json.flag("last");
     return new ChunkPosition(
         json.integer("extent"), json.number("offset"), json.integer("bytes"), last, last);
@@ -136,6 +149,9 @@ public final class PlanJson {
     return reasons;
   }
 
+  /// Encodes the plan for a download through a share link. `requests` counts the file's recent
+  /// downloads, and `cached` says how many of its bytes each node has in its cache. `offset` is the
+  /// position in the file at which the listed chunks begin.
   public static JsonObject of(LinkPlan plan) {
     return new JsonObject()
         .with("name", plan.name())
@@ -153,6 +169,8 @@ public final class PlanJson {
         .withObjects("chunks", plan.chunks(), PlanJson::of);
   }
 
+  /// Encodes one chunk of a link plan. `members` store the whole chunk, while `caches` have only
+  /// parts of it. `firstFrames` gives the frame (encrypted block) at which each cached part begins.
   private static JsonObject of(LinkPlan.Chunk chunk) {
     return new JsonObject()
         .with("chunk", chunk.extent().chunk().toString())

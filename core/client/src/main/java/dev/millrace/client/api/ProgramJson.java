@@ -34,6 +34,9 @@ import java.util.Optional;
 /// A program is either an *instruction* (a built-in or plug-in program with arguments) or an
 /// *executable* (a shell command). Its [ProgramSettings] are further fields of the same JSON
 /// object, and are written only if they differ from their defaults.
+///
+/// The methods named `of` encode a value. Those named after a type, such as `program` or `cut`,
+/// decode one.
 final class ProgramJson {
   private ProgramJson() {}
 
@@ -118,6 +121,8 @@ final class ProgramJson {
         .withOkStatuses(json.has("okStatuses") ? json.integers("okStatuses") : List.of());
   }
 
+  /// Encodes the files of a `--with` option: extra stored files that every run of a command can
+  /// read.
   private static JsonObject of(WithFiles files) {
     return new JsonObject()
         .with("bucket", files.bucket().value())
@@ -162,7 +167,7 @@ final class ProgramJson {
           json.has("shipped") ? json.objects("shipped", ProgramJson::shipped) : List.of());
     }
     // A workflow step may come without a `command`, because the step itself defines what to run.
-    // Its container image is one of the settings, which the caller adds.
+    // The empty argument is its container image, which `program` adds later with the settings.
     if (json.has("step")) {
       return StepJson.step(json.object("step")).program(Optional.empty());
     }
@@ -196,6 +201,7 @@ final class ProgramJson {
     return json;
   }
 
+  /// Decodes how an input is cut. If `format` is present, it holds the real unit.
   private static Cut cut(JsonObject json) {
     String field = json.has("format") ? "format" : "unit";
     return new Cut(
@@ -206,6 +212,7 @@ final class ProgramJson {
         json.has("recordLines") ? json.integer("recordLines") : 0);
   }
 
+  /// Encodes a file that is sent along with a command (`--ship`), such as a script.
   private static JsonObject of(Shipped shipped) {
     return new JsonObject()
         .with("name", shipped.name())
@@ -216,6 +223,9 @@ final class ProgramJson {
     return new Shipped(json.text("name"), VersionJson.ref(json.object("content")));
   }
 
+  /// Encodes a job's options. The fields of its sandbox (`sandboxLevel`, `trusted`) and of its
+  /// overwrite policy (`overwrite`, `rerunOf`, `cutoff`) go directly into the same object.
+  /// `volunteers` is written only if the job may run on volunteers' PCs.
   static JsonObject of(JobOptions options) {
     JsonObject json = new JsonObject();
     options

@@ -12,10 +12,12 @@ import dev.millrace.model.task.TaskAttempt;
 import java.util.Optional;
 
 /// Converts task attempts, per-node job statistics and the status of the balancers (job schedulers)
-/// to and from JSON.
+/// to and from JSON. Each `of` method writes one type, and the method after it reads that type.
 public final class WorkJson {
   private WorkJson() {}
 
+  /// Writes one page of a job's task attempts. `next` is the index at which the next page begins.
+  /// It isn't read back, because [JobHistory] computes it from the attempts.
   public static JsonObject of(JobHistory page) {
     JsonObject json = new JsonObject();
     if (page.usage().isKnown()) {
@@ -41,6 +43,8 @@ public final class WorkJson {
     return new ResourceUsage(json.number("cpuMicros"), json.number("peakMemoryBytes"));
   }
 
+  /// Writes how a job's tasks are distributed over the nodes. `waiting` is a sentence that says why
+  /// the job is waiting, and `restriction` is one that says which workers can run it.
   static JsonObject of(JobSpread spread) {
     return new JsonObject()
         .withObjects("nodes", spread.nodes(), WorkJson::of)
@@ -57,6 +61,8 @@ public final class WorkJson {
         json.optionalText("restriction"));
   }
 
+  /// Writes one execution of a task. `epoch` and `number` together are its id, and `local` says
+  /// whether the node that ran it also stores its input.
   private static JsonObject of(TaskAttempt attempt) {
     return new JsonObject()
         .with("index", attempt.index())
@@ -114,6 +120,7 @@ public final class WorkJson {
         json.number("busyMillis"));
   }
 
+  /// Writes the primary balancer, which runs the jobs, and the auxiliary, which is its standby.
   public static JsonObject of(BalancerStatus status) {
     JsonObject json = new JsonObject();
     status.primary().ifPresent(post -> json.with("primary", of(post)));
@@ -130,6 +137,8 @@ public final class WorkJson {
         json.number("refusedReports"));
   }
 
+  /// Writes a `Post`: the node and process that act as the primary or the auxiliary. The `epoch`
+  /// increases whenever another balancer becomes the primary.
   private static JsonObject of(BalancerStatus.Post post) {
     return new JsonObject()
         .with("node", post.node().toString())

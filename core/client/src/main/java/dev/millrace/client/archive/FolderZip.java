@@ -34,7 +34,10 @@ import java.util.zip.ZipOutputStream;
 
 /// Streams the files under a prefix as an uncompressed ZIP archive. The archive contains the
 /// versions that were current when the folder was listed, under their paths relative to the prefix.
-/// No entry name is absolute or contains `..`. Not thread-safe, and must be closed.
+/// No entry name is absolute or contains `..`. Not thread-safe.
+///
+/// An `of` method lists the files and reserves memory for them, and `writeTo` then streams their
+/// contents. Closing the instance returns that memory, so it must always be closed.
 public final class FolderZip implements AutoCloseable {
   /// The archive's central directory (its list of entries) stays in memory until the end. That
   /// memory is estimated in characters: each file costs the length of its key plus this overhead.
@@ -83,10 +86,14 @@ public final class FolderZip implements AutoCloseable {
   /// @throws MillraceException NO_SUCH_KEY if the folder doesn't exist, TOO_LARGE if it has too
   ///   many files, or BUSY while other large archives are being written
   public static FolderZip of(Files files, BucketName bucket, String prefix) {
-    return of(files, bucket, prefix, List.of(), List.of(prefix));
+    return of(files, bucket, prefix, /* keys= */ List.of(), /* folders= */ List.of(prefix));
   }
 
   /// Lists some of the files and folders under a prefix. It fails when one of them is missing.
+  ///
+  /// @param prefix is removed from each key to give the name in the archive
+  /// @param keys the full keys of single files
+  /// @param folders the full paths of folders, which are archived with all their contents
   public static FolderZip of(
       Files files, BucketName bucket, String prefix, List<ObjectKey> keys, List<String> folders) {
     UnaryOperator<String> naming =
@@ -129,7 +136,7 @@ public final class FolderZip implements AutoCloseable {
               file.ref(),
               naming,
               file.file().modified().map(Instant::toEpochMilli).orElse(file.createdMillis()),
-              false));
+              /* folder= */ false));
     }
   }
 
@@ -203,8 +210,8 @@ public final class FolderZip implements AutoCloseable {
       Set<String> folders = new HashSet<>();
       for (int i = 0; i < members.size(); i++) {
         Member member = members.get(i);
-        // `EntryNames` makes file names unique, but two folders can get the same name. ZIP allows
-        // each name only once.
+        // `EntryNames.PORTABLE` has replaced characters that Windows refuses. It keeps file names
+        // unique, but two folders can end up with the same name, which ZIP allows only once.
         if (member.folder() && !folders.add(names.get(i))) {
           continue;
         }
@@ -232,7 +239,8 @@ public final class FolderZip implements AutoCloseable {
   }
 
   /// A ZIP stream whose deflater can be freed with `release` instead of `close`. Calling `close`
-  /// would write the central directory even after a failure.
+  /// would write the central directory even after a failure. `buf` and `def` are the superclass's
+  /// output buffer and deflater.
   private static final class Archive extends ZipOutputStream {
     Archive(OutputStream sink) {
       super(sink);

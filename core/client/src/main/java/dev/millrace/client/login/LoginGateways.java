@@ -26,8 +26,9 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/// The gateways that a saved login may use: the *named server*, which the user gave to `millrace
-/// login`, and the other gateways of its cluster. Thread-safe.
+/// The gateways (nodes that serve the API) that a saved login may use: the *named server*, which
+/// the user gave to `millrace login`, and the other gateways of its cluster. The client fails over
+/// to those if the named server is down. Thread-safe.
 ///
 /// A gateway that is already trusted lists the other gateways with the fingerprints of their
 /// certificates. The login's token is sent to another gateway only if it presents a listed
@@ -55,7 +56,10 @@ final class LoginGateways implements GatewaySource {
 
   private final Login login;
   private final Path home;
+
+  /// The certificate fingerprints that the user has accepted, by server.
   private final KnownServers knownServers;
+
   private final Clock clock;
   private final String tokenHash;
 
@@ -69,11 +73,12 @@ final class LoginGateways implements GatewaySource {
     this.knownServers = new KnownServers(home);
     this.clock = clock;
     this.tokenHash = Text.hex(Digests.sha256().digest(login.token().reveal().getBytes(US_ASCII)));
-    // The list is only a cache, and a command under sudo may have left it unreadable.
+    // Treat an unreadable file as empty, because it is only a cache. This can happen after a
+    // command was run with sudo.
     Map<String, String> saved =
         Failures.emptyOn(ErrorCode.IO_ERROR, () -> LoginFiles.read(home.resolve(FILE)))
             .orElse(Map.of());
-    // The list of an earlier login may describe another cluster.
+    // Discard a list that was saved for another token, because it may describe another cluster.
     this.entries = tokenHash.equals(saved.get(TOKEN)) ? saved : new LinkedHashMap<>();
   }
 
@@ -89,7 +94,12 @@ final class LoginGateways implements GatewaySource {
     return Stream.concat(all.stream().filter(it -> it.toString().equals(preferred)), all.stream())
         .distinct()
         .map(it ->
-            new Gateway(it, Optional.empty(), login.token(), it.equals(login.server()), tls(it)))
+            new Gateway(
+                it,
+                /* socket= */ Optional.empty(),
+                login.token(),
+                /* own= */ it.equals(login.server()),
+                tls(it)))
         .toList();
   }
 
@@ -122,9 +132,9 @@ final class LoginGateways implements GatewaySource {
   /// Checks the certificate that a server presents. Any certificate in the gateway list is
   /// accepted.
   ///
-  /// The named server may also present the certificate that the user accepted for it. If the user
-  /// accepted none, it may present a publicly trusted certificate. A certificate that is recorded
-  /// as removed from the cluster is refused in both cases.
+  /// Only the named server may present an unlisted certificate. That must be the one that the user
+  /// accepted for it or, if the user accepted none, a publicly trusted one. Either way, it must not
+  /// be the certificate that is recorded as `removed`.
   private synchronized void verify(URI address, ServerTrust.PresentedChain presented) {
     Fingerprint fingerprint = presented.fingerprint();
     if (listedFingerprints().containsValue(fingerprint.text())) {
@@ -141,6 +151,7 @@ final class LoginGateways implements GatewaySource {
     }
   }
 
+  /// Called after each successful call. Refreshes the gateway list if that is due.
   @Override
   public void responded(URI gateway, Supplier<List<VerifiedGateway>> fetchGateways) {
     if (tryStartUpdate(gateway)) {
@@ -153,8 +164,9 @@ final class LoginGateways implements GatewaySource {
     }
   }
 
-  /// Whether the list needs refreshing, because it is old or another gateway has taken over. If
-  /// this returns true, the calling thread must do the update.
+  /// Returns true if the list is old, or if the `gateway` that responded isn't the preferred one.
+  /// The calling thread must then do the update. The attempt is recorded here, so that other
+  /// threads don't start one too.
   private synchronized boolean tryStartUpdate(URI gateway) {
     long nowMillis = clock.currentMillis();
     String updated = entries.getOrDefault(UPDATED, "");
@@ -169,8 +181,8 @@ final class LoginGateways implements GatewaySource {
   }
 
   private void update(Supplier<List<VerifiedGateway>> fetchGateways) {
-    // Only the saved login may update the list. This token may instead be one that is still being
-    // tested, or one that has been logged out.
+    // Do nothing unless `login` is the one that is currently saved in `home`. It isn't if its token
+    // is still being tested, or if the user has logged out since.
     if (Login.find(home)
         .filter(saved -> saved.token().reveal().equals(login.token().reveal()))
         .isEmpty()) {
@@ -179,7 +191,8 @@ final class LoginGateways implements GatewaySource {
     Map<URI, String> current = new LinkedHashMap<>();
     try {
       for (VerifiedGateway gateway : fetchGateways.get().stream().limit(MAX_GATEWAYS).toList()) {
-        // One unusable address must not make the gateways after it look removed.
+        // Skip an invalid address. Throwing would save a partial list, in which the remaining
+        // gateways would seem to have left the cluster.
         Failures.emptyOn(Failures.USER_ERRORS, () -> Login.server(gateway.url()))
             .ifPresent(url -> current.put(url, Fingerprint.parse(gateway.fingerprint()).text()));
       }
@@ -203,9 +216,11 @@ final class LoginGateways implements GatewaySource {
     LoginFiles.write(home.resolve(FILE), entries);
   }
 
-  /// Stops trusting the certificate that the user accepted once it disappears from the gateway
-  /// list. If a new gateway is listed at the same address, its certificate is accepted instead. A
-  /// proxy's certificate was never in the list, so it remains trusted.
+  /// Handles the named server leaving the cluster. If the certificate that the user accepted for it
+  /// is in the old list but not in `current`, it is recorded as removed. If a new gateway is listed
+  /// at the same address, that gateway's certificate is accepted instead.
+  ///
+  /// If the named server is a proxy, its certificate is in neither list, and so remains trusted.
   @GuardedBy("this")
   private void updateNamedServerTrust(Map<URI, String> current) {
     String accepted = knownServers.find(login.server()).map(Fingerprint::text).orElse("");

@@ -10,9 +10,16 @@ import java.util.List;
 import java.util.Optional;
 
 /// Operations on the access keys with which S3 clients sign requests. A key has its account's
-/// permissions, optionally narrowed by a `KeyLimit` and by an AWS-style policy.
+/// permissions, but can be restricted in two ways. A `KeyLimit` confines it to some of those
+/// permissions, and optionally to one bucket or folder. An AWS-style policy can narrow it further.
+///
+/// Each `Operation` constant declares one API call: its name, route, required permission, request
+/// and response types, and description.
 public final class AccessKeyOperations {
   /// An access key, without its secret.
+  ///
+  /// @param accessKey the key's id
+  /// @param expiresMillis when the key expires, or absent if it never does
   public record AccessKey(
       String accessKey,
       String user,
@@ -55,6 +62,7 @@ public final class AccessKeyOperations {
   ///
   /// @param user the account, or absent for the caller's own. Only administrators may select
   ///   another account
+  /// @param lifeMillis how long the key is valid, or absent if it never expires
   /// @param policy an AWS-style policy without principals. The key may do only what the policy
   ///   allows
   public record CreateKey(
@@ -69,7 +77,10 @@ public final class AccessKeyOperations {
   }
 
   /// A request for a key with a chosen id and secret. Repeating it changes nothing.
+  ///
+  /// @param key the key's account, label and restrictions
   public record ChosenKey(String accessKey, String secretKey, CreateKey key) {
+    /// Omits the secret.
     @Override
     public String toString() {
       return "ChosenKey[" + accessKey + "]";
@@ -82,7 +93,10 @@ public final class AccessKeyOperations {
   /// @param endpoint the URL of this gateway's S3 endpoint
   public record IssuedAccessKey(String accessKey, String secretKey, String endpoint, String user) {}
 
-  /// Identifies the key to revoke. `user` is as in [OfUser].
+  /// Identifies the key to revoke.
+  ///
+  /// @param user the key's account, or absent for the caller's own. Only administrators may select
+  ///   another account
   public record RevokeKey(Optional<String> user, String accessKey) {}
 
   public static final Operation<OfUser, AccessKeys> LIST =
@@ -110,6 +124,8 @@ public final class AccessKeyOperations {
           CreateKey.class,
           IssuedAccessKey.class,
           "Creates an S3 access key");
+
+  /// `withPassword` marks the call as confidential, because the request carries the key's secret.
   public static final Operation<ChosenKey, IssuedAccessKey> CREATE_CHOSEN =
       Operation.of(
               "create-chosen-access-key",
@@ -119,6 +135,7 @@ public final class AccessKeyOperations {
               IssuedAccessKey.class,
               "Creates an access key with the given ID and secret")
           .withPassword();
+
   public static final Operation<RevokeKey, None> REVOKE =
       Operation.of(
           "revoke-access-key",

@@ -14,30 +14,31 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// Operations that report who can access which files, and revoke that access. In the names below,
-/// *end* means revoke, *withhold* means deny, and a *right* is a permission.
+/// Declares the HTTP API operations with which administrators see who can access which files, and
+/// revoke that access. In the names below, *end* means revoke, *withhold* means deny, and a *right*
+/// is a permission.
 public final class AccessOperations {
-  /// The mechanism that grants access:
-  ///
-  /// - `POLICY` and `ACL`: a bucket policy or an ACL that names the account.
-  /// - `LINK`: a share link.
-  /// - `GROUP`: a permission granted to one of the account's groups.
-  /// - `RIGHT`: a permission granted to the account itself, or by one of its policies.
-  /// - `CLIENT_KEY`: the credential of a program that uses the ZeroMQ protocol.
-  /// - `VOLUNTEERS`: volunteer PCs, which receive the inputs of jobs that ask for them.
-  /// - `BACKUP`: backup snapshots, which anyone with the recovery key can read.
+  /// The mechanism that grants access.
   public enum Basis {
-    /// A policy or an ACL that is not limited to named accounts.
+    /// A bucket policy or an ACL that is not limited to named accounts.
     PUBLIC,
+    /// A bucket policy that names the account.
     POLICY,
+    /// An S3 access control list that names the account.
     ACL,
+    /// A share link.
     LINK,
+    /// A permission granted to one of the account's groups.
     GROUP,
+    /// A permission granted to the account itself, or by a policy attached to the account.
     RIGHT,
     /// The account has the administrator role.
     ROLE,
+    /// The credential of a program that connects through Millrace's ZeroMQ protocol.
     CLIENT_KEY,
+    /// PCs that contribute spare CPU time. They receive the input data of the jobs that use them.
     VOLUNTEERS,
+    /// Backup snapshots, which anyone with the recovery key can read.
     BACKUP;
 
     /// Returns the name in lower case, with spaces instead of underscores.
@@ -50,9 +51,10 @@ public final class AccessOperations {
   ///
   /// @param id the id to pass to [#END] to revoke this access. It is absent if the access must be
   ///   revoked through the commands for accounts, clients, volunteers or backups
-  /// @param who an account name, or a description in parentheses
+  /// @param who an account name, or a description such as `(whoever has the link)`
   /// @param by the mechanism that grants the access
   /// @param place `BUCKET/KEY` or `BUCKET/PREFIX/`; empty for all buckets
+  /// @param detail a short explanation for display, such as `member of nurses`
   /// @param suspended why the entry currently grants no access, although it may again later
   /// @param policy the name of the account or group policy that grants the access
   public record AccessEntry(
@@ -80,9 +82,11 @@ public final class AccessOperations {
     }
 
     /// Whether to warn an administrator about this entry, after they have revoked the permissions
-    /// of `accounts`. A suspended entry needs no warning. An active entry needs one if it still
-    /// gives one of those accounts access. It also needs one if it is a bucket policy or an ACL,
-    /// public or not, because one of those accounts may have set it and it stays in effect.
+    /// of `accounts`. That is the case if the entry isn't suspended, and either of these is true:
+    ///
+    /// - It still gives one of those accounts access.
+    /// - It is a bucket policy or an ACL. One of those accounts may have set it up, and it stays in
+    ///   effect although its creator has lost access.
     public boolean remainsAfter(List<String> accounts) {
       return suspended.isEmpty()
           && (accounts.contains(who)
@@ -101,15 +105,15 @@ public final class AccessOperations {
   ///
   /// @param place `BUCKET`, `BUCKET/PREFIX/` or `BUCKET/KEY`; absent for all buckets
   /// @param user selects only this account's access and links
-  /// @param onlyS3 selects only policies and ACLs, which remain when their creator loses
-  ///   permissions or is removed
+  /// @param onlyS3 selects only S3 bucket policies and ACLs. These stay in effect when their
+  ///   creator loses permissions or is removed
   public record ListAccess(Optional<String> place, Optional<String> user, boolean onlyS3) {}
 
   /// A request to revoke the access that one entry grants.
   ///
-  /// @param place the bucket, folder or file for which the entry was listed. One id stands for a
-  ///   grantee's ACLs on all files of a bucket, and only the ACLs within this place are revoked
-  /// @param id the entry's id in that report
+  /// @param place the bucket, folder or file for which the entry was listed. It is needed because a
+  ///   grantee's ACLs on all files of a bucket share one id. Only those within `place` are revoked
+  /// @param id the entry's [AccessEntry#id]
   public record EndAccess(String place, String id) {}
 
   /// The capabilities, such as creating buckets or granting public access, that are denied to
@@ -120,14 +124,15 @@ public final class AccessOperations {
   public record Withheld(Set<Capability> fromAll, Set<Capability> fromUser) {}
 
   /// Changes the capabilities that are withheld from an account, or from all accounts if `user` is
-  /// absent. A capability that is in both sets is withheld.
+  /// absent. Those in `withhold` are denied, and those in `allow` are no longer denied. If a
+  /// capability is in both sets, it is denied.
   public record Withhold(Optional<String> user, Set<Capability> withhold, Set<Capability> allow) {}
 
-  /// The result of revoking all credentials after a theft.
+  /// The result of [#END_CREDENTIALS], which is used when credentials may have been stolen.
   ///
   /// @param masterKeyNumber the number of the new master key
   /// @param rewrapped the number of keys that were re-encrypted with the new master key
-  /// @param ended the number of revoked records, by kind
+  /// @param ended the number of revoked credentials of each kind
   public record EndedCredentials(int masterKeyNumber, long rewrapped, Map<String, Long> ended) {}
 
   public static final Operation<ListAccess, AccessReport> LIST =

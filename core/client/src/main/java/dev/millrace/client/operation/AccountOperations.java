@@ -17,14 +17,19 @@ import java.util.Set;
 /// Operations for signing in and for managing accounts, groups and permissions. Calls fail with
 /// NO_SUCH_RECORD for an unknown account, group or credential, and with RECORD_EXISTS for a name
 /// that is taken. Operations that take a password can fail with TOO_MANY_REQUESTS.
+///
+/// The records are the request and response types. Each operation lists its name, its HTTP route,
+/// who may call it, those two types, and a description. `withPassword()` marks a call as
+/// confidential, because it carries a secret.
 public final class AccountOperations {
   /// An account.
   ///
   /// @param mayRunCommands whether it may run shell commands in jobs. Administrators always may
-  /// @param grants the account's own grants, excluding those of its groups
+  /// @param grants the account's own permissions on buckets and folders, without its groups'
+  /// @param secondFactor whether it has set up two-factor authentication
   /// @param external the account's identity in LDAP or at an OpenID provider, or absent for a local
   ///   account
-  /// @param policies the names of its own policies
+  /// @param policies the names of the S3 access policies that are attached directly to it
   public record User(
       String id,
       String name,
@@ -64,11 +69,11 @@ public final class AccountOperations {
           groups,
           createdMillis,
           signedInMillis,
-          Optional.empty(),
-          Optional.empty(),
-          false,
-          Optional.empty(),
-          List.of());
+          /* fullName= */ Optional.empty(),
+          /* email= */ Optional.empty(),
+          /* secondFactor= */ false,
+          /* external= */ Optional.empty(),
+          /* policies= */ List.of());
     }
 
     /// Whether the account's sessions, tokens, keys and links currently work.
@@ -80,13 +85,14 @@ public final class AccountOperations {
   /// The identity of an account's owner in an LDAP directory or at an OpenID provider.
   ///
   /// @param issuer the provider's URL, or `ldap`
+  /// @param subject the issuer's stable id for the person
   /// @param suspended whether the person has left, or has not signed in at the provider for too
   ///   long
   public record ExternalIdentity(String issuer, String subject, boolean suspended) {}
 
   public record Users(List<User> users) {}
 
-  /// A group, with the names of its policies.
+  /// A group, with the names of its member accounts and of its S3 access policies.
   public record Group(
       String name, List<String> members, List<Grant> grants, List<String> policies) {
     public Group(String name, List<String> members, List<Grant> grants) {
@@ -96,6 +102,7 @@ public final class AccountOperations {
 
   public record Groups(List<Group> groups) {}
 
+  /// Identifies an account or a group by its name.
   public record Named(String name) {}
 
   /// A session or a personal token, without its secret.
@@ -152,6 +159,7 @@ public final class AccountOperations {
   public record SetupCode(Optional<String> code) {}
 
   /// A request to create the first administrator, using the code from the one-time setup link.
+  /// `label` names the program that is signing in.
   public record FirstRun(String code, String name, String password, Optional<String> label) {}
 
   /// A request to sign in.
@@ -177,7 +185,8 @@ public final class AccountOperations {
   /// another account.
   public record OfUser(Optional<String> user) {}
 
-  /// A request for a token. `user` is as in [OfUser].
+  /// A request for a token. `user` is as in [OfUser], and `label` and `limit` are as in
+  /// [Credential]. `lifeMillis` is how long the token stays valid.
   public record CreateToken(
       Optional<String> user, String label, Optional<Long> lifeMillis, Optional<KeyLimit> limit) {
     public CreateToken(Optional<String> user, String label, Optional<Long> lifeMillis) {
@@ -216,6 +225,7 @@ public final class AccountOperations {
   ///   missing
   public record Rights(String name, BucketName bucket, String prefix, Set<Right> rights) {}
 
+  /// The membership of the account `user` in the group `name`.
   public record Membership(String name, String user) {}
 
   public static final Operation<None, Setup> SETUP =

@@ -12,9 +12,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Operations for analyses of patient-monitor data. A *recording* is the file or group of files
-/// that one analysis reads. A *template* describes how to read and analyse a recording, and is
-/// passed as JSON text.
+/// The API operations for analyses of patient-monitor data, with their request and response
+/// records. A *recording* is the file or group of files that one analysis reads. A *template*
+/// describes how to read and analyse a recording, and is passed as JSON text.
 public final class AnalysisOperations {
   /// One file of a recording. By default, the analysis sees it under the last part of its key.
   ///
@@ -45,7 +45,8 @@ public final class AnalysisOperations {
   ///
   /// @param path a key, or a folder path that is empty or ends with `/`
   /// @param template a template's JSON, or the name of a built-in template
-  /// @param answers values for the template's settings
+  /// @param answers overrides for the template's settings, keyed by a path such as `clock.format`.
+  ///   They answer the questions that Millrace asks when a file's format is ambiguous
   public record FindRecordings(
       BucketName bucket, String path, String template, Map<String, String> answers) {}
 
@@ -57,7 +58,8 @@ public final class AnalysisOperations {
 
   /// The recordings that a search found, ordered by name.
   ///
-  /// @param leftOut the paths of the files that belong to no recording, each with the reason
+  /// @param templates the JSON of each distinct template that the recordings need
+  /// @param leftOut maps the path of each file that belongs to no recording to the reason
   public record FoundRecordings(
       List<FoundRecording> recordings, List<String> templates, Map<String, String> leftOut) {}
 
@@ -99,14 +101,16 @@ public final class AnalysisOperations {
 
   /// Filters the analyses whose results the caller may read.
   ///
-  /// @param under a prefix of the result's `BUCKET/PATH`
-  /// @param input the `BUCKET/KEY` of an input file, or of a folder if it ends with `/`
-  /// @param after the previous page's `next`
+  /// @param under selects analyses whose result folder, written as `BUCKET/PATH`, has this prefix
+  /// @param input selects analyses that read this file, given as `BUCKET/KEY`, or a file in this
+  ///   folder if it ends with `/`
+  /// @param after the paging cursor: the `next` value of the previous [AnalysisPage]
   public record Selection(Optional<String> under, Optional<String> input, Optional<String> after) {}
 
   public record AnalysisPage(List<Analysis> analyses, Optional<String> next) {}
 
-  /// Identifies an analysis by its result folder. Requires permission to delete the result.
+  /// Identifies the analysis to delete by its result folder. The caller needs permission to delete
+  /// the result.
   public record OfResult(BucketName bucket, ObjectKey path) {}
 
   /// Who can use a template: everyone if it comes with Millrace or is shared, and otherwise only

@@ -69,20 +69,21 @@ public final class AttentionOperations {
 
   /// The items that are not marked as seen.
   ///
-  /// @param recordings the number of recordings found, including any that are not listed
+  /// @param recordings the number of recordings that need attention, including any that are not
+  ///   listed in `items`
   /// @param more whether there may be recordings that were not counted
   /// @param hasAnalyses whether anything in the caller's folders has been analysed, with any
   ///   outcome
   public record Items(List<Item> items, long recordings, boolean more, boolean hasAnalyses) {
-    /// The items of a caller who has no other analyses.
+    /// Creates the list of a caller whose only analyses are those counted in `recordings`.
     public Items(List<Item> items, long recordings, boolean more) {
       this(items, recordings, more, recordings > 0);
     }
   }
 
-  /// Marks items as seen. If the caller may write to a recording's folder or result, the recording
-  /// is marked for everyone. All other marks apply only to the caller. Fails with NO_SUCH_RECORD if
-  /// none of the ids is known.
+  /// A request to mark items as seen. If the caller may write to a recording's folder or result,
+  /// the recording is marked for everyone. All other marks apply only to the caller. The request
+  /// fails with NO_SUCH_RECORD if none of the ids is known.
   ///
   /// @param undo whether to remove the marks instead
   public record Marks(List<String> ids, boolean undo) {}
@@ -93,12 +94,14 @@ public final class AttentionOperations {
   /// Who marked a recording as seen for everyone, and when.
   public record Seen(String user, long timeMillis) {}
 
-  /// The analysis that a job produced.
+  /// The response of [#GET_FINDING]: where to find the analysis that a job produced, and whether it
+  /// still needs attention.
   ///
   /// @param path the result folder, or the recording's key if `ofRecording` is true
   /// @param ofRecording true if the caller may not read the result folder. The caller must then
   ///   request the result by the recording's key, through [ResultOperations]
-  /// @param item the id of its attention item, while that is on the caller's list
+  /// @param item the id of the analysis's attention item, while that is on the caller's list
+  /// @param seen present if someone has marked the recording as seen for everyone
   public record Finding(
       BucketName bucket,
       ObjectKey path,

@@ -16,13 +16,13 @@ public final class AuditOperations {
   /// One action in the audit log.
   ///
   /// @param action in lower case with hyphens, such as `sign-in` or `download`
-  /// @param subject the object of the action
+  /// @param subject what the action was performed on, such as a file or an account
   /// @param count how many identical actions occurred within about a second
   /// @param sources the files that a job or a copy read
   /// @param target where a job or a copy wrote
   /// @param job the job that was started, or that produced the file that was read
-  /// @param via set in the results of a search for a file, if this entry is about a different path.
-  ///   It says how that path relates to the file, for example as an earlier name or a copy
+  /// @param via why a search for a file ([ReadAudit#file]) returned this entry although it is about
+  ///   a different path. For example, that path may be an earlier name or a copy of the file
   public record AuditEntry(
       long timeMillis,
       String user,
@@ -43,10 +43,10 @@ public final class AuditOperations {
           action,
           subject,
           count,
-          List.of(),
-          Optional.empty(),
-          Optional.empty(),
-          Optional.empty());
+          /* sources= */ List.of(),
+          /* target= */ Optional.empty(),
+          /* job= */ Optional.empty(),
+          /* via= */ Optional.empty());
     }
   }
 
@@ -77,6 +77,8 @@ public final class AuditOperations {
   }
 
   /// Entries, newest first. A page can be empty although more follow.
+  ///
+  /// @param next the cursor for the next page, or empty if this is the last one
   public record AuditPage(List<AuditEntry> entries, Optional<String> next) {}
 
   public record PruneAudit(long beforeMillis) {}
@@ -95,7 +97,8 @@ public final class AuditOperations {
 
   /// The result of verifying the audit log's hash chain.
   ///
-  /// @param head the newest block as `NUMBER:HASH`, which should be recorded outside Millrace
+  /// @param head the chain's newest block, as `NUMBER:HASH`. Keep it outside Millrace, and pass it
+  ///   to a later verification to detect a rewritten log
   /// @param problems the first problems found, or empty if the chain is intact
   /// @param unproven what the verification could not establish
   public record Verification(

@@ -20,9 +20,9 @@ public final class BackupOperations {
   /// @param recoveryKey needed for a target that already has backups of this store
   /// @param disk a name for the disk that is now mounted at this path, if several disks take turns
   ///   there
-  /// @param keepFiles a target that already has backups records which files were erased. If this
-  ///   store still has any of those files, as it can after a restore, the target is refused unless
-  ///   `keepFiles` is true. New snapshots then include those files
+  /// @param keepFiles whether to add the target even if this store has files that the target lists
+  ///   as erased (permanently removed), as can happen after a restore. New snapshots then include
+  ///   those files. Otherwise such a target is refused
   public record AddTarget(
       String target,
       Map<String, String> variables,
@@ -33,6 +33,7 @@ public final class BackupOperations {
       this(target, variables, recoveryKey, Optional.empty(), Optional.empty());
     }
 
+    /// Leaves out the S3 credentials and the recovery key.
     @Override
     public String toString() {
       return "AddTarget[" + target + "]";
@@ -50,6 +51,7 @@ public final class BackupOperations {
 
   /// One of the disks in a target's rotation.
   ///
+  /// @param lastGoodMillis the time of its newest complete snapshot
   /// @param readBackMillis when all its data was last verified
   public record DiskStatus(
       String name, Optional<Long> lastGoodMillis, Optional<Long> readBackMillis) {}
@@ -99,7 +101,14 @@ public final class BackupOperations {
         Optional<Long> readBackMillis,
         List<DiskStatus> disks,
         List<String> unerasedDisks) {
-      this(target, lastGoodMillis, failure, readBackMillis, disks, unerasedDisks, false);
+      this(
+          target,
+          lastGoodMillis,
+          failure,
+          readBackMillis,
+          disks,
+          unerasedDisks,
+          /* onStoreDisk= */ false);
     }
 
     public TargetStatus(
@@ -124,7 +133,8 @@ public final class BackupOperations {
 
   /// When backups run, and which snapshots are kept.
   ///
-  /// @param keep a retention rule such as `7d,4w,12m`. A request that omits it leaves it unchanged
+  /// @param keep a retention rule. For example, `7d,4w,12m` keeps 7 daily, 4 weekly and 12 monthly
+  ///   snapshots. If a request omits it, the current rule stays
   public record BackupSchedule(BackupInterval interval, Optional<String> keep) {}
 
   public enum BackupAction {
@@ -133,7 +143,7 @@ public final class BackupOperations {
     PRUNE,
     /// Runs a backup, prunes old snapshots, and verifies a sample of the data.
     SCHEDULED,
-    /// Copies the files of a restored cluster from the target.
+    /// Copies the files' data back from the target after a cluster has been restored.
     FILL,
     /// Restores files from a snapshot into the store.
     GET
@@ -273,8 +283,11 @@ public final class BackupOperations {
   /// A summary of one snapshot.
   ///
   /// @param versions the number of versions of users' files, excluding delete markers
-  /// @param missingChunks the chunks that the store could not read, plus any parts that the target
-  ///   had lost when the last backup task ran on it
+  /// @param sizeBytes the total size of those versions
+  /// @param addedBytes how much data the backup wrote to the target
+  /// @param missingChunks how many pieces of file data the snapshot lacks. It is the larger of two
+  ///   counts: the chunks that the store couldn't read during the backup, and the parts that were
+  ///   absent from the target when the last backup task ran on it
   public record SnapshotSummary(
       String id,
       String target,
@@ -289,8 +302,11 @@ public final class BackupOperations {
   /// @param failures one for each snapshot that can't be read
   public record SnapshotList(List<SnapshotSummary> snapshots, List<String> failures) {}
 
-  /// A target's recovery key and S3 settings (`variables`), encrypted under a master key and
-  /// encoded in Base64.
+  /// A target's address, with its secrets in encrypted form.
+  ///
+  /// @param masterKeyNumber identifies the store's master key that encrypts `wrappedKey`
+  /// @param wrappedKey the target's recovery key, encrypted and encoded in Base64
+  /// @param variables the S3 settings, encrypted and encoded in Base64
   public record SealedTarget(
       String target, int masterKeyNumber, String wrappedKey, String variables) {}
 

@@ -41,9 +41,13 @@ public final class CohortOperations {
 
   /// The statistics for one person in one recording.
   ///
-  /// @param from a date and time, or a number of seconds if the recording has no absolute times
+  /// @param from the start of the person's data: a date and time, or a number of seconds if the
+  ///   recording has no absolute times
+  /// @param to the end of the person's data, in the same format as `from`
+  /// @param seconds the duration of the person's data
   /// @param coverage the fraction of the time that has values, from 0 to 1
-  /// @param priority 0 if nothing stands out. Higher values are listed first
+  /// @param priority how urgently the recording needs review, or 0 if nothing stands out. Higher
+  ///   values are listed first
   /// @param reasons why the recording needs review or could not be assessed, most important first
   /// @param assessment absent in responses from release 0.3.0
   public record PersonSummary(
@@ -76,9 +80,10 @@ public final class CohortOperations {
   ///   what was checked
   /// @param findings worst first. Mild findings alone don't require review
   /// @param obstacles problems with the data that could hide further findings
-  /// @param checked the vital signs that have limits and enough values
-  /// @param worstEpisode a description of the worst episode, if any vital sign has one
-  /// @param notChecked the channels that have values but were not assessed
+  /// @param checked the vital signs that have *limits* (a normal range) and enough values
+  /// @param worstEpisode a description of the worst period in which a vital sign was outside its
+  ///   limits, if there is one
+  /// @param notChecked the recorded signals that have values but were not assessed
   /// @param sparkline a small chart of the vital sign with the worst finding, or otherwise of the
   ///   first one with limits
   public record Assessment(
@@ -105,8 +110,8 @@ public final class CohortOperations {
           obstacles,
           checked,
           worstEpisode,
-          List.of(),
-          Optional.empty());
+          /* notChecked= */ List.of(),
+          /* sparkline= */ Optional.empty());
     }
 
     /// The severity of the worst finding, if it is severe enough to need review.
@@ -133,9 +138,9 @@ public final class CohortOperations {
   public record Sparkline(
       String sign, List<Integer> steps, List<Double> lows, List<Double> highs) {}
 
-  /// A finding in a recording.
+  /// Something abnormal that the analysis detected in a recording.
   ///
-  /// @param sign the name of a vital sign, `ECG` or `NEWS2`
+  /// @param sign the name of a vital sign, `ECG`, or `NEWS2` (the National Early Warning Score)
   /// @param text a description such as `SpO2 under 90 for 6 h 02 min; lowest 61 at 03:14`
   /// @param seconds its position on the charts' time axis, if it has one
   public record Finding(Severity severity, String sign, String text, Optional<Double> seconds) {}
@@ -148,8 +153,7 @@ public final class CohortOperations {
     SEVERE
   }
 
-  /// The statistics of one vital sign, of the `ECG`, or of `NEWS2` (the National Early Warning
-  /// Score).
+  /// The statistics of one vital sign, of the `ECG`, or of the `NEWS2` score.
   ///
   /// @param figures the values, keyed by their names in `cohort.csv`
   public record SignSummary(String name, String unit, Map<String, Double> figures) {}

@@ -22,17 +22,20 @@ public final class EraseOperations {
     /// The item may derive from the named files, but Millrace can't prove it.
     POSSIBLE;
 
+    /// Whether an erasure up to the group `limit` includes this group.
     public boolean within(Group limit) {
       return compareTo(limit) <= 0;
     }
   }
 
-  /// A request to erase files. Fails with NO_SUCH_KEY if nothing is found in the store, unless the
-  /// erasure must still be applied to backups. That is always the case if `upTo` is POSSIBLE.
+  /// A request to erase files.
+  ///
+  /// If nothing is found in the store, it fails with NO_SUCH_KEY, unless the erasure must still be
+  /// applied to backups. An erasure with `upTo` POSSIBLE always must, so it never fails that way.
   ///
   /// @param target the file or folder to erase
   /// @param upTo the last group to destroy. For example, MIXED destroys OWN and MIXED items
-  /// @param except files and folders that are neither destroyed nor traced further
+  /// @param except files and folders to keep. What was derived from them isn't searched for either
   /// @param storedUntilMillis the cutoff that a dry run returned. Anything stored at `target` after
   ///   this time is kept
   /// @param ticket the ticket from the previous [Answer], to keep waiting for an erasure that has
@@ -51,10 +54,12 @@ public final class EraseOperations {
 
   /// An item that is related to the files being erased.
   ///
-  /// @param kind `version`, `job`, `analysis`, `link`, `upload` or `cache`. An item that is kept
-  ///   can also be a `result` that exists only in backups, or an [#INPUT]
+  /// @param kind `version`, `job`, `analysis`, `link`, `upload` or `cache`. Two more kinds occur
+  ///   only among the items that are kept: `result`, for one that exists only in backups, and
+  ///   [#INPUT]
   /// @param name `BUCKET/KEY`, or the id of a job or a link
-  /// @param liveElsewhere whether it is the current version of a file outside the target
+  /// @param reason tells the user how the item is related to the named files
+  /// @param liveElsewhere whether it is the current version of a file outside the erased `target`
   public record Item(
       String kind,
       String name,
@@ -74,16 +79,21 @@ public final class EraseOperations {
         long sizeBytes,
         Group group,
         String reason) {
-      this(kind, name, version, sizeBytes, group, reason, false);
+      this(kind, name, version, sizeBytes, group, reason, /* liveElsewhere= */ false);
     }
   }
 
   /// Data that is left over after an erasure, because the erasure can't remove it.
   ///
-  /// @param kind `locked` (under an object lock), `excepted` (excluded by the request), `moved`
-  ///   (moved away from the erased name), `uncompared` (couldn't be read to compare its content),
-  ///   `untraced` (may come from the named files or from others), or the place where data remains:
-  ///   `cache`, `disks`, `workers`, `catalog`, `backup` or `audit`
+  /// Its `kind` is either the place where data remains (`cache`, `disks`, `workers`, `catalog`,
+  /// `backup` or `audit`), or one of these reasons:
+  ///
+  /// - `locked`: it is under an object lock.
+  /// - `excepted`: the request excluded it.
+  /// - `moved`: it was moved away from the erased name.
+  /// - `uncompared`: it couldn't be read to compare its content.
+  /// - `untraced`: it may come from the named files or from others.
+  ///
   /// @param what a description for the user
   /// @param untilMillis the time until which the data will remain. It is absent if no such time is
   ///   known, in which case `what` may say how to remove the data
@@ -91,8 +101,10 @@ public final class EraseOperations {
 
   /// What an erasure did, or would do in a dry run.
   ///
+  /// @param storedUntilMillis the cutoff to pass in the real request after a dry run
   /// @param items the items that are destroyed
-  /// @param apart the items that are kept because their group was not requested
+  /// @param apart the items that are kept: those whose group was not requested, and the inputs from
+  ///   which the named files were derived
   /// @param remains the leftover data that the erasure can't remove
   /// @param complete whether a final search found nothing that can still be read. Always false for
   ///   a dry run
@@ -116,8 +128,8 @@ public final class EraseOperations {
     }
   }
 
-  /// The response to [Erase], which contains the erasure once it has finished. Until then, resend
-  /// the request with the ticket.
+  /// The response to [Erase]. While the erasure is still running, `erasure` is empty. Resend the
+  /// request with the `ticket` to keep waiting for it.
   public record Answer(String ticket, Optional<Erasure> erasure) {}
 
   public static final Operation<Erase, Answer> ERASE =

@@ -67,17 +67,20 @@ public final class HistoryOperations {
   /// What has happened to one key since the requested time. The maps are keyed by the ids of the
   /// key's entries, which are its versions and delete markers.
   ///
+  /// `gaps` may also hold a gap that is only suspected. If the key's oldest entry was stored before
+  /// Millrace began to record gaps, an even older version may have been deleted without a trace.
+  /// Such a gap starts at time 0. Its map key is the oldest entry's id if a retention rule could
+  /// explain the deletion, and otherwise [HistoryGap#UNRECORDED].
+  ///
   /// @param formerNames the previous names of entries that were moved here, formatted like
   ///   [Departure#to]
   /// @param gaps the periods whose versions have been permanently deleted, each under the id of the
-  ///   entry that follows it. If the oldest entry was stored before Millrace began to record gaps,
-  ///   an older version may have been deleted without a trace. Such a suspected gap starts at time
-  ///   0. It is under the entry's id if a retention rule could explain it, and otherwise under
-  ///   [HistoryGap#UNRECORDED]
+  ///   entry that follows it
   /// @param renamedFrom the old name, if the file was moved here without its history and the source
   ///   version no longer exists
-  /// @param misdated whether the first entry after the requested time is dated in the future. Its
-  ///   real age is then unknown, so a restore can't tell which version was current at that time
+  /// @param misdated whether the first entry after the requested time has a timestamp in the
+  ///   future. The entry may then really have been stored before the requested time, so a restore
+  ///   can't tell which version was current
   public record Past(
       Map<String, String> formerNames,
       Optional<Departure> departure,
@@ -85,7 +88,7 @@ public final class HistoryOperations {
       Optional<String> renamedFrom,
       boolean misdated) {
     public static final Past NONE =
-        new Past(Map.of(), Optional.empty(), Map.of(), Optional.empty(), false);
+        new Past(Map.of(), Optional.empty(), Map.of(), Optional.empty(), /* misdated= */ false);
   }
 
   /// The response to `OfPast`. Keys to which nothing has happened are omitted.
@@ -100,6 +103,8 @@ public final class HistoryOperations {
 
   /// One predicted consequence of a change, such as a file becoming locked, for display in a
   /// [ChangePlan].
+  ///
+  /// @param name what the consequence concerns, such as the account that would gain access
   public record Foreseen(ChangePlan.Consequence consequence, String name) {}
 
   public record Forecast(List<Foreseen> entries) {}

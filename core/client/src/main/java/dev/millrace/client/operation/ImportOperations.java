@@ -14,8 +14,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// The operations that `millrace import s3`, which copies buckets from another S3 server (the
-/// source), needs in addition to ordinary puts.
+/// The API operations for `millrace import s3`, which copies buckets from another S3 server (the
+/// *source*). File contents are sent with ordinary puts. These operations copy the rest: delete
+/// markers, the order of versions, tags, object locks and bucket settings.
 public final class ImportOperations {
   /// A bucket that an import writes to.
   ///
@@ -26,17 +27,23 @@ public final class ImportOperations {
   public record Marker(BucketName bucket, ObjectKey key) {}
 
   /// The features that a bucket must support before versions can be imported into it.
+  ///
+  /// @param versions whether it needs versioning
+  /// @param locks whether it needs object lock
   public record ImportNeeds(BucketName bucket, boolean versions, boolean locks) {}
 
   /// Asks for the versions of a key.
   ///
-  /// @param after the last version of the page before
+  /// @param after the last version of the previous page, or empty for the first page
   public record HistoryRequest(BucketName bucket, ObjectKey key, Optional<VersionId> after) {}
 
   /// A version or delete marker in Millrace, with the fields that an import compares with the
   /// source.
   ///
+  /// @param sequence its position in the order of commits
+  /// @param nullVersion whether it was stored while versioning was off or suspended
   /// @param lost whether its bytes can't be read
+  /// @param origin where it was imported from, or empty if it wasn't imported
   public record HistoryEntry(
       VersionId id,
       long sequence,
@@ -113,6 +120,8 @@ public final class ImportOperations {
   public record SettingDifferences(
       List<SettingDifference> differences, boolean versions, boolean locks) {}
 
+  /// Only the command line of release 0.2 calls this operation and `MARK`. Later releases use
+  /// `BEGIN` and `ADD_MARKER` instead.
   public static final Operation<TargetBucket, TargetBucket> PREPARE =
       Operation.of(
           "prepare-import",

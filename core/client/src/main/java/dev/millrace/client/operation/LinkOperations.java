@@ -13,9 +13,16 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// Operations for creating and managing share links. Creating or changing a link requires the read
-/// and share permissions. Calls fail with NO_SUCH_RECORD for an unknown link, or one that belongs
-/// to another account.
+/// Declares the HTTP API operations for share links, with their request and response records. There
+/// are four kinds of link, which are all returned as a [Link]:
+///
+/// - A download link to one file or folder ([CreateLink]).
+/// - A *bundle*, which is a download link to several files and folders ([CreateBundleLink]).
+/// - An upload link, with which visitors add files to a folder ([CreateUploadLink]).
+/// - A *share*, which gives access to one other account and has no URL ([ShareWith]).
+///
+/// Creating or changing a download link requires the read and share permissions. Calls fail with
+/// NO_SUCH_RECORD for an unknown link, or one that belongs to another account.
 public final class LinkOperations {
   /// The default lifetime of a link, which is seven days.
   public static final long USUAL_LIFE_MILLIS = 7 * 86_400_000L;
@@ -35,14 +42,17 @@ public final class LinkOperations {
   ///
   /// @param id identifies the link in lists and in the audit log, but doesn't grant access
   /// @param url the secret URL that grants access. Only the link's creator receives it
+  /// @param user the name of the account that created the link
   /// @param path a key, or a folder path that is empty or ends with `/`
   /// @param version absent for the newest version, and for a folder
+  /// @param expiresMillis when the link expires; absent if it never does
+  /// @param limit the maximum number of downloads; absent if there is no limit
   /// @param deleted whether the link is suspended because its file or folder was deleted
   /// @param rights the permissions that the link grants
   /// @param recipient the only account that may use the link. Such a link has no URL
   /// @param uploads present for an upload link, which accepts files but offers none
   /// @param resultName the name under which a job's result is downloaded
-  /// @param items the files and folders of a multi-item link, which has no `path` of its own
+  /// @param items the files and folders of a bundle, which has no `path` of its own
   /// @param senders the most recent names that visitors of an upload link entered, which are
   ///   unverified
   /// @param itemIds an ID for each of `items`, in the same order. Passing one to [#REVOKE_LINK]
@@ -116,7 +126,7 @@ public final class LinkOperations {
           resultName,
           items,
           senders,
-          List.of());
+          /* itemIds= */ List.of());
     }
 
     /// A link to one file or folder, without senders.
@@ -158,8 +168,8 @@ public final class LinkOperations {
           recipient,
           uploads,
           resultName,
-          List.of(),
-          List.of());
+          /* items= */ List.of(),
+          /* senders= */ List.of());
     }
 
     /// A link for downloads, whose file exists.
@@ -191,11 +201,11 @@ public final class LinkOperations {
           limit,
           downloads,
           hasPassword,
-          false,
+          /* deleted= */ false,
           Set.of(Right.READ),
-          Optional.empty(),
-          Optional.empty(),
-          Optional.empty());
+          /* recipient= */ Optional.empty(),
+          /* uploads= */ Optional.empty(),
+          /* resultName= */ Optional.empty());
     }
 
     /// Returns the files and folders that the link gives access to.
@@ -211,14 +221,14 @@ public final class LinkOperations {
     }
   }
 
-  /// One file or folder of a multi-item link. `path` and `version` are as in [Link].
+  /// One file or folder of a bundle. `path` and `version` are as in [Link].
   public record Item(BucketName bucket, String path, Optional<VersionId> version) {}
 
   /// A request for one link to up to 2,000 files and folders. `lifeMillis`, `limit` and `password`
   /// are as in [CreateLink].
   ///
-  /// @param keepFolders whether items with the same name are told apart by their folders, whose
-  ///   names visitors then see. By default they are numbered
+  /// @param keepFolders how items with the same name are told apart. If true, visitors see the
+  ///   names of the items' folders. If false or absent, a number is added to the item names
   public record CreateBundleLink(
       List<Item> items,
       Optional<Long> lifeMillis,
@@ -248,8 +258,9 @@ public final class LinkOperations {
       Optional<Long> limit,
       Optional<String> password) {}
 
-  /// Changes the fields that are present, which are as in [CreateLink]. The lifetime counts from
-  /// now, and the limit includes past downloads.
+  /// A request to change a link. An absent field stays unchanged, and a present one has the same
+  /// meaning as in [CreateLink]. The lifetime counts from now, and the limit includes past
+  /// downloads.
   public record ChangeLink(
       String id, Optional<Long> lifeMillis, Optional<Long> limit, Optional<String> password) {}
 
@@ -261,6 +272,8 @@ public final class LinkOperations {
   /// `password` are as in [CreateLink].
   ///
   /// @param folder a folder path that is empty or ends with `/`
+  /// @param mostFiles the maximum number of files that visitors may upload in total
+  /// @param mostBytes the maximum total size of those files
   public record CreateUploadLink(
       BucketName bucket,
       String folder,
@@ -291,8 +304,12 @@ public final class LinkOperations {
   public record ListLinks(boolean all, Optional<String> after) {}
 
   /// A page of links, by account and then newest first.
+  ///
+  /// @param next the cursor for the next page; absent on the last page
   public record Links(List<Link> links, Optional<String> next) {}
 
+  // `withPassword()` marks an operation whose request can contain a password, and so must not cross
+  // a network unencrypted.
   public static final Operation<CreateLink, Link> CREATE_LINK =
       Operation.of(
               "create-link",

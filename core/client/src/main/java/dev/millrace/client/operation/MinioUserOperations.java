@@ -14,6 +14,10 @@ import java.util.Optional;
 /// service accounts from MinIO, and a few that support MinIO's `mc admin` commands. Each import
 /// operation is atomic, and replaces what an earlier import has stored. The requests use MinIO's
 /// names and policy syntax.
+///
+/// Each `Operation` declares an HTTP API call: its name, route, required permission, request and
+/// response types, and summary. `withPassword()` marks a call that carries a secret. Records that
+/// hold a secret key override `toString`, so that the key isn't printed.
 public final class MinioUserOperations {
   /// A group with the text of each of its policies, by name.
   public record MinioGroup(String name, Map<String, String> policies) {}
@@ -34,9 +38,9 @@ public final class MinioUserOperations {
   /// A MinIO service account, which is an additional access key for a user.
   ///
   /// @param parent the name of the MinIO user that owns the key
-  /// @param ofUser whether `parent` is one of the users in MinIO's export archive, which omits the
-  ///   root user. If not, `parent` must be the id of a Millrace administrator's access key, and the
-  ///   imported key belongs to that administrator
+  /// @param ofUser true if `parent` is one of the users in MinIO's export archive. It is false for
+  ///   MinIO's root user, which the archive omits. In that case, `parent` must be the id of a
+  ///   Millrace administrator's access key, and the imported key belongs to that administrator
   public record ServiceAccount(
       String accessKey,
       String secretKey,

@@ -12,6 +12,10 @@ import java.util.Optional;
 /// Operations that move files, or record that a client has renamed or copied them. With these
 /// records, share links and analysis results follow a file to its new name, and erasing a file also
 /// finds its copies.
+///
+/// There are two ways to move. `MOVE` takes a [Move], and the client repeats the call until it is
+/// done. Alternatively, `PLAN` previews a [Request], and `START` begins it. The server then
+/// finishes that move in the background, and `ADVANCE` continues it and reports its progress.
 public final class MoveOperations {
   /// A request to move one file or folder. Unlike [Request], it has no preview, and it never
   /// replaces a file.
@@ -19,7 +23,7 @@ public final class MoveOperations {
   /// @param path a key, or a folder prefix that ends with `/`
   /// @param toPath the complete new key or prefix
   /// @param merge whether a folder may be merged into an existing one
-  /// @param after [Moved#next] of the previous call
+  /// @param after where to continue: the [Moved#next] of the previous call, or empty at first
   public record Move(
       BucketName bucket,
       String path,
@@ -30,10 +34,10 @@ public final class MoveOperations {
 
   /// The result of one move call.
   ///
-  /// @param links how many active links followed the files
+  /// @param links how many active share links followed the files
   /// @param suspendedLinks how many links stopped working, because they would expose other files at
   ///   the new location or their creators may not share there
-  /// @param next absent after the last file
+  /// @param next the position at which the next call continues, or empty after the last file
   public record Moved(long files, long links, long suspendedLinks, Optional<String> next) {}
 
   /// The old and the new name of a file, or of a folder.
@@ -47,18 +51,21 @@ public final class MoveOperations {
     REPLACE
   }
 
-  /// Moves files and folders with all their versions, including deleted files. Requires permission
-  /// to read and destroy them, and to write at the destination.
+  /// A request to move files and folders with all their versions. Deleted files, whose earlier
+  /// versions still exist, move too. Requires permission to read and destroy (permanently delete)
+  /// the files, and to write at the destination.
   ///
-  /// @param renames at most 1,000, which must not overlap
+  /// @param renames the old and new names. There may be up to 1,000 pairs, which must not overlap
   /// @param merge whether a folder may be merged into one that has files
   /// @param onConflict absent to reject a move that has a conflict
-  /// @param leaveRights whether grants and policy statements stay with the old names
-  /// @param joinHistories whether two version histories may be merged. That happens if both the old
-  ///   and the new name have versions, and one of the two is a deleted file. If this is false, such
-  ///   a move is rejected
-  /// @param cutoff the moment of the move's preview (see [PreviewOperations.Cutoff]). A file is
-  ///   skipped and reported if it or its destination changed after that
+  /// @param leaveRights whether permissions (grants and bucket policy statements) stay with the old
+  ///   names, instead of following the files
+  /// @param joinHistories whether a deleted file's version history may be merged with another
+  ///   file's. For example, moving `a` onto a deleted `b` gives both files' versions one history.
+  ///   If this is false, such a move is rejected
+  /// @param cutoff the moment of the move's preview, as a sequence number (see
+  ///   [PreviewOperations.Cutoff]). A file is skipped and reported if it or its destination changed
+  ///   after that
   public record Request(
       List<Renamed> renames,
       boolean merge,
@@ -82,12 +89,16 @@ public final class MoveOperations {
         boolean merge,
         Optional<OnConflict> onConflict,
         boolean leaveRights) {
-      this(renames, merge, onConflict, leaveRights, false);
+      this(renames, merge, onConflict, leaveRights, /* joinHistories= */ false);
     }
 
     /// Returns a request to move to an unused name, taking links and permissions along.
     public static Request of(KeyScope from, KeyScope to) {
-      return new Request(List.of(new Renamed(from, to)), false, Optional.empty(), false);
+      return new Request(
+          List.of(new Renamed(from, to)),
+          /* merge= */ false,
+          /* onConflict= */ Optional.empty(),
+          /* leaveRights= */ false);
     }
   }
 
@@ -108,8 +119,9 @@ public final class MoveOperations {
 
   /// One consequence of a move.
   ///
-  /// @param subject such as `link`, `right`, `person`, `rule` or `result`
-  /// @param text a sentence for a person
+  /// @param subject the kind of thing that is affected, such as `link`, `right` (a permission),
+  ///   `person`, `rule` (a folder automation) or `result` (of an analysis)
+  /// @param text a sentence that explains the effect to the user
   public record Effect(String subject, Outcome outcome, String text) {
     /// The subject of links and shares.
     public static final String LINK = "link";
@@ -126,9 +138,9 @@ public final class MoveOperations {
 
   /// A preview of a move.
   ///
-  /// @param files the number of files, excluding deleted files and results that move along with
-  ///   them
-  /// @param sizeBytes the total size of their current versions
+  /// @param files the number of files to move. It counts neither deleted files nor the analysis
+  ///   results that automatically follow their inputs
+  /// @param sizeBytes the total size of the counted files' current versions
   /// @param merges whether a folder would be merged into one that has files
   /// @param conflicts the first 100 destination names that are already taken
   public record Plan(
@@ -152,8 +164,10 @@ public final class MoveOperations {
   ///
   /// @param files the number of files moved so far
   /// @param leftFiles the number of files that kept their old names
-  /// @param links as in [Moved], as is `suspendedLinks`
-  /// @param problem why the first unmoved file was left, unless it was skipped as requested
+  /// @param links how many active share links followed the files
+  /// @param suspendedLinks how many links stopped working (see [Moved])
+  /// @param problem why the first of the `leftFiles` wasn't moved. A file that was skipped as
+  ///   requested ([OnConflict#SKIP]) isn't a problem
   public record Progress(
       String id,
       boolean done,
@@ -164,7 +178,7 @@ public final class MoveOperations {
       long suspendedLinks,
       Optional<String> problem) {}
 
-  /// Reports that a version which the caller uploaded may be a copy of a version that it read
+  /// Reports that an uploaded version may be a copy of a version that the caller downloaded
   /// earlier. Requires permission to read all the candidates, and to write the copy.
   ///
   /// @param candidates up to 16 possible sources. The first one with the same content as the copy

@@ -39,7 +39,7 @@ import java.util.Set;
 import java.util.function.Function;
 
 /// Maps plain records to JSON and back, for the API, for `--json` and for the catalog. An empty
-/// `Optional` is left out. Enums are in lower case. Names and ids of the model are strings.
+/// `Optional` is left out. Enums are in lower case. Bucket names, keys and ids are strings.
 ///
 /// Loading this class takes a fifth of a second. The command line's file commands must start
 /// quickly, so they must not use it.
@@ -59,6 +59,8 @@ public final class RecordJson {
     parseWith(names, ObjectKey.class, ObjectKey::new);
     parseWith(names, VersionId.class, VersionId::parse);
     parseWith(names, JobId.class, JobId::parse);
+    // Don't treat a method such as `isEmpty()` as a field. Leave out null and empty `Optional`
+    // fields (`NON_ABSENT`), but keep all the entries of a map (`ALWAYS`).
     var builder =
         JsonMapper.builder()
             .addModules(new Jdk8Module(), names)

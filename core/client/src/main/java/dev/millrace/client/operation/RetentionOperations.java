@@ -11,9 +11,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Operations that report and control how long versions are kept.
+/// The API operations that report and control how long the versions of files are kept, with their
+/// request and response types.
+///
+/// A version can expire under its bucket's [KeepRule] or under an S3 lifecycle rule. An *old*
+/// version is one that has been replaced or deleted, so that it is no longer the current one.
 public final class RetentionOperations {
-  /// Identifies a version, or the current one. Requires permission to read it.
+  /// Identifies a version of a file, or its current version if `version` is absent. Requires
+  /// permission to read it.
   public record OfVersion(BucketName bucket, ObjectKey key, Optional<VersionId> version) {}
 
   /// How long a version is kept, and why.
@@ -57,8 +62,8 @@ public final class RetentionOperations {
   ///
   /// @param oldVersionsMillis how long a version is kept after it is replaced or deleted, or absent
   ///   for no such limit
-  /// @param byRequests whether each version is kept for `periodMillis` per download, and for at
-  ///   least one period
+  /// @param byRequests whether downloads (*requests*) determine how long each version is kept. It
+  ///   is then kept for `periodMillis` per download, and for at least one period
   /// @param lifecycle the limits that lifecycle rules add. The earliest expiry date applies
   public record KeepRule(
       BucketName bucket,
@@ -81,9 +86,9 @@ public final class RetentionOperations {
     /// Returns a phrase for each limit on how long versions are kept. The phrases of the lifecycle
     /// rules come first, and the keep rule's phrase follows in one of these forms:
     ///
-    /// - `Forever`, unchanged, if no lifecycle rule applies.
-    /// - `at most: 30 days` if the keep rule also sets a limit.
-    /// - `all others: Forever` if the keep rule sets no limit. This is omitted if a lifecycle rule
+    /// - `byKeepRule` itself, if no lifecycle rule applies.
+    /// - `at most: 30 days`, if both a lifecycle rule and the keep rule set a limit.
+    /// - `all others: Forever`, if only lifecycle rules set a limit. This is omitted if one of them
     ///   covers all versions.
     ///
     /// @param oldVersions true to describe old versions, and false to describe current ones
@@ -103,8 +108,8 @@ public final class RetentionOperations {
     }
   }
 
-  /// Changes the fields of a keep rule that are present. Requires delete permission on the whole
-  /// bucket.
+  /// A request to change a bucket's keep rule. Absent fields keep their values. Requires delete
+  /// permission on the whole bucket.
   ///
   /// @param oldVersionsMillis 0 to keep old versions forever
   /// @param dryRun whether to only report what would happen
@@ -129,17 +134,19 @@ public final class RetentionOperations {
       long laterVersions,
       boolean complete) {}
 
-  /// Identifies a noncurrent version, or a delete marker that is its key's only remaining entry.
-  /// Requires delete permission.
+  /// Identifies what to delete permanently: an old version, or a delete marker whose key has no
+  /// other versions or markers left. Requires delete permission.
   ///
   /// @param current the id that the caller expects the key's newest version or delete marker to
   ///   have. If it has another id, the call fails with INPUT_CHANGED
   public record OldVersion(
       BucketName bucket, ObjectKey key, VersionId version, VersionId current) {}
 
-  /// A request to exempt a version from its bucket's keep rule until a given time. If `version` is
-  /// absent, it applies to the current version. It requires the read and share permissions. Unless
-  /// the bucket's rule is `byRequests`, it also requires permission to set that rule.
+  /// A request to exempt a version from its bucket's keep rule until a given time, so that it lasts
+  /// as long as a share link to it. If `version` is absent, it applies to the current version.
+  ///
+  /// It requires the read and share permissions. If the keep rule's `byRequests` is false, it also
+  /// requires permission to change the rule.
   public record KeepVersion(
       BucketName bucket, ObjectKey key, Optional<VersionId> version, long untilMillis) {}
 

@@ -9,14 +9,18 @@ import dev.millrace.model.ObjectKey;
 import java.util.List;
 import java.util.Optional;
 
-/// Operations on rules, which run a program for each file in a folder. Only a rule's owner and
-/// administrators can manage it. Users who can read its folders can see that it exists.
+/// The API operations on rules, with their request and response records. A *rule* is an automation
+/// that runs a program for each file in a folder, including files that arrive later. Only its owner
+/// and administrators can manage it. Users who can read its folders can see that it exists.
 public final class RuleOperations {
   /// The definition of a rule. A rule either analyses medical recordings according to a template,
   /// or runs a job, so exactly one of `template` and `job` is present.
   ///
-  /// @param path a folder with a trailing `/`, or a pattern with wildcards
-  /// @param outputFolder a folder with a trailing `/`
+  /// @param path the input files in `bucket`: a folder with a trailing `/`, or a pattern with
+  ///   wildcards
+  /// @param include patterns that limit the input to matching files
+  /// @param exclude patterns for the files to skip
+  /// @param outputFolder a folder in `outputBucket`, with a trailing `/`
   /// @param template the JSON of an analysis template, or the name of a built-in one
   /// @param job the JSON of a request to `POST /jobs`. Only its program and options are used
   public record RuleDefinition(
@@ -55,7 +59,8 @@ public final class RuleOperations {
     }
   }
 
-  /// How much detail a notification about a finding includes.
+  /// How much detail a notification includes about a *finding*, which is something abnormal that
+  /// the analysis of a medical recording has detected.
   public enum FindingDetail {
     /// The message has a link, and nothing about the patient.
     LINK,
@@ -73,15 +78,17 @@ public final class RuleOperations {
   ///   send nothing
   public record RuleOptions(
       boolean eachVersion, long quietSeconds, boolean prune, Optional<FindingDetail> findings) {
-    public static final RuleOptions USUAL = new RuleOptions(false, 0, false);
+    /// The default options.
+    public static final RuleOptions USUAL =
+        new RuleOptions(/* eachVersion= */ false, /* quietSeconds= */ 0, /* prune= */ false);
 
     /// Creates options that send no notifications about findings.
     public RuleOptions(boolean eachVersion, long quietSeconds, boolean prune) {
       this(eachVersion, quietSeconds, prune, Optional.empty());
     }
 
-    /// Returns these options for a definition, or nothing if they are the default. Release 0.3
-    /// refuses a definition with options.
+    /// Returns the value for `RuleDefinition.options`, which is empty if these are the defaults.
+    /// Omitting them keeps the definition valid for release 0.3, which refuses any options.
     public Optional<RuleOptions> unlessUsual() {
       return Optional.of(this).filter(options -> !options.equals(USUAL));
     }
@@ -106,7 +113,8 @@ public final class RuleOperations {
 
   /// A rule's state and file counts.
   ///
-  /// @param input an `mr://` path, as is `output`
+  /// @param input the rule's input, as a Millrace path such as `mr://bucket/scans/`
+  /// @param output the rule's output folder, in the same form
   /// @param waiting the number of files that are waiting for a job, or for companion files that
   ///   must be processed together with them
   /// @param problem why the rule is BLOCKED, or another problem that the user should know about
@@ -193,7 +201,8 @@ public final class RuleOperations {
 
   /// Another user's rule, as shown to those who can read one of its folders.
   ///
-  /// @param input an `mr://` path, as is `output`
+  /// @param input the rule's input, as a Millrace path such as `mr://bucket/scans/`
+  /// @param output the rule's output folder, in the same form
   public record OtherRule(
       String name, String owner, String input, String output, RuleState state) {}
 
@@ -227,7 +236,8 @@ public final class RuleOperations {
 
   /// Selects rules.
   ///
-  /// @param folder `BUCKET/PREFIX/`, for the rules that read or write there
+  /// @param folder if present, selects only the rules that read or write in this folder, which is
+  ///   given as `BUCKET/PREFIX/`
   public record RuleFilter(Optional<String> folder) {}
 
   /// The rules that the caller manages, and other users' rules whose folders the caller can read.

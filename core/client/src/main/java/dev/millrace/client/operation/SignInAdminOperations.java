@@ -12,13 +12,16 @@ import java.util.Optional;
 
 /// Operations on the sign-in settings, and on the links between accounts and external identities in
 /// an LDAP directory or at an OpenID provider.
+///
+/// Each [Operation] below gives its name, its HTTP route, who may call it, its request and response
+/// types, and a summary. `withPassword()` marks an operation whose request may contain a secret.
 public final class SignInAdminOperations {
   /// One setting.
   ///
-  /// @param value empty for a secret
+  /// @param value the current value, or an empty string if the setting is a secret
   /// @param changed whether it differs from its default
   /// @param fromFile whether a node sets it from its `millrace.toml` at each start
-  /// @param choices empty unless the value is one of a few words
+  /// @param choices the allowed values, if there is a fixed list of them, and otherwise empty
   public record SignInSetting(
       String key,
       String value,
@@ -30,9 +33,11 @@ public final class SignInAdminOperations {
       String label,
       String meaning) {}
 
-  /// All sign-in settings.
+  /// All sign-in settings, and the outcome of the last check for users who have left the
+  /// organisation (see [#CHECK]).
   ///
-  /// @param problems the problems found by the last check for users who have left the organisation
+  /// @param checkedMillis the time of that check, if there has been one
+  /// @param problems the problems that it found
   public record SignInState(
       List<SignInSetting> settings, Optional<Long> checkedMillis, List<String> problems) {}
 
@@ -63,7 +68,7 @@ public final class SignInAdminOperations {
 
   public record SignInReport(boolean ok, List<SignInFinding> findings) {}
 
-  /// Links the account `name` to an external identity, which is given in one of two ways.
+  /// Links the account `name` to an external identity, given by either `ldapName` or `subject`.
   ///
   /// @param ldapName the person's name in the directory
   /// @param subject the OpenID provider's `sub` claim
@@ -114,6 +119,9 @@ public final class SignInAdminOperations {
           LinkAccount.class,
           User.class,
           "Links an account to an LDAP or OpenID identity and removes its local password");
+
+  /// A *suspended* account is a linked account that is blocked, for example because its owner has
+  /// left the organisation.
   public static final Operation<Named, User> UNLINK =
       Operation.of(
           "unlink-user",
@@ -122,6 +130,7 @@ public final class SignInAdminOperations {
           Named.class,
           User.class,
           "Converts an account to a local account. A suspended account becomes disabled");
+
   public static final Operation<MoveIssuer, Users> MOVE_ISSUER =
       Operation.of(
           "move-issuer",

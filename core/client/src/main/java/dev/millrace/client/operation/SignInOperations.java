@@ -14,8 +14,10 @@ import java.util.Optional;
 
 /// Declares the API operations for profiles, invitations, two-factor authentication, and signing in
 /// by OpenID Connect. In a cluster that is being upgraded from release 0.2, changes fail with
-/// UNSUPPORTED until the upgrade is finished. `withPassword()` marks an operation as confidential,
-/// because it carries a password or another secret.
+/// UNSUPPORTED until the upgrade is finished.
+///
+/// `withPassword()` marks an operation that carries a password or another secret, and is therefore
+/// refused over an insecure connection. `Issued` is a newly created session, with its token.
 ///
 /// Three ways of signing in take more than one call:
 ///
@@ -59,12 +61,15 @@ public final class SignInOperations {
   /// authenticator app. They are not shown again.
   public record SecondFactorConfirmed(List<String> recoveryCodes, Issued session) {}
 
+  /// A request to disable two-factor authentication.
+  ///
+  /// @param code a code from the authenticator app, or a recovery code
   public record RemoveSecondFactor(String password, String code) {}
 
   /// Starts an OpenID Connect sign-in that returns to `redirectUri`.
   ///
-  /// @param offline whether to ask the provider for a refresh token. If the provider refuses that
-  ///   scope, or the sign-in fails with UNSUPPORTED, start again without it
+  /// @param offline whether to ask the provider for a refresh token. If the provider refuses to
+  ///   give one, or the sign-in fails with UNSUPPORTED, start again without `offline`
   public record BeginOpenId(String redirectUri, Optional<Boolean> offline) {
     public BeginOpenId(String redirectUri) {
       this(redirectUri, Optional.empty());
@@ -78,11 +83,17 @@ public final class SignInOperations {
   ///   them
   public record OpenIdRedirect(String url, String seed) {}
 
+  /// Completes an OpenID Connect sign-in when the browser returns from the provider.
+  ///
+  /// @param code the authorization code, which the provider sends back together with `state`
+  /// @param seed the secret from [OpenIdRedirect]
+  /// @param label a name for the new session
   public record FinishOpenId(
       String code, String state, String redirectUri, String seed, Optional<String> label) {}
 
   /// A sign-in by the device flow of OpenID Connect. The user opens `url`, and confirms `userCode`
-  /// there. The program keeps `deviceCode` and `seed` secret, and polls with them.
+  /// there. The program keeps `deviceCode` and `seed` secret, and polls with them every
+  /// `intervalSeconds`. The sign-in expires after `lifeSeconds`.
   public record DeviceFlow(
       String url,
       String userCode,

@@ -7,15 +7,15 @@ import java.util.List;
 import java.util.Optional;
 
 /// Operations on the files in backup snapshots. Locations are written as `BUCKET/KEY`, or
-/// `BUCKET/PREFIX/` for a folder. To restore files, use [BackupOperations#START] with the action
-/// `GET`.
+/// `BUCKET/PREFIX/` for a folder. "The store" means the live files, as opposed to the snapshot's.
+/// To restore files, pass a [GetFiles] to [BackupOperations#START] with the action `GET`.
 public final class SnapshotFileOperations {
 
   /// What to do if the file in the store differs from the one in the snapshot.
   public enum OnDifference {
-    /// The store's file stays.
+    /// The store's file is kept, and the snapshot's file isn't restored.
     SKIP,
-    /// The store's file becomes an earlier version.
+    /// The snapshot's file is restored, and the store's file becomes an earlier version.
     REPLACE,
     /// The store's file is kept, and the snapshot's file is restored next to it under another name.
     RENAME
@@ -29,17 +29,21 @@ public final class SnapshotFileOperations {
 
   /// Selects files to restore from a snapshot into the running store.
   ///
-  /// @param snapshot absent for the newest
+  /// A restore is usually previewed with a dry run first. The real restore then passes the moment
+  /// of that preview as its `cutoff`, so that it doesn't replace files that have changed since.
+  ///
+  /// @param snapshot the snapshot's id, or empty for the newest
   /// @param from a file or folder in the snapshot
   /// @param names the files and folders within `from` to restore, or empty for all
   /// @param to the destination of `from` in the store
   /// @param versions whether to restore earlier versions too
   /// @param replace whether a file in an unversioned bucket may be permanently replaced
+  /// @param dryRun whether only to report what would happen. A first preview also checks the
+  ///   store's files that appear identical to the snapshot's for damage. A dry run with a `cutoff`
+  ///   only repeats a preview, so it skips that check
   /// @param choices absent to replace differing files and also restore moved ones
-  /// @param cutoff the moment of the restore's preview (see [PreviewOperations.Cutoff]). Files in
-  ///   the store that changed after it are kept and reported. The cutoff also affects a dry run.
-  ///   Without one, the dry run is a new preview, and checks for damage in the files that appear
-  ///   identical to the snapshot's. With one, it only repeats a preview, so it skips that check
+  /// @param cutoff the moment of the preview (see [PreviewOperations.Cutoff]). Files in the store
+  ///   that changed after it are kept and reported
   public record GetFiles(
       Optional<String> snapshot,
       String from,
@@ -76,7 +80,8 @@ public final class SnapshotFileOperations {
 
   /// A request for a page of a folder in a snapshot.
   ///
-  /// @param folder absent for the list of buckets
+  /// @param target identifies the backup target, which is the place that holds the snapshots
+  /// @param folder the folder to list, or empty to list the buckets
   /// @param after the last name of the previous page
   /// @param find search words, as in [FindOperations.Find]. If present, the page lists the matches
   ///   at any depth, named by their paths relative to the folder, and `after` must be
@@ -100,6 +105,7 @@ public final class SnapshotFileOperations {
 
   /// A page of a folder, in the order of the keys.
   ///
+  /// @param last whether this is the last page
   /// @param failures describes the parts of the listing that are missing because the snapshot is
   ///   damaged
   /// @param next where the next page begins, unless this is the last
@@ -109,7 +115,7 @@ public final class SnapshotFileOperations {
       boolean last,
       List<String> failures,
       Optional<String> next) {
-    /// A page that ends at its last entry.
+    /// Creates a page whose `next` is the name of its last entry.
     public SnapshotFolder(
         SnapshotSummary snapshot,
         List<SnapshotEntry> entries,

@@ -50,6 +50,8 @@ final class ApiClient implements NodeDispatcher {
     this(gateway.address(), gateway.socket(), gateway.tls(), Optional.of(gateway.token()));
   }
 
+  /// @param socket the Unix domain socket through which the node can be reached, if it runs on this
+  ///   machine
   ApiClient(URI node, Optional<Path> socket, TlsChoice tls, Optional<BearerToken> token) {
     this.connections = connections(node, socket, tls);
     this.address = Endpoint.of(node).toString();
@@ -76,6 +78,9 @@ final class ApiClient implements NodeDispatcher {
   }
 
   /// Starts a watchdog that aborts calls if the node stops responding.
+  ///
+  /// @param canFailOver whether another node could take the calls, which affects how long the
+  ///   watchdog waits
   ApiClient withStallWatchdog(BooleanSupplier canFailOver) {
     Thread.ofVirtual()
         .name("watch-" + address)
@@ -146,7 +151,7 @@ final class ApiClient implements NodeDispatcher {
         call.with("Content-Length", Integer.toString(length)), body, length, ApiClient::readJson);
   }
 
-  /// The target of a route directly below the root of the API.
+  /// Returns the request target (the URL's path) of a route directly below the root of the API.
   static Target path(String segment) {
     return Target.of(ApiNames.ROOT).segment(segment);
   }
@@ -164,7 +169,7 @@ final class ApiClient implements NodeDispatcher {
   }
 
   private <T> T call(Call call, byte[] body, int length, ResponseHandler<T> handler) {
-    try (Reply reply = send(call, call, body, length)) {
+    try (Reply reply = send(call, /* local= */ call, body, length)) {
       return handler.apply(reply.response());
     } catch (IOException e) {
       throw connectionFailure(e);
@@ -181,6 +186,7 @@ final class ApiClient implements NodeDispatcher {
   /// @param offerLocalFile whether to offer such a local file. If false, even a node on this
   ///   machine sends the content immediately
   Reply download(Call call, boolean offerLocalFile) {
+    // The request for a node on this machine. Its header says that the file will be named later.
     Call local =
         !offerLocalFile || call.method().equals("HEAD")
             ? call
@@ -249,6 +255,7 @@ final class ApiClient implements NodeDispatcher {
 
     private HttpReply response;
 
+    /// Sends a request, and reads the response's head. Discards the connection if either fails.
     private Reply(HttpConnection connection, Call call, byte[] body, int length)
         throws IOException {
       this.connection = connection;
@@ -369,6 +376,7 @@ final class ApiClient implements NodeDispatcher {
     }
   }
 
+  /// Converts an error response to the exception that the node threw.
   private MillraceException failure(HttpReply response) throws IOException {
     byte[] body = response.body().readNBytes(ERROR_BYTES);
     MillraceException failure;
@@ -384,7 +392,8 @@ final class ApiClient implements NodeDispatcher {
           e);
     }
 
-    // Every release responds this way to an unknown route. Other 404s have their own error codes.
+    // In every release, a 404 with INVALID_ARGUMENT means an unknown route. Other 404s, such as for
+    // a missing file, have their own error codes.
     return response.status() == HttpURLConnection.HTTP_NOT_FOUND
             && failure.code() == ErrorCode.INVALID_ARGUMENT
         ? new MillraceException(failure.code(), String.valueOf(failure.getMessage()), new NoRoute())

@@ -40,6 +40,8 @@ import org.jspecify.annotations.Nullable;
 /// takes the authority from the end of the presented chain. The gateway must then prove that this
 /// authority is genuine. It sends an HMAC of the authority's fingerprint, which only a holder of
 /// the token can compute. The client doesn't send the token before it has checked this proof.
+///
+/// In the error messages, a *home* is a Millrace data directory, such as `~/.millrace`.
 public final class AuthorityTrust implements TlsChoice {
   private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(10);
   private static final int MAX_PROOF_BYTES = 256;
@@ -55,6 +57,7 @@ public final class AuthorityTrust implements TlsChoice {
 
   private final Consumer<String> warnings;
 
+  /// The settings that `decide` chose at the first connection. Later connections reuse them.
   @GuardedBy("this")
   private @Nullable TlsChoice chosen;
 
@@ -85,6 +88,8 @@ public final class AuthorityTrust implements TlsChoice {
     return chosen.choose(host, port);
   }
 
+  /// Uses the saved authority if there is one, and otherwise fetches it from the gateway. Falls
+  /// back to plain HTTP only for [#keptIn], and only if the gateway responded without TLS.
   private TlsChoice decide(Endpoint gateway) throws IOException {
     if (file.isPresent() && Files.exists(file.get())) {
       return verifying(gateway, Pem.certificates(file.get()).getFirst());
@@ -113,7 +118,10 @@ public final class AuthorityTrust implements TlsChoice {
             ServerTrust.context(presented -> last.set(presented.chain().getLast())), SERVER_NAME);
     try (ConnectionPool connections =
             new ConnectionPool(
-                gateway.host(), gateway.port(), Optional.empty(), acceptAnyCertificate);
+                gateway.host(),
+                gateway.port(),
+                /* socket= */ Optional.empty(),
+                acceptAnyCertificate);
         HttpConnection connection = connections.connect();
         var _ = connection.startTimeout(RESPONSE_TIMEOUT)) {
       Call call = new Call("GET", ApiNames.AUTHORITY_PROOF, Map.of());
@@ -134,8 +142,9 @@ public final class AuthorityTrust implements TlsChoice {
     }
   }
 
-  /// Saves the authority's certificate in a file. Several commands may do so at once, and the
-  /// folder may be read-only.
+  /// Saves the authority's certificate in a file. Several commands may do so at once, so each
+  /// writes its own temporary file and renames it. The folder may be read-only, so a failure only
+  /// causes a warning, and not even that if another command has created the file.
   private void saveAuthority(Path path, X509Certificate authority) {
     Path temporaryFile =
         path.resolveSibling(path.getFileName() + "." + ProcessHandle.current().pid());
@@ -151,6 +160,7 @@ public final class AuthorityTrust implements TlsChoice {
     }
   }
 
+  /// Returns TLS settings that accept only a valid certificate issued by `authority`.
   private TlsChoice verifying(Endpoint gateway, X509Certificate authority) {
     Consumer<ServerTrust.PresentedChain> chainCheck =
         presented ->

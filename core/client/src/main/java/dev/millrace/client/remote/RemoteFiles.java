@@ -37,7 +37,11 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Implements `Files` by calling a node's HTTP API.
+/// Implements `Files` by calling a node's HTTP API. If the client knows several gateways (nodes
+/// that serve this API), a call that is safe to repeat may fail over from one to another.
+///
+/// The node may run an older release that lacks an operation. Several methods then fall back to the
+/// default implementation in `Files`.
 final class RemoteFiles implements Files {
   /// [#lost] stops adding versions to a request once they take this many bytes. The last version
   /// may exceed this size, but the request still stays below the node's limit of 64 KiB.
@@ -75,9 +79,9 @@ final class RemoteFiles implements Files {
     PutRequest withVersionId =
         !api.failsOver() || request.version().isPresent() ? request : request.as(newVersion());
     RemotePut put = new RemotePut(withVersionId, body);
-    // Only a put with a version id is safe to repeat. The id is missing if just one gateway was
-    // known when the put started. The client can learn of a second one while the put runs, so a
-    // retry must then be refused here.
+    // A put may be repeated at another gateway only if it has a version id and its body can be read
+    // again. No id is generated while just one gateway is known. The client may discover a second
+    // gateway during the put, so the id has to be checked here.
     BooleanSupplier repeatable = () -> withVersionId.version().isPresent() && put.rewind();
     try {
       return api.attempt(repeatable, put::run);
@@ -132,12 +136,14 @@ final class RemoteFiles implements Files {
 
   @Override
   public OpenObject open(ObjectRef ref, ByteRange range) {
-    return api.attempt(() -> true, node -> new RemoteObject(api, node, ref, range));
+    return api.attempt(
+        /* repeatable= */ () -> true, node -> new RemoteObject(api, node, ref, range));
   }
 
   @Override
   public OpenObject openPart(ObjectRef version, ByteRange range) {
-    return api.attempt(() -> true, node -> RemoteObject.part(api, node, version, range));
+    return api.attempt(
+        /* repeatable= */ () -> true, node -> RemoteObject.part(api, node, version, range));
   }
 
   @Override
@@ -164,6 +170,7 @@ final class RemoteFiles implements Files {
   public Page<VersionInfo> versions(
       BucketName bucket, ObjectKey key, Optional<VersionId> after, int limit) {
     Target target = object("versions", ObjectRef.current(bucket, key)).withOptional("after", after);
+    // The page is absent if the node doesn't support paging for this list.
     return PagedCall.page(api, target, limit, "versions", VersionJson::version)
         .orElseGet(() -> Files.super.versions(bucket, key, after, limit));
   }
@@ -237,6 +244,7 @@ final class RemoteFiles implements Files {
     return VersionJson.object(api.json(Call.of("POST", target)));
   }
 
+  /// Builds the request target for an object: `ROUTE/BUCKET?key=KEY`, and its version if specified.
   static Target object(String route, ObjectRef ref) {
     return ApiClient.path(route)
         .segment(ref.bucket().value())

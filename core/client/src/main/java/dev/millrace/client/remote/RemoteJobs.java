@@ -67,7 +67,8 @@ sealed class RemoteJobs implements Jobs permits ForwardedJobs {
       Target target =
           job(id).with("revision", Long.toString(revision)).with("wait", Long.toString(pollMillis));
       JobProgress progress = JobJson.progress(api.json(Call.of("GET", target)));
-      // Stop if the job has changed, or if this poll covered all the remaining time.
+      // A job's revision increases as its progress changes. Stop if it has, or if this poll covered
+      // all the remaining time.
       if (progress.revision() > revision || pollMillis == leftMillis) {
         return progress;
       }
@@ -82,6 +83,7 @@ sealed class RemoteJobs implements Jobs permits ForwardedJobs {
     CRC32C received = new CRC32C();
     Download download =
         new Download(api, new CheckedOutputStream(sink, received), (int) (256 * ByteUnits.KIB));
+    // The callback builds the request for the bytes from `position` on.
     download.run(position -> {
       Target rest = job(id).segment("output").with("offset", Long.toString(position));
       return Call.of(
@@ -102,6 +104,7 @@ sealed class RemoteJobs implements Jobs permits ForwardedJobs {
         .orElseGet(() -> Jobs.super.running(id, logs));
   }
 
+  /// Returns a page of the job's task attempts. Each task processes one *piece* of the input.
   @Override
   public JobHistory pieces(JobId id, int from) {
     Target target = job(id).segment("pieces").with("from", Integer.toString(from));
@@ -169,7 +172,7 @@ sealed class RemoteJobs implements Jobs permits ForwardedJobs {
 
   /// Makes a call that may be retried on another node if its response is lost.
   final JobProgress idempotent(Call call) {
-    return JobJson.progress(api.attempt(() -> true, node -> node.json(call)));
+    return JobJson.progress(api.attempt(/* repeatable= */ () -> true, node -> node.json(call)));
   }
 
   @Override
@@ -179,6 +182,7 @@ sealed class RemoteJobs implements Jobs permits ForwardedJobs {
             "workers", one -> new Resources(one.number("memoryBytes"), one.integer("milliCores")));
   }
 
+  /// Describes the *instructions*, which are the programs other than shell commands.
   @Override
   public List<InstructionInfo> instructions() {
     return api.json(Call.of("GET", ApiClient.path("instructions")))

@@ -22,9 +22,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// Downloads the target of a share link, without an account. The gateway hands out *plans*
-/// (`LinkPlan`), each of which lets the client read one section of the file directly from the
-/// storage nodes. Whatever can't be read that way is relayed by the gateway. Not thread-safe.
+/// Downloads the file or folder of a share link, without an account. Not thread-safe.
+///
+/// The link points to a *gateway*, the server that handles Millrace's HTTP requests. The gateway
+/// hands out *plans* (`LinkPlan`), each of which lets the client read one section of the file
+/// directly from the storage nodes. Whatever can't be read that way is *relayed*: the client
+/// downloads it from the gateway over HTTP.
 public final class RemoteLink implements AutoCloseable {
   private static final int BLOCK_BYTES = (int) (256 * ByteUnits.KIB);
 
@@ -44,13 +47,15 @@ public final class RemoteLink implements AutoCloseable {
   /// @param file the path of a file or folder within a shared folder
   public RemoteLink(
       URI server, TlsChoice tls, String path, Optional<String> file, Optional<String> password) {
-    this.api = new ApiClient(server, Optional.empty(), tls, Optional.empty());
+    this.api =
+        new ApiClient(server, /* socket= */ Optional.empty(), tls, /* token= */ Optional.empty());
     this.path = path;
     this.file = file;
     this.password = password;
   }
 
-  /// Builds a request for the link.
+  /// Builds a request for the link. A password is sent by Basic authentication, with an empty user
+  /// name.
   ///
   /// @param planFrom the position from which to request a plan, or empty to request the content
   private Call call(Optional<Long> planFrom) {
@@ -70,7 +75,7 @@ public final class RemoteLink implements AutoCloseable {
     return PlanJson.linkPlan(api.json(call(Optional.of(from))));
   }
 
-  /// Downloads the file from a position to its end.
+  /// Downloads the file from a position to its end. A folder is downloaded as a whole ZIP archive.
   ///
   /// Each round lets `reader` read the current plan's chunks from the storage nodes. If it stops
   /// before the plan's end, the gateway relays one chunk's worth of bytes to get past the problem.
@@ -86,13 +91,17 @@ public final class RemoteLink implements AutoCloseable {
       return new Sources(byNode, downloadArchive(out));
     }
     if (from == 0 && !first.chunks().isEmpty()) {
-      relay(first, 1, out); // Get the first byte from the gateway, so that it counts the download.
+      // Storage nodes don't count the link's downloads, but the gateway does. So get the first byte
+      // from the gateway.
+      relay(first, /* to= */ 1, out);
     }
     long directBytes = 0;
     LinkPlan plan = first;
     for (int withoutProgress = 0;
         !plan.chunks().isEmpty() && withoutProgress < PLANS_WITHOUT_PROGRESS; ) {
       long before = out.position;
+      // Read from the nodes if the plan covers the current position. The lambda lets the reader
+      // fetch the plan again, to renew its short-lived access tokens.
       if (before >= plan.offset() && before < plan.end()) {
         reader
             .read(plan, () -> plan(first, before), before, out)
@@ -109,7 +118,7 @@ public final class RemoteLink implements AutoCloseable {
       }
       plan = plan(first, out.position);
     }
-    // An empty file is requested too, so that the gateway counts the download.
+    // Relay whatever is left. An empty file is requested too, so that its download is counted.
     if (out.position < first.sizeBytes() || first.sizeBytes() == 0) {
       relay(first, first.sizeBytes(), out);
     }
@@ -132,6 +141,7 @@ public final class RemoteLink implements AutoCloseable {
   private void relay(LinkPlan plan, long to, Counted out) {
     long from = out.position;
     Call sameVersion = call(Optional.empty()).with("If-Match", '"' + plan.etag() + '"');
+    // `Download` calls the lambda for its first request, and again to resume after an interruption.
     // A request for the whole file needs no `Range` header.
     new Download(api, out, BLOCK_BYTES)
         .run(receivedBytes ->
@@ -146,7 +156,8 @@ public final class RemoteLink implements AutoCloseable {
     }
   }
 
-  /// Downloads the archive of a folder, which can't be resumed.
+  /// Downloads a folder's ZIP archive, and returns the position reached. An archive can't be
+  /// resumed, so the download fails if it is interrupted after the first byte.
   private long downloadArchive(Counted out) {
     new Download(api, out, BLOCK_BYTES)
         .run(receivedBytes -> {

@@ -18,9 +18,11 @@ import java.io.OutputStream;
 import java.util.Optional;
 
 /// One download of a file version over the HTTP API, which takes a single request unless the
-/// connection breaks. The response headers identify the version. If the node runs on this machine,
-/// it then waits for the client to send the path of a local file, so that it can write to that file
-/// directly instead of sending the content.
+/// connection breaks. The request goes to a *gateway*, which is a node that serves the API.
+///
+/// The response headers identify the version, and the content normally follows. A node on this
+/// machine may instead wait for the client to send the path of a local file, and then write the
+/// content to that file directly.
 final class RemoteObject implements OpenObject {
   private static final int BLOCK_BYTES = (int) (256 * ByteUnits.KIB);
 
@@ -39,7 +41,12 @@ final class RemoteObject implements OpenObject {
   RemoteObject(NodeDispatcher nodes, ApiClient api, ObjectRef ref, ByteRange range) {
     // Let the node write directly to the local file only if there is no other gateway, because such
     // a download can't fail over.
-    this(nodes, api, api.download(call(ref, range), !nodes.failsOver()), ref, range);
+    this(
+        nodes,
+        api,
+        api.download(call(ref, range), /* offerLocalFile= */ !nodes.failsOver()),
+        ref,
+        range);
   }
 
   /// Implements [dev.millrace.client.Files#openPart], which opens one range of a larger download.
@@ -79,7 +86,7 @@ final class RemoteObject implements OpenObject {
     if (call.method().equals("GET")) {
       call = call.with(ApiNames.PLAN_FROM_BYTES, Long.toString(Math.min(leastBytes, MAX_BYTES)));
     }
-    ApiClient.Reply reply = api.download(call, false);
+    ApiClient.Reply reply = api.download(call, /* offerLocalFile= */ false);
     if (!ApiNames.JSON.equals(reply.response().headers().get("content-type"))) {
       return new Plans.Opened.Relayed(new RemoteObject(nodes, api, reply, ref, range));
     }
@@ -167,6 +174,7 @@ final class RemoteObject implements OpenObject {
           sink.failedElsewhere(why);
           throw Download.unwritable(why);
         }
+        // `Read` belongs to uploads, so it is a protocol error here.
         case TransferLine.Read _ -> throw new IOException("it read from where it should write");
         case TransferLine.Failed failed -> throw failed.why();
       }

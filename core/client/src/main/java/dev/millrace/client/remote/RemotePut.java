@@ -26,14 +26,14 @@ import java.nio.ByteBuffer;
 import java.util.Base64;
 import java.util.Optional;
 
-/// Performs one upload, in one of three ways.
+/// Performs one upload to a node over HTTP, in one of three ways. The body is read in *blocks* of
+/// 256 KiB.
 ///
-/// - A body that fits in the first block is sent whole, with its length.
+/// - A body that is shorter than one block is sent whole, with its length.
 ///
 /// - A longer body is sent with chunked encoding, after the node responds with `100 Continue`. Its
-///   expected length goes in a separate header, so the node checks the length just as it does for
-///   an in-process caller. If reading the source fails, the connection is broken before the body
-///   ends.
+///   expected length, if known, goes in a separate header for the node to check. If reading the
+///   source fails, the connection is broken before the body ends, so that nothing is stored.
 ///
 /// - If the node is on the same machine, a large local file is *shared*: only its path is sent, and
 ///   the node reads the file itself.
@@ -77,6 +77,7 @@ final class RemotePut {
     return !firstBlockOverwritten;
   }
 
+  /// Makes one attempt at the upload, and returns the stored version.
   ObjectInfo run(ApiClient api) {
     if (!rewind()) {
       throw unreadable(
@@ -86,6 +87,8 @@ final class RemotePut {
         RemoteFiles.object("objects", ObjectRef.current(request.bucket(), request.key()));
     Call call = call(request, target).with("Content-Type", "application/octet-stream");
     Call callWithAttributes = withFileAttributes(call, request.file());
+    // Try to share a large local file. If that isn't possible, `shared` is empty, and the bytes are
+    // sent below.
     if (body instanceof FileBody file && request.expectedBytes().orElse(0L) >= SHARED_BYTES) {
       Optional<ApiClient.Reply> shared =
           SharedFile.at(file.path())
@@ -109,9 +112,9 @@ final class RemotePut {
   }
 
   /// Returns the file's attributes, including whether it is sparse (has holes), which the node
-  /// can't tell from the content. A hole reads as zeros, so a file that fits in the first block is
-  /// checked only if it contains a run of zeros. A longer file is always checked, because most of
-  /// it hasn't been read yet.
+  /// can't tell from the content. A hole reads as zeros, so if the whole file has been read and has
+  /// no run of zeros, there is no need to ask the file system. For a longer file, which hasn't been
+  /// read completely, the file system is always asked.
   private FileAttributes attributesWithSparseness() {
     FileAttributes file = request.file();
     if (!(body instanceof FileBody local) || file.equals(FileAttributes.NONE)) {
@@ -128,8 +131,11 @@ final class RemotePut {
         : call.with(ApiNames.FILE_ATTRIBUTES, ObjectHeaders.file(file));
   }
 
-  /// Follows the node's progress as it reads a shared file. The node stores the content only after
-  /// this client ends the request body, which confirms that the intended file was read.
+  /// Follows the node's progress as it reads a shared file. The node reports in lines: `Moved`
+  /// while it is reading, `Read` at the end of the file, and `Done` once it has stored it.
+  ///
+  /// After `Read`, the node waits for confirmation. `file` checks that the node read all of the
+  /// intended file, and throws if not. This client then confirms by ending the request body.
   private ObjectInfo follow(ApiClient api, FileBody file, ApiClient.Reply shared) {
     try (ApiClient.Reply reply = shared) {
       TransferLines lines = new TransferLines(reply.response().body());
@@ -148,6 +154,7 @@ final class RemotePut {
             lines.requireEnd();
             return done.version();
           }
+          // This line is valid only in a download.
           case TransferLine.Unwritable _ -> throw new IOException("it wrote where it should read");
           case TransferLine.Failed failed -> throw failed.why();
         }
@@ -174,6 +181,7 @@ final class RemotePut {
   /// Builds the method and headers of a put, without the file attributes.
   static Call call(PutRequest request, Target target) {
     Call call = Call.of("PUT", target);
+    // `requireFull` fails the upload rather than store fewer copies than the bucket requires.
     if (request.requireFull()) {
       call = call.with(ApiNames.REQUIRE_FULL, "true");
     }

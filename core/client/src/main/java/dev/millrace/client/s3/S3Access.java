@@ -16,11 +16,12 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /// Authenticates and authorizes requests to the S3 endpoint. An implementation is also called the
-/// *guard*. Its decisions use data that is at most a second old, and changes made through this
-/// gateway take effect immediately. Thread-safe.
+/// *guard*. Its decisions use cached data that is at most a second old. Changes made through the
+/// same gateway (the node that serves the endpoint) take effect immediately. Thread-safe.
 ///
 /// For each signed request, the endpoint looks up the access key with [#key] and verifies the
-/// signature. It then calls [#permit], and performs the action on the `Millrace` that it returns.
+/// signature. It then calls [#permit], which returns a `Millrace` (the store's client API) that is
+/// limited to the authorized action, and performs the action through it.
 public interface S3Access {
   /// An access key and the caller that it identifies. `toString` omits the secret.
   ///
@@ -37,9 +38,11 @@ public interface S3Access {
     }
   }
 
-  /// A request for a temporary key.
+  /// A request for a temporary key, as made through the AWS Security Token Service (STS) API.
   ///
-  /// @param policy narrows the account's permissions
+  /// @param name the client's label for the session (`RoleSessionName`)
+  /// @param life how long the key stays valid
+  /// @param policy a JSON policy that narrows the account's permissions
   record Session(String name, Duration life, Optional<String> policy) {}
 
   /// A new temporary key. `toString` omits the secrets.
@@ -55,9 +58,10 @@ public interface S3Access {
   ///
   /// @param key the object's key, the prefix of a listing, or otherwise empty
   /// @param version absent for the current version
-  /// @param context returns the values of a policy condition key, given its lower-case name
-  /// @param found the details of the version, if it has already been read. Otherwise, the guard
-  ///   looks the object up
+  /// @param context returns the request's values for a policy condition key, given the key's
+  ///   lower-case name, such as `aws:username`
+  /// @param found the details of the object version, if the endpoint has already read them.
+  ///   Otherwise, the guard looks the object up
   record Attempt(
       S3Action action,
       BucketName bucket,
@@ -75,9 +79,10 @@ public interface S3Access {
     }
   }
 
-  /// Finds an access key. The endpoint must verify a signature with the secret before it uses the
-  /// caller.
+  /// Finds an access key. The endpoint must verify the request's signature with the returned secret
+  /// before it trusts the returned caller.
   ///
+  /// @param address the client's network address, which is recorded in the caller
   /// @throws dev.millrace.base.MillraceException UNAUTHENTICATED when the key is unknown, or its
   ///   account is disabled
   Key key(String accessKey, String address);
@@ -110,8 +115,8 @@ public interface S3Access {
     return _ -> false;
   }
 
-  /// Whether the ACL headers of a caller are ignored in a bucket, as MinIO ignores them. The bucket
-  /// need not exist.
+  /// Whether the ACL headers in this caller's requests to a bucket are ignored, for compatibility
+  /// with MinIO. The bucket need not exist.
   default boolean ignoresAcls(Caller caller, BucketName bucket) {
     return false;
   }
@@ -121,13 +126,13 @@ public interface S3Access {
     return false;
   }
 
-  /// Whether deleting an object would leave nothing behind: no other version of it, and no key that
-  /// has its key as a folder prefix.
+  /// Whether deleting an object would leave nothing behind. For the key `a`, this means that the
+  /// bucket keeps no old versions, and that no other key starts with `a/`.
   default boolean isPlainObject(BucketName bucket, String key) {
     return false;
   }
 
-  /// Returns the `Millrace` instance that serves `mc admin` calls.
+  /// Returns the `Millrace` instance that serves requests from MinIO's `mc admin` tool.
   ///
   /// @throws MillraceException ACCESS_DENIED unless the caller has an unrestricted administrator
   ///   key

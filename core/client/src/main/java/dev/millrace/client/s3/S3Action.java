@@ -1,6 +1,6 @@
 package dev.millrace.client.s3;
 
-/// An S3 action, as named in bucket policies, and the user permission that allows it.
+/// An S3 action, as named in bucket policies, and the Millrace permission ([Need]) that allows it.
 public enum S3Action {
   LIST_ALL_MY_BUCKETS("ListAllMyBuckets", Need.ACCOUNT),
   CREATE_BUCKET("CreateBucket", Need.ACCOUNT),
@@ -40,7 +40,7 @@ public enum S3Action {
   PUT_OBJECT("PutObject", Need.WRITE),
   PUT_OBJECT_TAGGING("PutObjectTagging", Need.WRITE),
   /// Setting tags as part of an upload. Unlike `PUT_OBJECT_TAGGING`, this is allowed to anyone whom
-  /// the bucket's ACL lets write.
+  /// the bucket's ACL lets write. Policies use the same name for both actions.
   TAG_NEW_OBJECT("PutObjectTagging", Need.WRITE),
   PUT_OBJECT_VERSION_TAGGING("PutObjectVersionTagging", Need.WRITE),
   DELETE_OBJECT_TAGGING("DeleteObjectTagging", Need.WRITE),
@@ -64,6 +64,8 @@ public enum S3Action {
   /// The permission that a user needs for an action, unless a policy allows the action. A bucket's
   /// owners are the users with all four permissions (read, write, delete and share) on the whole
   /// bucket.
+  ///
+  /// Each constant's argument is true if its actions apply to an object, and false for a bucket.
   public enum Need {
     /// Being signed in. The action doesn't concern an existing bucket.
     ACCOUNT(false),
@@ -73,8 +75,9 @@ public enum S3Action {
     LIST(false),
     /// Write permission under the request's prefix.
     WRITE_PREFIX(false),
+    /// Ownership of the bucket.
     OWNER(false),
-    /// Ownership of the bucket, for an action on an object.
+    /// Also ownership of the bucket (not of the object), but for an action on an object.
     OBJECT_OWNER(true),
     READ(true),
     WRITE(true),

@@ -36,7 +36,8 @@ public final class VersionResponse {
   private static final int NOT_MODIFIED = 304;
   private static final int RANGE_NOT_SATISFIABLE = 416;
 
-  /// Opens the part of a version that `choice` picks, as [Files#openChosen] does.
+  /// Opens a version, as [Files#openChosen] does. It passes the version's size and other details to
+  /// `choice`, which returns the range to open.
   @FunctionalInterface
   public interface Opener {
     OpenObject open(Function<ObjectInfo, ByteRange> choice);
@@ -62,7 +63,8 @@ public final class VersionResponse {
     return this;
   }
 
-  /// Lets a browser show the bytes as this media type, still in a sandbox.
+  /// Lets a browser display the file as this media type instead of saving it. The
+  /// `Content-Security-Policy` header still keeps its scripts from running.
   public VersionResponse inline(String mediaType) {
     inlineType = Optional.of(mediaType);
     return this;
@@ -105,7 +107,7 @@ public final class VersionResponse {
                 .formatted(Text.printable(name(version)), version.etag()));
       } else if (conditions.notModified(version)) {
         Map<String, String> headers = cacheHeaders(version);
-        // Otherwise Jetty would send a length of 0, which section 8.6 forbids.
+        // Without this header, Jetty would send a length of 0, which RFC 9110 (8.6) forbids.
         headers.put("Content-Length", Long.toString(version.sizeBytes()));
         exchange.respond(new Response(NOT_MODIFIED, headers, new byte[0]));
       } else if (honoursRange(version) && !satisfiable(version)) {
@@ -122,7 +124,8 @@ public final class VersionResponse {
     return honoursRange(version) && satisfiable(version) ? range() : ByteRange.whole();
   }
 
-  /// Whether to honour the `Range` header, which is ignored for an empty version.
+  /// Whether to honour the `Range` header. It is ignored for an empty version, and if an `If-Range`
+  /// condition fails.
   private boolean honoursRange(ObjectInfo version) {
     return requestedRange.isPresent() && version.sizeBytes() > 0 && conditions.allowsRange(version);
   }
@@ -168,8 +171,9 @@ public final class VersionResponse {
     }
   }
 
-  /// Makes the browser revalidate its cached copy, because the key may have a new version or the
-  /// permission may have been revoked.
+  /// Returns the caching headers, plus those from [#withHeaders]. They make the browser revalidate
+  /// its cached copy, because the key may have a new version or the permission may have been
+  /// revoked.
   private Map<String, String> cacheHeaders(ObjectInfo version) {
     Map<String, String> headers = new HashMap<>();
     headers.put("ETag", '"' + version.etag() + '"');

@@ -19,7 +19,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/// The client side of a WebSocket, built on the JDK's HTTP client.
+/// The client side of a WebSocket that carries text messages, built on the JDK's HTTP client. It
+/// receives the JDK's callbacks, assembles each message from its parts, and passes it to a
+/// `TextSocket.Listener`. Each `request(1)` asks the JDK for the next part.
 public final class ClientSocket implements WebSocket.Listener, TextSocket {
   /// How to reach a server.
   ///
@@ -44,17 +46,21 @@ public final class ClientSocket implements WebSocket.Listener, TextSocket {
 
   /// Starts connecting. The future fails with a `MillraceException`: UNAUTHENTICATED if the token
   /// is rejected, CONFIGURATION for a wrong certificate or address, and otherwise UNAVAILABLE.
+  ///
+  /// @param limitChars the maximum length of an incoming message. After a longer one, the listener
+  ///   is told that the connection has closed, and nothing more is received
   public static CompletableFuture<TextSocket> open(
       Address address, String token, int limitChars, TextSocket.Listener listener) {
     Url url = Url.of(address.url());
-    // The JDK's client rejects non-standard host names, such as those with `_`, so it gets the IP
-    // address instead. Only a pinned fingerprint is accepted then, because a certificate issued for
-    // the address proves nothing about the name.
+    // The JDK's client rejects non-standard host names, such as those with `_`, so such a name is
+    // replaced with its IP address below. A certificate for that address proves nothing about the
+    // name, so in that case only the pinned fingerprint is trusted, and no certificate authority.
     boolean hasStandardHost = url.hasStandardHost();
     var externalClient =
         new ExternalHttpClient(
             address.proxy(),
-            Optional.of(ServerTrust.pinned(address.fingerprint(), hasStandardHost)));
+            Optional.of(
+                ServerTrust.pinned(address.fingerprint(), /* authorities= */ hasStandardHost)));
     String server = address.url().getAuthority() + externalClient.proxyDescription();
     try {
       url = hasStandardHost ? url : url.withResolvedAddress();
@@ -142,7 +148,7 @@ public final class ClientSocket implements WebSocket.Listener, TextSocket {
 
   @Override
   public CompletableFuture<?> send(String text) {
-    return Objects.requireNonNull(socket).sendText(text, true);
+    return Objects.requireNonNull(socket).sendText(text, /* last= */ true);
   }
 
   @Override

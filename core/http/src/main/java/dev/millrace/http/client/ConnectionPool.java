@@ -17,7 +17,9 @@ import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
-/// The connections to one node. Idle connections are kept for a while and reused. Thread-safe.
+/// The HTTP connections to one node. A caller borrows a connection with [#takeIdle] or `connect`,
+/// and returns it with [#giveBack] or [#discard]. Idle connections are kept for a while and reused.
+/// Thread-safe.
 public final class ConnectionPool implements AutoCloseable {
   /// The maximum number of idle connections. Many concurrent calls can be waiting for the same Raft
   /// log entry, and they all finish at once when it commits. If the pool couldn't keep all their
@@ -33,7 +35,8 @@ public final class ConnectionPool implements AutoCloseable {
   private static final long MAX_IDLE_NANOS = TimeUnit.SECONDS.toNanos(15);
 
   /// A request that must not be sent twice gets a connection that was used within this time, or a
-  /// new one. The node may have closed an older connection, and the request couldn't be retried.
+  /// new one. The node may have closed an older connection, and the request would then fail without
+  /// the option of a retry.
   private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /// No new connection is opened for this long after [#breakAll]. If a node's process is suspended,
@@ -50,6 +53,7 @@ public final class ConnectionPool implements AutoCloseable {
   /// Whether the next TLS handshake gets extra time for loading the TLS classes.
   private volatile boolean firstHandshake = true;
 
+  /// The idle connections, most recently used first.
   @GuardedBy("this")
   private final ArrayDeque<Idle> idle = new ArrayDeque<>();
 
@@ -67,7 +71,7 @@ public final class ConnectionPool implements AutoCloseable {
     this(host, port, socket, TlsChoice.PLAIN);
   }
 
-  /// Creates a pool of TLS connections.
+  /// Creates a pool of TLS connections. Its first handshake gets no extra time.
   ///
   /// @param tls verifies the node by its certificate rather than its host name. Sessions are
   ///   resumed as long as the same context is used
@@ -132,7 +136,7 @@ public final class ConnectionPool implements AutoCloseable {
     throw closedFailure();
   }
 
-  /// Whether the node may be reachable by its socket on this machine.
+  /// Whether the node's Unix-domain socket exists, so that the node may be on this machine.
   public boolean maybeLocal() {
     return socket.isPresent() && Files.exists(socket.get());
   }
@@ -140,7 +144,7 @@ public final class ConnectionPool implements AutoCloseable {
   private HttpConnection openConnection(Duration timeout) throws IOException {
     if (socket.isPresent() && maybeLocal()) {
       try {
-        return new HttpConnection(PlainTransport.connect(socket.get()), true);
+        return new HttpConnection(PlainTransport.connect(socket.get()), /* local= */ true);
       } catch (IOException e) {
         // The socket belongs to a killed node or to another user. Fall back to TCP, and report its
         // failure if that fails too.
@@ -148,14 +152,15 @@ public final class ConnectionPool implements AutoCloseable {
     }
     Optional<TlsChoice.Settings> settings = tls.choose(host, port);
     if (settings.isEmpty()) {
-      return new HttpConnection(PlainTransport.connect(host, port, timeout), false);
+      return new HttpConnection(PlainTransport.connect(host, port, timeout), /* local= */ false);
     }
     TlsTransport transport =
         TlsTransport.connect(settings.get(), host, port, timeout, firstHandshake);
     firstHandshake = false;
-    return new HttpConnection(transport, false);
+    return new HttpConnection(transport, /* local= */ false);
   }
 
+  /// Returns a connection for reuse, and closes the idle connections that are surplus or too old.
   public synchronized void giveBack(HttpConnection connection) {
     borrowed.remove(connection);
     if (closed) {

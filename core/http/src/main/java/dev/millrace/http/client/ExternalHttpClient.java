@@ -36,8 +36,9 @@ public final class ExternalHttpClient {
   /// The body of an error response is truncated to this size.
   private static final int MAX_ERROR_BODY_BYTES = 64 << 10;
 
-  /// A host name verifier for names that contain `_`, which the JDK never matches with a
-  /// certificate. The JDK still verifies the chain.
+  /// Accepts a certificate that lists exactly the requested host name. It is used for nonstandard
+  /// names, such as those containing `_`, which the JDK's own check always rejects. The JDK still
+  /// verifies the certificate chain.
   private static final HostnameVerifier SAME_NAME = ExternalHttpClient::certificateListsHost;
 
   /// The type of a DNS name among the alternative names of a certificate (RFC 5280).
@@ -49,8 +50,8 @@ public final class ExternalHttpClient {
   /// A server's response.
   ///
   /// @param headers with names in lower case; each character of a value is one byte
-  /// @param body must be closed if the request succeeded. The body of an error response is already
-  ///   in memory
+  /// @param body must be closed if the status is 2xx. The body of any other response is already in
+  ///   memory
   public record Reply(int status, Map<String, String> headers, InputStream body) {
     public boolean success() {
       return status / 100 == 2;
@@ -133,6 +134,7 @@ public final class ExternalHttpClient {
 
   private static boolean certificateListsHost(String host, SSLSession session) {
     try {
+      // Each alternative name is a list of two items: its type and its value.
       var names = ((X509Certificate) session.getPeerCertificates()[0]).getSubjectAlternativeNames();
       return names != null
           && names.stream()
@@ -149,6 +151,7 @@ public final class ExternalHttpClient {
     connection
         .getHeaderFields()
         .forEach((name, values) -> {
+          // The entry with a null name is the status line.
           if (name != null) {
             headers.put(name.toLowerCase(Locale.ROOT), String.join(",", values));
           }
@@ -156,6 +159,7 @@ public final class ExternalHttpClient {
     if (status / 100 == 2) {
       return new Reply(status, headers, connection.getInputStream());
     }
+    // The JDK provides the error stream only for a status of 400 or above.
     boolean redirect = status / 100 == 3;
     try (InputStream error = redirect ? connection.getInputStream() : connection.getErrorStream()) {
       byte[] body = error == null ? new byte[0] : error.readNBytes(MAX_ERROR_BODY_BYTES);
@@ -163,7 +167,8 @@ public final class ExternalHttpClient {
     }
   }
 
-  /// A client of the JDK with the same proxy and trust, for a WebSocket. The caller shuts it down.
+  /// Creates a JDK `HttpClient` for a WebSocket, with the same proxy and trusted certificates. The
+  /// caller must shut it down.
   HttpClient forWebSocket() {
     HttpClient.Builder builder =
         HttpClient.newBuilder()

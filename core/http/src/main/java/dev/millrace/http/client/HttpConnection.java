@@ -20,8 +20,11 @@ import java.util.function.Supplier;
 /// receive. Any thread may call [#close].
 public final class HttpConnection implements AutoCloseable {
   private static final int INPUT_BYTES = (int) (16 * ByteUnits.KIB);
+
+  // The limits on the length of a line, and on the number of header fields in a response.
   private static final int LINE_BYTES = (int) (8 * ByteUnits.KIB);
   private static final int HEADER_FIELDS = 200;
+
   private static final byte[] CHUNK_END = {'\r', '\n'};
   private static final byte[] LAST_CHUNK = {'0', '\r', '\n', '\r', '\n'};
 
@@ -31,7 +34,10 @@ public final class HttpConnection implements AutoCloseable {
 
   private final Transport transport;
   private final boolean local;
+
+  /// Bytes that have been received. Those from `inputStart` to `inputEnd` haven't been consumed.
   private final byte[] input = new byte[INPUT_BYTES];
+
   private int inputStart;
   private int inputEnd;
   private boolean hasReceivedBytes;
@@ -41,8 +47,9 @@ public final class HttpConnection implements AutoCloseable {
 
   private boolean upgraded;
 
-  /// When the current call last sent or received bytes of a large or chunked body, or 0 if it
-  /// hasn't yet. A chunk counts even if it only reports the node's progress with a file.
+  /// When the current request last sent or received bytes of a large or chunked body, or 0 if it
+  /// hasn't yet. `StallWatchdog` uses it to tell a slow transfer from a node that has hung. A chunk
+  /// counts even if it has no file data, and only reports the node's progress.
   private volatile long lastTransferNanos;
 
   /// @param local whether the transport is a Unix-domain socket
@@ -56,7 +63,8 @@ public final class HttpConnection implements AutoCloseable {
     return ConnectionTimeout.start(atMost, transport::close);
   }
 
-  /// Closes the connection as soon as `left`, which supplies the remaining time, reports none.
+  /// Closes the connection when time runs out. `left` supplies the remaining time, and is asked
+  /// again whenever that time has passed, so the timeout can be extended.
   public ConnectionTimeout startTimeout(Supplier<Duration> left) {
     return ConnectionTimeout.start(left, transport::close);
   }
@@ -113,7 +121,7 @@ public final class HttpConnection implements AutoCloseable {
   }
 
   /// Resets the input buffer after `count` bytes have been read into it. All earlier bytes must
-  /// have been consumed.
+  /// have been consumed. A negative count means that the node has closed the connection.
   private void filled(int count) {
     ended = count < 0;
     inputStart = 0;
@@ -132,6 +140,7 @@ public final class HttpConnection implements AutoCloseable {
     // is up to date (a `ReadScope`). The other node's response may reflect newer writes, so the
     // next query must check again.
     ReadScope.expire();
+    // The status line looks like `HTTP/1.1 200 OK`, with the code at indexes 9 to 11.
     String status = readLine();
     if (!status.startsWith("HTTP/1.1 ") || status.length() < 12) {
       throw new IOException("it does not speak HTTP/1.1");
@@ -162,6 +171,7 @@ public final class HttpConnection implements AutoCloseable {
     send(new Call("GET", target, offer), commonHeaders, new byte[0], 0);
     HttpReply response = receive("GET");
     upgraded = response.status() == 101;
+    // Discard the body of a refusal, so that the connection can be reused.
     var _ = response.body().readNBytes(INPUT_BYTES);
     if (!response.keepsConnection()) {
       throw new EOFException("the node closed the connection");
@@ -233,7 +243,7 @@ public final class HttpConnection implements AutoCloseable {
     lastTransferNanos = Clock.system().nanoTime();
   }
 
-  /// Whether the current call has a large or chunked body.
+  /// Whether the current request or its response has a large or chunked body.
   boolean hasLargeTransfer() {
     return lastTransferNanos != 0;
   }

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// The head of a response, with its still unread body.
+/// An HTTP response from a Millrace node: its status and headers, and a stream for its unread body.
 ///
 /// @param headers with names in lower case
 public record HttpReply(int status, Map<String, String> headers, ReplyBody body) {
@@ -23,7 +23,9 @@ public record HttpReply(int status, Map<String, String> headers, ReplyBody body)
   /// A response body (RFC 9112 section 6.3). It either ends normally or fails with
   /// [TruncatedReply], so a partial body is never mistaken for a complete one.
   public static final class ReplyBody extends BlockInput {
+    /// Stands for the length of a body that uses chunked transfer encoding.
     private static final int CHUNKED = -1;
+
     private static final int HEX = 16;
     private static final int MAX_TRAILER_FIELDS = 64;
 
@@ -33,7 +35,9 @@ public record HttpReply(int status, Map<String, String> headers, ReplyBody body)
     /// The number of unread bytes in the current chunk, or in the whole body if it isn't chunked.
     private long remaining;
 
+    /// Whether a chunk has been started, so that a line break precedes the next chunk's header.
     private boolean afterChunk;
+
     private boolean ended;
 
     private ReplyBody(HttpConnection connection, long length) {
@@ -72,9 +76,9 @@ public record HttpReply(int status, Map<String, String> headers, ReplyBody body)
       return count;
     }
 
-    /// Reads the next chunk's header, together with the line break that ends the previous chunk.
-    /// The node may delay that line break until the next chunk, and the previous chunk's data must
-    /// not wait for it.
+    /// Reads the line break that ends the previous chunk, and then the next chunk's header. The
+    /// line break isn't read with the previous chunk's data, because the node may not send it until
+    /// it has the next chunk, and the caller would have to wait for data that has already arrived.
     private void nextChunk() throws IOException {
       if (afterChunk && !line().isEmpty()) {
         throw new TruncatedReply("line end expected after a chunk", null);
@@ -82,6 +86,7 @@ public record HttpReply(int status, Map<String, String> headers, ReplyBody body)
       afterChunk = true;
       String size = line();
       connection.recordTransfer();
+      // The header is the size in hexadecimal, optionally followed by `;` and ignored extensions.
       int semicolon = size.indexOf(';');
       try {
         remaining =
@@ -89,6 +94,7 @@ public record HttpReply(int status, Map<String, String> headers, ReplyBody body)
       } catch (NumberFormatException e) {
         throw new TruncatedReply("chunk size expected", e);
       }
+      // A size of 0 ends the body. Skip any trailer fields, up to the final empty line.
       if (remaining == 0) {
         for (int i = 0; !line().isEmpty(); i++) {
           if (i >= MAX_TRAILER_FIELDS) {

@@ -51,6 +51,7 @@ public final class ServerTrust extends X509ExtendedTrustManager {
   /// @param verifier rejects a certificate by throwing a [MillraceException], which becomes a cause
   ///   of the handshake failure
   public static SSLContext context(Consumer<PresentedChain> verifier) {
+    // Compute the JDK's elliptic curve table in the background, to speed up the first handshake.
     CurveWarmUp.start();
     return context(new ServerTrust(verifier));
   }
@@ -58,7 +59,8 @@ public final class ServerTrust extends X509ExtendedTrustManager {
   /// Returns a context that accepts a certificate if it has the pinned fingerprint, or if a
   /// standard authority has issued it for the server's name.
   ///
-  /// @param authorities false to accept only the fingerprint
+  /// @param authorities whether the [#standard] authorities are trusted. If false, only the pinned
+  ///   fingerprint is accepted
   public static SSLContext pinned(Optional<Fingerprint> pinned, boolean authorities) {
     return context(presented -> {
       if (!pinned.equals(Optional.of(presented.fingerprint()))
@@ -94,6 +96,7 @@ public final class ServerTrust extends X509ExtendedTrustManager {
     return Standard.CONTEXT;
   }
 
+  /// A holder class, so that the authorities are read only when they are first needed.
   private static final class Standard {
     static final X509ExtendedTrustManager TRUST = read();
     static final SSLContext CONTEXT = context(TRUST);
@@ -149,7 +152,7 @@ public final class ServerTrust extends X509ExtendedTrustManager {
     return (X509ExtendedTrustManager) factory.getTrustManagers()[0];
   }
 
-  /// A handshake that is under way, on a socket or in an engine.
+  /// A TLS handshake that is under way, on an `SSLSocket` or in an `SSLEngine`.
   @FunctionalInterface
   public interface Handshake {
     /// Lets `trust` check the server's certificate and its name.
@@ -178,9 +181,10 @@ public final class ServerTrust extends X509ExtendedTrustManager {
       }
     }
 
-    /// Returns the reason why the chain isn't valid under `authority`, or empty if it is valid or
-    /// is the authority's own certificate. A certificate that isn't valid yet is accepted, because
-    /// that only means that one of the clocks is wrong.
+    /// Validates the chain with `authority` as the only trusted root, and returns the reason if
+    /// that fails. Returns empty if the chain is valid, or if the server presents the authority's
+    /// own certificate. A certificate that isn't valid yet is accepted, because that only means
+    /// that one of the clocks is wrong.
     public Optional<String> problemUnder(X509Certificate authority, Clock clock) {
       List<X509Certificate> below =
           chain.stream().takeWhile(certificate -> !certificate.equals(authority)).toList();
@@ -228,6 +232,7 @@ public final class ServerTrust extends X509ExtendedTrustManager {
         });
   }
 
+  /// Turns on host name verification, which the JDK's trust manager otherwise skips.
   private static SSLParameters checkingName(SSLParameters parameters) {
     parameters.setEndpointIdentificationAlgorithm("HTTPS");
     return parameters;

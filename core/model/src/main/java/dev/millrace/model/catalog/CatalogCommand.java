@@ -41,9 +41,10 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 
-/// A change to the catalog, which is executed atomically. The command carries all ids and random
-/// values that it needs, and the leader adds the time. See decision 3. A *general record* is a
-/// key-value entry ([StoredRecord]), and *garbage* is chunks that are waiting to be freed.
+/// An atomic change to the catalog (the metadata database). Every master executes it from the Raft
+/// log and must get the same result, so it carries all ids and random values that it needs, and the
+/// leader adds the time (see decision 3). *Garbage* is chunks that are waiting to be freed, and a
+/// *format* is a numbered version of the stored data's layout.
 ///
 /// @param <R> the type of its result
 @SuppressWarnings("InlineMeSuggester") // the deprecated constructors stay for good
@@ -108,10 +109,10 @@ public sealed interface CatalogCommand<R>
     }
   }
 
-  /// Changes several general records atomically. Fails with PRECONDITION_FAILED if a record doesn't
-  /// have the expected revision, and with TOO_LARGE if the limits in [RecordChange] are exceeded.
-  /// Conditions are checked against the state before the command. If a record is changed twice, the
-  /// later change wins.
+  /// Changes several key-value records ([StoredRecord]) atomically. Fails with PRECONDITION_FAILED
+  /// if a record doesn't have the expected revision, and with TOO_LARGE if the limits in
+  /// [RecordChange] are exceeded. Conditions are checked against the state before the command. If a
+  /// record is changed twice, the later change wins.
   record ChangeRecords(List<RecordChange> changes) implements CatalogCommand<Done> {
     public ChangeRecords {
       changes = RecordChange.ofCommand(changes);
@@ -243,7 +244,7 @@ public sealed interface CatalogCommand<R>
   /// [#CONDEMNED_DAYS], and condemning a chunk again renews it. Returns the chunks that are now
   /// condemned, skipping any that a version or job references or that are listed as garbage.
   record CondemnChunks(List<ChunkId> chunks) implements CatalogCommand<Set<ChunkId>> {
-    /// How long the mark is kept. A writer that began before the mark is rejected even later.
+    /// How long the mark is kept. After that, a writer that began before it is rejected as too old.
     public static final int CONDEMNED_DAYS = 30;
 
     public CondemnChunks {
@@ -252,8 +253,8 @@ public sealed interface CatalogCommand<R>
     }
   }
 
-  /// Replaces wrapped keys after a rotation of the master key. A row whose key is no longer
-  /// `expected` is skipped. At most 1,000 rows. Returns how many were replaced.
+  /// Replaces the wrapped (encrypted) data keys of up to 1,000 versions after a rotation of the
+  /// master key. Skips a version whose key is no longer `expected`. Returns how many were replaced.
   record RewrapKeys(List<Rewrap> rows) implements CatalogCommand<Integer> {
     public RewrapKeys {
       rows = List.copyOf(rows);
@@ -267,7 +268,7 @@ public sealed interface CatalogCommand<R>
   /// Unreferenced chunks become garbage. A version is skipped if it no longer exists or uses none
   /// of the chunks. At most 1,000 versions and chunks. Fails with CHUNK_GONE.
   ///
-  /// @param replacements one extent for each of `chunks`, of the same length
+  /// @param replacements the new chunk for each of `chunks`, in order and of the same length
   record ReplaceChunks(List<ObjectRef> versions, List<ChunkId> chunks, Manifest replacements)
       implements CatalogCommand<Done> {
     public ReplaceChunks {
@@ -304,7 +305,8 @@ public sealed interface CatalogCommand<R>
   /// Accepts a job, and holds references to the chunks of its inputs until it ends, so that they
   /// stay readable. Fails with NO_SUCH_BUCKET or NO_SUCH_VERSION if an input or the output bucket
   /// doesn't exist. If the earlier result in `takeOver` no longer exists, the job is still
-  /// accepted, and its provenance shows that nothing was reused. `sessionKey` encrypts its output.
+  /// accepted, and its provenance (the record of how its result was produced) shows that nothing
+  /// was reused. `sessionKey` is the data key that encrypts the job's output.
   record AcceptJob(
       JobId id,
       JobSpec spec,
@@ -329,7 +331,7 @@ public sealed interface CatalogCommand<R>
 
   /// Task results inherited from an earlier job, so that those tasks need not run again.
   ///
-  /// @param answer the version that holds their chunks. The new job encrypts with its data key
+  /// @param answer the earlier output that holds their chunks. The new job reuses its data key
   /// @param results the results, in the form in which the new job's own tasks would return them
   record TakeOver(ObjectRef answer, List<TaskResult> results) {
     public TakeOver {
@@ -337,14 +339,15 @@ public sealed interface CatalogCommand<R>
     }
   }
 
-  /// Creates an already SUCCEEDED job from the result recorded under a key. Its output is a new
+  /// Creates an already SUCCEEDED job from an earlier job's recorded result. Its output is a new
   /// version (or one per file) that shares the recorded content. Does nothing if no result is
   /// recorded, or if one of its versions was destroyed. Repeating the command returns the same job.
   /// Fails with NO_SUCH_BUCKET, or with INVALID_KEY if a file's key would be too long.
   ///
+  /// @param result the *result key* to look up: a hash of the program, arguments and inputs
   /// @param id the new job's id
-  /// @param versionId the result's id, from which file ids are derived (`JobVersions.ofGivenFile`)
-  /// @param key the result's key. For files, this is their prefix, without a trailing `/`
+  /// @param versionId the output's id, from which file ids are derived (`JobVersions.ofGivenFile`)
+  /// @param key where to store the output. For files, this is their prefix, without a trailing `/`
   /// @param owner the new job's owner
   record ReuseResult(
       Sha256 result,
@@ -400,7 +403,7 @@ public sealed interface CatalogCommand<R>
   /// @param nodes the nodes that computed the result
   /// @param parts the parts of the result that later jobs can reuse. They are kept only for the
   ///   newest [#KEPT_KIN] jobs with the same program and arguments
-  /// @param notes stored as [Provenance#notes]
+  /// @param notes remarks for the user, which are stored as [Provenance#notes]
   record PublishJob(
       JobId id,
       VersionId versionId,
@@ -506,9 +509,9 @@ public sealed interface CatalogCommand<R>
     }
   }
 
-  /// Ends a job that will not be published. Its output becomes garbage, unless it is kept. Does
-  /// nothing when the job has already ended, with one exception: CANCELLED also releases the tasks
-  /// and inputs that a failed job keeps.
+  /// Ends a job that will not be published. Its output becomes garbage, unless `keepTasks` is set.
+  /// Does nothing if the job has already ended, except that cancelling a failed job releases the
+  /// tasks and inputs that it has kept.
   ///
   /// @param state FAILED or CANCELLED
   /// @param failures the failures of its tasks, at most [Job#FAILURES]
@@ -574,7 +577,7 @@ public sealed interface CatalogCommand<R>
   /// [CatalogQuery.CountJobs] returns a count.
   record IndexJobs() implements CatalogCommand<Done> {}
 
-  /// Adds the next versions from before format 9 to the totals for quotas, if any are left.
+  /// Adds the next batch of file versions from before format 9 to the usage totals for quotas.
   record CountUsage() implements CatalogCommand<Done> {}
 
   /// Restores a version whose record was lost. It works like [CommitVersion] without a

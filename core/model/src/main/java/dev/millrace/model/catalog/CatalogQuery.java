@@ -32,8 +32,7 @@ import java.util.stream.Stream;
 /// A read-only query to the catalog (the metadata database). A query that returns a [Page]
 /// specifies the entry after which the page starts, which is absent for the first page.
 ///
-/// A *general record* is a key-value entry ([StoredRecord]), and *garbage* is chunks that are
-/// waiting to be freed.
+/// A file's bytes are stored as *chunks*, which are grouped into *volumes*.
 ///
 /// @param <R> the type of its result
 public sealed interface CatalogQuery<R> {
@@ -87,7 +86,7 @@ public sealed interface CatalogQuery<R> {
   record ListChunks(VolumeId volume, Optional<ChunkId> after)
       implements CatalogQuery<List<ChunkId>> {}
 
-  /// Chunks whose bytes can be freed, in order of id.
+  /// Lists the *garbage*, which is the chunks that are waiting to be freed, in order of id.
   ///
   /// @param after the page begins after this chunk
   record ListGarbage(Optional<ChunkId> after, int limit) implements CatalogQuery<List<ChunkId>> {
@@ -96,7 +95,7 @@ public sealed interface CatalogQuery<R> {
     }
   }
 
-  /// Returns the subset of up to 1,000 chunks that the catalog knows about, because a version or
+  /// Takes up to 1,000 chunks, and returns those that the catalog knows about, because a version or
   /// job references them or they are listed as garbage.
   record KnownChunks(List<ChunkId> chunks) implements CatalogQuery<Set<ChunkId>> {
     public KnownChunks {
@@ -110,7 +109,7 @@ public sealed interface CatalogQuery<R> {
 
   /// All jobs, newest first, without their inputs.
   ///
-  /// @param before the page begins after this job
+  /// @param before the page begins with the next older job than this one
   record ListJobs(Optional<JobId> before, int limit) implements CatalogQuery<Page<Job>> {
     public ListJobs {
       checkPage(limit);
@@ -157,7 +156,8 @@ public sealed interface CatalogQuery<R> {
     }
   }
 
-  /// A page of a job's history. It is empty for a job that does not exist.
+  /// A page of a job's history, which lists the attempts of its tasks. It is empty for a job that
+  /// does not exist.
   ///
   /// @param from the index of the first attempt to return
   record GetHistory(JobId id, int from) implements CatalogQuery<JobHistory> {
@@ -167,9 +167,11 @@ public sealed interface CatalogQuery<R> {
     }
   }
 
-  /// Returns the job result that is recorded under a key, or empty if there is none or its version
-  /// has been destroyed. The query doesn't read the job's inputs, so its cost doesn't depend on
-  /// their number.
+  /// Returns the job result that is recorded for reuse under a key, or empty if there is none or
+  /// its version has been destroyed. The query doesn't read the job's inputs, so its cost doesn't
+  /// depend on their number.
+  ///
+  /// @param result the key, which is derived from the job's program, arguments and inputs
   record FindResult(Sha256 result) implements CatalogQuery<Optional<RecordedResult>> {}
 
   /// Lists the published jobs whose output parts a new job could reuse, newest first.
@@ -181,7 +183,8 @@ public sealed interface CatalogQuery<R> {
   /// A published job whose parts can be reused.
   ///
   /// @param job the job, without its inputs
-  /// @param answer the existing version that contains the output of the job's pieces
+  /// @param answer the existing version that contains the output of the job's tasks
+  /// @param parts says which parts of that output came from which inputs
   record ReusableJob(Job job, StoredVersion answer, AnswerParts parts) {}
 
   /// Takes up to 1,000 jobs, and returns those whose records can't be deleted. A job is in use as
@@ -205,8 +208,8 @@ public sealed interface CatalogQuery<R> {
   record FindAcls(BucketName bucket, String prefix, Optional<ObjectRef> after)
       implements CatalogQuery<Page<StoredVersion>> {}
 
-  /// Versions whose data key is wrapped by a master key older than `masterKeyNumber`, in order of
-  /// bucket and key.
+  /// Versions whose data key is wrapped (encrypted) by a master key older than `masterKeyNumber`,
+  /// in order of bucket and key.
   ///
   /// @param after the page begins after this version
   record VersionsToRewrap(int masterKeyNumber, Optional<ObjectRef> after, int limit)
@@ -222,26 +225,29 @@ public sealed interface CatalogQuery<R> {
     }
   }
 
-  /// Lists all leases by name. There is about one per machine. One further row is not a real lease:
-  /// `OrphanAges` uses it to store how long chunks have been unreferenced.
+  /// Lists all leases by name. A lease gives its holder the exclusive right to perform a task, and
+  /// there is about one per machine. One further row is not a real lease: `OrphanAges` uses it to
+  /// store how long chunks have been unreferenced.
   record ListLeases() implements CatalogQuery<List<Lease>> {}
 
-  /// Counts the commands that were rejected because they came from a balancer that has been
-  /// replaced (see [CatalogCommand.Fenced]).
+  /// Counts the commands that were rejected because they came from a balancer (job scheduler) that
+  /// has been replaced (see [CatalogCommand.Fenced]).
   record CountStaleCommands() implements CatalogQuery<Integer> {}
 
   /// Counts the sessions that processes have opened so far for sending commands. See [CommandId].
   record CountSessions() implements CatalogQuery<Integer> {}
 
-  /// Returns the highest [ObjectVersion#sequence] so far. Requires data format 12.
+  /// Returns the latest position in the commit order, which is the highest [ObjectVersion#sequence]
+  /// so far. Requires data format 12.
   record LastSequence() implements CatalogQuery<Long> {}
 
   /// Returns the cluster's registry of nodes and join tokens, or [StoredRegistry#NONE] on a
   /// standalone node.
   record GetRegistry() implements CatalogQuery<StoredRegistry> {}
 
-  /// Returns a general record, or empty if it doesn't exist. A cluster has no general records until
-  /// its upgrade to data format 8 is finished.
+  /// Returns a *general record*, or empty if it doesn't exist. General records are the key-value
+  /// entries in which services keep data such as accounts and rules. A cluster has none until its
+  /// upgrade to data format 8 is finished.
   record GetRecord(String kind, String key) implements CatalogQuery<Optional<StoredRecord>> {
     public GetRecord {
       RecordChange.checkName(kind, key);

@@ -19,9 +19,11 @@ import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Optional;
 
-/// One change in a bucket's feed, which is the ordered log of changes to its files. While a bucket
-/// has a key-value record ([StoredRecord]) of kind [#ENABLED], the catalog writes an entry as part
-/// of each change's commit. See decision 121.
+/// One change in a bucket's feed, which is the ordered log of changes to its files. While the feed
+/// is on, the catalog writes an entry as part of each change's commit. See decision 121.
+///
+/// A feed is stored in the catalog's key-value records ([StoredRecord]), which are grouped by
+/// *kind*. It uses three kinds: [#ENABLED], [#HEAD] and [#KIND].
 ///
 /// The stored value has this layout, with sizes in bytes and numbers in big-endian order:
 ///
@@ -30,7 +32,10 @@ import java.util.Optional;
 /// | bucket 8 | length 2 | principal | length 2 | address |
 /// ```
 ///
-/// @param position from 1, without gaps, in the order of the commits
+/// @param position the entry's number in the feed. Entries are numbered from 1 in commit order,
+///   without gaps. It is stored in the record's key, not in its value
+/// @param nullVersion whether this is what S3 calls a null version, which is one that was stored
+///   while the bucket's versioning was off or suspended
 /// @param sizeBytes 0 unless a version was created
 /// @param etag empty unless a version was created
 /// @param bucketId distinguishes a bucket from a deleted one of the same name
@@ -56,8 +61,8 @@ public record FeedEntry(
   /// name.
   public static final String HEAD = "feed-head";
 
-  /// The kind of the records that hold the entries. Its key is [#recordKey]. The value of an entry
-  /// that was erased is empty.
+  /// The kind of the records that hold the entries. Their keys come from [#recordKey]. The value of
+  /// an entry that was erased is empty.
   public static final String KIND = "feed-entry";
 
   /// The catalog drops an entry when this many later ones were written.
@@ -66,6 +71,7 @@ public record FeedEntry(
   /// What has happened. The ordinals are stored, so a new constant goes last.
   public enum Type {
     CREATED,
+    /// A version was created by a multipart upload.
     CREATED_FROM_PARTS,
     DELETE_MARKER_CREATED,
     /// A version or delete marker was permanently removed, and not replaced in the same commit.
@@ -89,6 +95,8 @@ public record FeedEntry(
       ObjectVersion version,
       boolean added,
       FeedOrigin origin) {
+    // Start with the values for a new delete marker or a removal. The `if` replaces them for a new
+    // version with content, whose request may have specified a type, such as `COPIED`.
     Type type = added ? Type.DELETE_MARKER_CREATED : Type.REMOVED;
     long sizeBytes = 0;
     String etag = "";

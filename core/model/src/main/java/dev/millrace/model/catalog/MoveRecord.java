@@ -27,8 +27,9 @@ import java.util.stream.Stream;
 /// records outlive the moved versions, and only erasing the file deletes them. Moving a file with
 /// more than `VERSIONS` versions creates several such pairs.
 ///
-/// A record's key is the name, a NUL, and the sequence in hexadecimal. In the value, numbers are
-/// big-endian, and each string is preceded by its length in 2 bytes.
+/// A record's key is the old or new name (`BUCKET/KEY`), a NUL, and the sequence in hexadecimal.
+/// The value has the layout below, with sizes in bytes. Numbers are big-endian, and each string is
+/// preceded by its length in 2 bytes.
 ///
 /// ```
 /// | bucket | key | new bucket | new key | time 8 | sequence 8 | has a copy 1 | copy 0 or 16 |
@@ -79,17 +80,19 @@ public record MoveRecord(
 
   private static Stream<MoveRecord> list(
       Function<CatalogQuery.ListRecords, Page<StoredRecord>> catalog, String kind, KeyScope scope) {
+    // Records are listed by key prefix. For a single file, the NUL keeps `a` from matching `ab`.
     return CatalogQuery.ListRecords.all(catalog, kind, scope + (scope.folder() ? "" : "\0"))
         .map(record -> decode(record.value()));
   }
 
-  /// Follows moves to find the latest name of a version that was once stored as `ref`. The version
-  /// need not still exist.
+  /// Returns `ref` with the present name of its version, by following the moves that took a whole
+  /// history. The version need not still exist.
   public static ObjectRef present(
       Function<CatalogQuery.ListRecords, Page<StoredRecord>> catalog, ObjectRef ref) {
     KeyScope name = KeyScope.of(ref.bucket(), ref.key());
-    // Each round follows the earliest move that took this version away from `name` after the last
-    // move that was followed. A reference without a version is returned unchanged.
+    // Each round follows the next move that took this version away from `name`. `sequence` is that
+    // of the last move followed, and only later moves count, because a file can return to a former
+    // name. A reference without a version skips the loop, and is returned unchanged.
     for (long sequence = 0; ref.version().isPresent(); ) {
       KeyScope from = name;
       long after = sequence;

@@ -17,9 +17,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// The catalog commands behind the S3 features of buckets and versions, implemented by
-/// `ObjectRules`. In all of them, [VersionId#NULL] refers to a key's null version, which is the one
-/// written while versioning was not enabled.
+/// The commands that change the catalog (the metadata database) for the S3 features of buckets and
+/// versions. `ObjectRules` implements them, and `R` is the type of a command's result.
+///
+/// In all of them, [VersionId#NULL] refers to a key's null version, which is the one written while
+/// versioning was not enabled.
 @SuppressWarnings("InlineMeSuggester") // the deprecated constructors will never be removed
 public sealed interface ObjectCommand<R> extends CatalogCommand<R> {
   /// Creates a bucket with settings. It fails as [CatalogCommand.CreateBucket] does.
@@ -35,8 +37,9 @@ public sealed interface ObjectCommand<R> extends CatalogCommand<R> {
   /// with NO_SUCH_KEY if the condition requires a version and none exists, and with
   /// INVALID_ARGUMENT for a lock in a bucket without object lock.
   ///
-  /// @param source the version whose chunks are shared. The command fails with NO_SUCH_VERSION if
-  ///   it no longer exists
+  /// @param stored the new version's size, metadata and data location
+  /// @param source for a copy, the original version, whose stored data the copy shares. The command
+  ///   fails with NO_SUCH_VERSION if it no longer exists
   /// @param restores whether the version is being restored from a backup, in which case quotas
   ///   don't block it
   record Put(
@@ -58,7 +61,7 @@ public sealed interface ObjectCommand<R> extends CatalogCommand<R> {
         Stored stored,
         ObjectCondition condition,
         Optional<ObjectRef> source) {
-      this(bucket, key, id, stored, condition, source, false);
+      this(bucket, key, id, stored, condition, source, /* restores= */ false);
     }
   }
 
@@ -67,11 +70,14 @@ public sealed interface ObjectCommand<R> extends CatalogCommand<R> {
   /// or OBJECT_LOCKED.
   ///
   /// @param marker the id of the delete marker, if one is added
+  /// @param bypassGovernance whether to remove a version even if an object lock in governance mode
+  ///   retains it
   record Delete(
       ObjectRef ref, VersionId marker, ObjectCondition condition, boolean bypassGovernance)
       implements ObjectCommand<Deletion> {}
 
-  /// What a [Delete] did.
+  /// What a [Delete] did. `NULL_MARKER_ADDED` means that the new delete marker is the key's null
+  /// version.
   enum Deletion {
     NOTHING(0),
     VERSION_REMOVED(1),
@@ -85,7 +91,7 @@ public sealed interface ObjectCommand<R> extends CatalogCommand<R> {
       this.number = number;
     }
 
-    /// The code for this outcome in stored sessions and in responses. It must never change.
+    /// The code under which this outcome is stored and sent. It must never change.
     public int number() {
       return number;
     }
@@ -102,8 +108,8 @@ public sealed interface ObjectCommand<R> extends CatalogCommand<R> {
 
   /// Renames keys atomically, and records a [MoveRecord] for each. Implemented by `MoveRules`.
   /// Fails with INPUT_CHANGED if a condition doesn't hold; with OBJECT_LOCKED; with
-  /// INVALID_ARGUMENT if a history would move into an unversioned bucket; and with TOO_LARGE above
-  /// [#VERSIONS].
+  /// INVALID_ARGUMENT if a key's version history would move into an unversioned bucket; and with
+  /// TOO_LARGE if more than [#VERSIONS] versions would move.
   ///
   /// @param keys at most [#KEYS]. No name may appear twice, whether as a source or a destination
   record Move(BucketName from, BucketName to, List<KeyMove> keys) implements ObjectCommand<Done> {
@@ -125,6 +131,8 @@ public sealed interface ObjectCommand<R> extends CatalogCommand<R> {
 
   /// Adds a version, keeping the date and id that it has at the source.
   ///
+  /// @param order the version's source, its id and date there, and the entry that is expected to be
+  ///   the key's newest before this command
   /// @param exactLock whether its lock was copied from the source, in which case the bucket's
   ///   default retention isn't applied
   record ImportObject(

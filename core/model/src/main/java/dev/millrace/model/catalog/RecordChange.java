@@ -19,10 +19,11 @@ import java.util.OptionalLong;
 /// @param kind the record's type, which serves as a namespace for keys: 1 to 64 characters from
 ///   `A-Z a-z 0-9 . _ -`
 /// @param key valid Unicode of at most [#KEY_BYTES] in UTF-8; may be empty
-/// @param expectedRevision absent for an unconditional change, or 0 if the record must not exist
+/// @param expectedRevision the revision that the record must have for the change to be made. It is
+///   0 if the record must not exist, and absent for an unconditional change
 /// @param value absent to delete the record, which need not exist
-/// @param format the data format version that the cluster must have been upgraded to before the
-///   writer makes this change, or 0 for any. It is not sent to the catalog
+/// @param format the lowest cluster data format version that allows this change, or 0 if any does.
+///   It is only for the code that submits the change, and is not sent to the catalog
 @SuppressWarnings("InlineMeSuggester") // the deprecated constructors will never be removed
 public record RecordChange(
     String kind, String key, OptionalLong expectedRevision, Optional<Bytes> value, int format) {
@@ -65,15 +66,15 @@ public record RecordChange(
     return new RecordChange(kind, key, OptionalLong.empty(), Optional.empty(), 0);
   }
 
-  /// Returns this change on the condition that the record has this revision. 0 stands for no
-  /// record.
+  /// Returns a copy of this change that applies only if the record has the given revision. Pass 0
+  /// to require that the record doesn't exist.
   public RecordChange expecting(long revision) {
     return new RecordChange(kind, key, OptionalLong.of(revision), value, format);
   }
 
-  /// Fails with PRECONDITION_FAILED unless the change may be made.
+  /// Fails with PRECONDITION_FAILED if this change expects a different revision.
   ///
-  /// @param revision of the record; 0 when there is none
+  /// @param revision the record's current revision, or 0 if it doesn't exist
   public void require(long revision) {
     if (expectedRevision.orElse(revision) != revision) {
       // The message omits the key, which may be a secret or the name of another user's file.
@@ -86,7 +87,7 @@ public record RecordChange(
     }
   }
 
-  /// The bytes of all values.
+  /// Returns the total size of the changes' values.
   public static long valueBytes(List<RecordChange> changes) {
     return changes.stream().flatMap(c -> c.value.stream()).mapToLong(Bytes::length).sum();
   }
@@ -113,6 +114,7 @@ public record RecordChange(
           "kind '%s': not a kind of record: use 1 to 64 letters, digits, '.', '_' and '-'"
               .formatted(Text.printable(kind)));
     }
+    // `codePoints()` combines valid surrogate pairs, so any surrogate that it yields is unpaired.
     if (key.length() > KEY_BYTES
         || key.getBytes(UTF_8).length > KEY_BYTES
         || key.codePoints().anyMatch(point -> Character.getType(point) == Character.SURROGATE)) {

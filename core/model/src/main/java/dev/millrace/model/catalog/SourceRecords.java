@@ -39,7 +39,7 @@ import java.util.stream.Collectors;
 /// to 1,000 sources in this layout, with sizes in bytes and numbers in big-endian order:
 ///
 /// ```
-/// | version 16 | size 8 | length 2 | ETag | taken bytes 8 | fields 1 |
+/// | version 16 | size 8 | ETag length 2 | ETag | bytes read 8 | fields 1 |
 /// | producer 16 | mark 4 | chunk 16 |
 /// ```
 ///
@@ -62,10 +62,12 @@ public final class SourceRecords {
 
   /// A version that a job or a copy read.
   ///
+  /// @param content its size and ETag
   /// @param takenBytes how many of its bytes were read
   /// @param producer the job that created the version, if any
   /// @param mark identifies the input from which the version was computed
-  ///   ([OutputSourceMetadata#input]), if it is an output of an `--each` job
+  ///   ([OutputSourceMetadata#input]), if it is an output of an `--each` job, which writes a
+  ///   separate output for each input
   /// @param chunk the version's first chunk. Copies that share the version's data have the same
   ///   chunk, until they are rewritten
   public record Source(
@@ -79,6 +81,7 @@ public final class SourceRecords {
       mark = producer.isPresent() ? mark : Optional.empty();
     }
 
+    /// Describes a version that was read in full, as do the two overloads below.
     public static Source of(StoredVersion whole) {
       return of(whole.id(), whole.stored());
     }
@@ -100,7 +103,7 @@ public final class SourceRecords {
           whole.sizeBytes(),
           whole.producer(),
           OutputSourceMetadata.in(whole.metadata()).map(OutputSourceMetadata::input),
-          Optional.empty());
+          /* chunk= */ Optional.empty());
     }
 
     /// A file outside the store, which is known only by its bytes.
@@ -109,9 +112,9 @@ public final class SourceRecords {
           VersionId.NULL,
           content,
           content.sizeBytes(),
-          Optional.empty(),
-          Optional.empty(),
-          Optional.empty());
+          /* producer= */ Optional.empty(),
+          /* mark= */ Optional.empty(),
+          /* chunk= */ Optional.empty());
     }
 
     public boolean isLocal() {
@@ -141,8 +144,8 @@ public final class SourceRecords {
     return JobId.parse(key.substring(0, key.indexOf('/')));
   }
 
-  /// Returns the record for the parameter table that supplied a job's rows. Its key contains the
-  /// table's name instead of a number.
+  /// Returns the record for a job's *parameter table*: the file for each of whose rows the job runs
+  /// its command once (`--rows`). The record's key contains the table's name instead of a number.
   public static RecordChange ofTable(JobId job, KeyScope name, Source table) {
     return RecordChange.put(OF_JOB, job + TABLE_KEY_INFIX + name, encode(List.of(table)));
   }
@@ -161,11 +164,14 @@ public final class SourceRecords {
         : Optional.empty();
   }
 
-  /// Returns the jobs whose results were copied, where the copy doesn't record the job as its
-  /// producer. Only these records link such a copy to its job, so the catalog's own check for jobs
-  /// in use would miss them.
+  /// Returns the jobs that produced the sources of copies, considering only copies that have no
+  /// producer of their own. Only these records link such a copy to the job, so the catalog's own
+  /// check for jobs in use would miss it.
+  ///
+  /// @param catalog runs a query that lists records
   public static Set<JobId> copiedJobs(
       Function<CatalogQuery.ListRecords, Page<StoredRecord>> catalog) {
+    // The first entry of each record is the copy itself, and the others are its sources.
     return CatalogQuery.ListRecords.all(catalog, OF_COPY, "")
         .map(record -> decode(record.value()))
         .filter(recordSources -> recordSources.getFirst().producer().isEmpty())
@@ -174,7 +180,8 @@ public final class SourceRecords {
         .collect(Collectors.toSet());
   }
 
-  /// The versions that a job reads besides its inputs.
+  /// The versions that a job reads besides its inputs: its `--with` files, its environment archive,
+  /// and the files that were shipped along with its command.
   public static List<ObjectRef> furtherFiles(Program program) {
     List<ObjectRef> files = new ArrayList<>(program.settings().withVersions());
     if (program instanceof Program.Executable executable) {
@@ -198,6 +205,8 @@ public final class SourceRecords {
   }
 
   /// Splits `sources` into numbered records, each of which starts with the entries in `head`.
+  ///
+  /// @param owner the id of the job or copy
   private static List<RecordChange> records(
       String kind, Id128 owner, List<Source> head, List<Source> sources) {
     List<RecordChange> changes = new ArrayList<>();
@@ -218,6 +227,7 @@ public final class SourceRecords {
         out.writeLong(source.content().sizeBytes());
         out.writeUTF(source.content().etag());
         out.writeLong(source.takenBytes());
+        // The class comment lists the values. A source with a mark always has a producer.
         int fields = source.mark().isPresent() ? 2 : source.producer().isPresent() ? 1 : 0;
         out.writeByte(fields + (source.chunk().isPresent() ? HAS_CHUNK : 0));
         if (source.producer().isPresent()) {

@@ -47,7 +47,9 @@ public record ImageSettings(
   /// The number of bytes at the start of an archive that always include its settings.
   public static final int HEAD_BYTES = 2 * MAX_BYTES;
 
+  /// The field with which the encoded settings must begin.
   private static final String FORMAT = "format=1\0";
+
   private static final int TAR_HEADER_BYTES = 512;
   private static final int TAR_SIZE_OFFSET = 124;
   private static final int TAR_SIZE_DIGITS = 11;
@@ -65,6 +67,7 @@ public record ImageSettings(
   /// @return nothing if the file is not an image
   /// @throws MillraceException INVALID_ARGUMENT if it is an image with unreadable settings
   public static Optional<ImageSettings> inArchive(byte[] head) {
+    // A read error is a failure only once the first entry's name has shown that this is an image.
     boolean image = false;
     try (InputStream tar = new GZIPInputStream(new ByteArrayInputStream(head))) {
       String header = new String(tar.readNBytes(TAR_HEADER_BYTES), US_ASCII);

@@ -9,8 +9,11 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// The storage limits of a bucket or an account.
+/// The storage limits of a bucket or an account. The bucket or account to which a quota applies is
+/// its *scope*.
 ///
+/// @param bytes the maximum total size, or empty for no limit
+/// @param files the maximum number of files, or empty for no limit
 /// @param accountId for a bucket, the account that created it, whose quota the bucket also counts
 ///   towards; otherwise empty
 /// @param accountName for an account, its name for use in messages; empty for a bucket
@@ -25,8 +28,8 @@ public record Quota(
   private static final String NEEDED_FILES = "neededFiles";
 
   /// Matches the quota errors of releases 0.5.0 and 0.6.0, which remain in stored jobs and rules.
-  /// Group 1 is the size that didn't fit, and group 2 is the number of files that couldn't be
-  /// added.
+  /// Group 1 is the size that didn't fit, as in `so 5 MiB more don't fit` or `so there is no space
+  /// for another 5 MiB`. Group 2 is the number of files, as in `so 3 more can't be added`.
   private static final Pattern REFUSAL =
       Pattern.compile(
           "quota of [^:]+: [^:]+, so (?:(?:there is no space for another )?([\\d.]+ \\w+)(?: more don't fit)?|(\\d+) more can't be(?: added)?): ");
@@ -48,7 +51,7 @@ public record Quota(
   }
 
   /// Parses the message of a quota error from an earlier release, which has no structured details.
-  /// The size is increased by 1%, because the message rounds it to three digits.
+  /// A size of 1 KiB or more is increased by 1%, because the message rounds it to three digits.
   public static Optional<StorageUse> neededSpace(String message) {
     Matcher refusal = REFUSAL.matcher(message);
     if (!refusal.lookingAt()) {
@@ -121,6 +124,9 @@ public record Quota(
     return growth > 0 && limit.isPresent() && growth > limit.get() - used;
   }
 
+  /// Builds the error for an exceeded quota. The message's placeholders are, in order: the bucket
+  /// or account, the reason, what to delete, a hint about unfinished uploads if there are any, the
+  /// command that raises the quota, and the bucket in which to look for old versions.
   private MillraceException refusal(QuotaScope scope, StorageUse use, String why) {
     return new MillraceException(
             ErrorCode.QUOTA_EXCEEDED,

@@ -59,14 +59,16 @@ public final class NameQuery {
     if (typed.length() > Limits.KEY_BYTES || words.size() + patterns.size() > MAX_TERMS) {
       throw invalid("search: it is too long: type at most " + MAX_TERMS + " words");
     }
-    // Keep what follows the last wildcard or slash. `_` and `-` end it too, because a pattern
-    // treats them as interchangeable. With several terms, the empty string rules nothing out.
+    // Keep the text after the last wildcard, slash, `_` or `-`. The last two aren't literal either,
+    // because a pattern treats them as interchangeable. With several terms, use the empty string,
+    // which every name contains.
     requiredSubstring = text.contains(" ") ? "" : text.replaceFirst("(?s).*[*?/_-]", "");
     wholeQueryPattern =
         Optional.of(text).filter(it -> KeyPattern.isIn(it) && it.contains(" ")).map(Glob::of);
   }
 
-  /// Returns a text in lower case and without accents, however a system has composed them.
+  /// Returns a text in lower case and without accents, so that `É` becomes `e`. This works whether
+  /// the accent is part of the letter or a separate combining character.
   public static String fold(String text) {
     if (isAscii(text)) {
       return text.toLowerCase(Locale.ROOT);
@@ -104,10 +106,11 @@ public final class NameQuery {
     };
   }
 
-  /// Returns the matches among a path and its parent folders. A scan of sorted keys therefore
-  /// reports each folder once, even if it has no folder marker.
+  /// Returns the matches among a path and its parent folders, for a caller that scans all paths in
+  /// sorted order. A folder may exist only as part of its files' paths, so it is tested along with
+  /// the first of them. For example, `a/b/c` after `a/a` tests `a/b/` and `a/b/c`, but not `a/`.
   ///
-  /// @param previous the preceding path in the scan, whose folders are skipped
+  /// @param previous the preceding path in the scan, whose folders have already been tested
   public List<String> matchesAlong(String path, String previous) {
     List<String> found = new ArrayList<>();
     boolean sameFolder = previous.regionMatches(0, path, 0, path.lastIndexOf('/') + 1);
@@ -135,8 +138,9 @@ public final class NameQuery {
     if (name.contains(text)) {
       return true;
     }
-    // At least one term must match the name itself. Without patterns, that has to be a word. A
-    // pattern always covers the name, so the test for its literal end is only a shortcut.
+    // At least one term must match the name itself. If the query has only words, check that here.
+    // A matching pattern always satisfies this rule, so for patterns just apply the cheap test for
+    // `requiredSubstring`.
     if (patterns.isEmpty() ? !hasAnyWord(name) : !name.contains(requiredSubstring)) {
       return false;
     }
@@ -163,13 +167,14 @@ public final class NameQuery {
   ///
   /// @param nameStart the index in the path at which the file name starts
   private static boolean hasWord(String word, String path, int nameStart) {
+    // Try each place where the path has the word's first character, not counting separators.
     int first = skipSeparators(word, 0);
     char letter = word.charAt(first);
     for (int at = path.indexOf(letter); at >= 0; at = path.indexOf(letter, at + 1)) {
       boolean atWordStart = at == 0 || isSeparator(path.charAt(at - 1));
-      // A word such as `.log` may start only after a dot. Any other word may start where a word of
-      // the path does. Within the file name it may start anywhere, unless it was typed with a
-      // leading separator.
+      // A word such as `.log` may start only after a dot. Any other word may start at the beginning
+      // of the path or after a separator. If it wasn't typed with a leading separator
+      // (`first == 0`), it may also start anywhere in the file name.
       boolean mayStart =
           word.startsWith(".")
               ? at > 0 && path.charAt(at - 1) == '.'
@@ -189,8 +194,9 @@ public final class NameQuery {
     for (int i = skipSeparators(word, 0); i < word.length(); i = skipSeparators(word, i + 1)) {
       boolean separatorTyped = i > 0 && isSeparator(word.charAt(i - 1));
       int next = beginsWord || separatorTyped ? skipSeparators(path, at) : at;
-      // A separator that divides two numbers must be on both sides. The match fails if only the
-      // word has one (`1.5` against `15`), or only the path (`15` against `1.5`).
+      // A separator between two numbers can't be ignored. The match fails if the word has one and
+      // the path doesn't (`next == at`), as when `1.5` is matched against `15`. It also fails the
+      // other way round.
       if (separatorTyped ? next == at && dividesNumbers(word, i - 1) : dividesNumbers(path, at)) {
         return false;
       }
@@ -234,6 +240,7 @@ public final class NameQuery {
   ///
   /// @param pieces the literal parts of the pattern, which every matching path contains
   private record Glob(KeyPattern pattern, List<String> pieces) {
+    /// Compiles a term. The prefix `**/` lets it match at any depth.
     static Glob of(String term) {
       return new Glob(
           new KeyPattern("**/" + withSpaces(term).replaceAll("^/|/$", "")),

@@ -6,8 +6,9 @@ import dev.millrace.model.NodeWork;
 import dev.millrace.model.TaskId;
 
 /// The record of one task attempt, for display: where and when it ran, why it started, and how it
-/// ended. A task processes one piece of its stage's input, and the balancer (job scheduler) starts
-/// each attempt on a worker.
+/// ended. A job runs in one or more *stages*, and each task processes one *piece* of its stage's
+/// input. An *attempt* is one execution of a task, which the balancer (job scheduler) starts on a
+/// worker.
 ///
 /// @param index the position among all the job's attempts in order of start time, starting at 0
 /// @param inputOffset the offset of the task's piece in its stage's input
@@ -42,8 +43,8 @@ public record TaskAttempt(
     RETRY,
     /// Another attempt still runs, and takes much longer than usual.
     STRAGGLER,
-    /// A worker died or stopped responding while running the task, and the program may have caused
-    /// that. If this worker dies too, the task is set aside as failed.
+    /// An earlier attempt's worker died or stopped responding, and the task's program may have
+    /// caused that. If this attempt's worker dies too, the task is set aside as failed.
     TRIAL,
     /// Another attempt is still running on a node that has stopped responding.
     SUSPECT,
@@ -51,7 +52,8 @@ public record TaskAttempt(
     OUTPUT_LOST,
     /// A previous balancer ordered the attempt, and its worker reported it to the current balancer.
     ADOPTED,
-    /// The job resumed from its recorded tasks, and an earlier attempt had left no result.
+    /// The job was resumed from its saved task results. This task had been attempted before that,
+    /// but had left no result.
     RESUMED,
     /// The attempt verifies the result of a volunteer (a PC outside the cluster) by computing it
     /// again.
@@ -73,8 +75,8 @@ public record TaskAttempt(
     SUPERSEDED,
     /// The attempt's result was not valid.
     REFUSED,
-    /// The worker died, and the attempt's program may have been the cause. This still counts
-    /// against the task after a change of balancer.
+    /// The worker died, and the attempt's program may have been the cause. The death still counts
+    /// against the task after another balancer has taken over.
     BLAMED,
     /// The job ended first.
     CANCELLED,
@@ -100,11 +102,25 @@ public record TaskAttempt(
   /// Returns this attempt's contribution to its node's totals.
   public NodeWork work() {
     if (outcome != Outcome.FINISHED) {
-      return new NodeWork(node, 1, outcome == Outcome.RUNNING ? 1 : 0, 0, 0, 0, 0);
+      return new NodeWork(
+          node,
+          /* attempts= */ 1,
+          /* running= */ outcome == Outcome.RUNNING ? 1 : 0,
+          /* finished= */ 0,
+          /* inputBytes= */ 0,
+          /* localBytes= */ 0,
+          /* busyMillis= */ 0);
     }
     // Only stage 0 reads the job's input. Later stages read intermediate data, which isn't counted.
     long bytes = task.stage() == 0 ? inputBytes : 0;
-    return new NodeWork(node, 1, 0, 1, bytes, local ? bytes : 0, elapsedMillis);
+    return new NodeWork(
+        node,
+        /* attempts= */ 1,
+        /* running= */ 0,
+        /* finished= */ 1,
+        bytes,
+        /* localBytes= */ local ? bytes : 0,
+        elapsedMillis);
   }
 
   public TaskAttempt inSlot(int newSlot) {

@@ -15,16 +15,17 @@ import java.util.Optional;
 /// @param host the member that reads and writes data for the worker: its own node, or the gateway
 ///   for a foreign worker
 /// @param slots how many tasks can compute at once
-/// @param maxStartedTasks the limit on started tasks that still need a slot, also called the
-///   worker's *places*. Tasks beyond `slots` are time-sliced with the others. If it is 0, the
-///   worker gets no new tasks, but finishes those that it has
+/// @param maxStartedTasks how many tasks the worker may hold that are computing or waiting to
+///   compute, also called its *places*. If there are more tasks than slots, they take turns. If
+///   this is 0, the worker gets no new tasks, but finishes those that it has
 /// @param equipment the worker's *instructions* (built-in and plug-in programs) and sandbox
 ///   capabilities
 /// @param scratchBytes the free space on the disk to which its programs write
 /// @param volunteer present if a volunteer computes the tasks
 /// @param capacity the total resources that commands on its machine may reserve
-/// @param firstEpoch the epoch of the first balancer that the host's process served, or 0 if
-///   unknown. Each new primary balancer has a higher epoch
+/// @param firstEpoch shows how long the host's process has been running. The *epoch* is a number
+///   that increases whenever another balancer takes over, and this is the first epoch in which the
+///   process served. It is 0 if unknown
 public record WorkerOffer(
     NodeId node,
     NodeId host,
@@ -74,6 +75,7 @@ public record WorkerOffer(
     if (job.program().startsProcesses() && !capacity.holds(Resources.of(job.options().limits()))) {
       return false;
     }
+    // `equipment.programs()` maps each instruction's name to a digest that identifies its version.
     return embedded()
         || switch (job.program()) {
           case Program.Instruction instruction ->
@@ -98,8 +100,9 @@ public record WorkerOffer(
                 .isPresent());
   }
 
-  /// Whether the program can run without Linux namespaces: either it uses no stored environment, or
-  /// the worker can relocate the environment, that is, run it at a path other than the usual one.
+  /// Whether the program can run in a sandbox that has no Linux namespaces. Such a sandbox can't
+  /// put a stored software environment at its usual path. The program must therefore use no
+  /// environment, or the worker must be able to *relocate* it, which means to run it elsewhere.
   private boolean canRelocateFor(Program program) {
     return program.settings().environmentArchive().isEmpty()
         || equipment.sandbox().getOrDefault(Equipment.RELOCATION, false);
@@ -123,9 +126,9 @@ public record WorkerOffer(
         node, host, slots, maxStartedTasks, equipment, scratchBytes, volunteer, capacity, epoch);
   }
 
-  /// Whether the worker's process has been running since the epoch of an attempt, which shows that
-  /// the attempt didn't crash it. This is always false for a foreign worker, which runs in a
-  /// separate process whose age is unknown.
+  /// Whether the worker's process has been running without a restart since the epoch of a task
+  /// attempt. If so, the balancer concludes that the attempt didn't crash the worker. This is
+  /// always false for a foreign worker, which runs in a separate process whose age is unknown.
   public boolean hasOutlived(AttemptId attempt) {
     return !foreign() && firstEpoch > 0 && firstEpoch <= attempt.epoch();
   }
@@ -133,6 +136,14 @@ public record WorkerOffer(
   /// Returns an offer that accepts no new tasks, for a worker whose node is being drained.
   public WorkerOffer withoutPlaces() {
     return new WorkerOffer(
-        node, host, slots, 0, equipment, scratchBytes, volunteer, capacity, firstEpoch);
+        node,
+        host,
+        slots,
+        /* maxStartedTasks= */ 0,
+        equipment,
+        scratchBytes,
+        volunteer,
+        capacity,
+        firstEpoch);
   }
 }

@@ -12,11 +12,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// Parses the options of an instruction (a built-in program such as `grep`). It also recognises the
-/// options that only the real tool has, which are called *lacking*, so that the error message can
-/// suggest running that tool. It follows the POSIX utility syntax with GNU long options: short
-/// options can be combined in one word, the last of them can have an attached value, and long names
-/// can be abbreviated. Immutable.
+/// Parses the options of an *instruction*, which is a built-in program such as Millrace's own
+/// `grep`. Immutable.
+///
+/// It also recognises the options that only the *real tool*, such as GNU grep, supports. These are
+/// called *lacking*, and the error message for one suggests running the real tool instead.
+///
+/// The syntax is that of POSIX with GNU long options. Short options can be combined in one word,
+/// the last of them can have an attached value, and long names can be abbreviated.
 public final class KnownOptions {
   /// The reason in [Word.Unknown] for a word that is not an option.
   public static final String NOT_KNOWN = "not known";
@@ -26,14 +29,17 @@ public final class KnownOptions {
 
   private enum ValueMode {
     NOTHING,
+    /// The option requires a value, either attached or as the next word.
     VALUE,
-    /// The option takes a value only when it is attached to the long name.
+    /// The value is optional, and must be attached to the long name, as in `--color=never`.
     ATTACHED
   }
 
   private record KnownOption(Option option, boolean lacking, ValueMode valueMode) {}
 
   private final String instruction;
+
+  /// Has an entry for each short and long name, without hyphens.
   private final Map<String, KnownOption> optionsByName = new HashMap<>();
 
   public KnownOptions(InstructionInfo info) {
@@ -43,15 +49,17 @@ public final class KnownOptions {
       declared.put(option.name(), option);
       ValueMode valueMode =
           option.value() instanceof Value.Flag ? ValueMode.NOTHING : ValueMode.VALUE;
-      option.typed().forEach(typed -> put(typed, new KnownOption(option, false, valueMode)));
+      option
+          .typed()
+          .forEach(typed -> put(typed, new KnownOption(option, /* lacking= */ false, valueMode)));
     }
-    // Add the real tool's other options. Those before the `|` are accepted, and those after it are
-    // lacking.
+    // Add the real tool's other options. `ToolTable` lists them in a text such as
+    // `a,text | f,file=`. Those before the `|` are accepted, and those after it are lacking.
     String[] sections = ToolTable.OPTIONS.getOrDefault(instruction, "").split("\\|", -1);
     for (int section = 0; section < sections.length; section++) {
       for (String entry : sections[section].strip().split(" +", -1)) {
         if (!entry.isEmpty()) {
-          add(entry, section > 0, declared);
+          add(entry, /* lacking= */ section > 0, declared);
         }
       }
     }
@@ -70,6 +78,7 @@ public final class KnownOptions {
             ? ValueMode.VALUE
             : entry.endsWith("?") ? ValueMode.ATTACHED : ValueMode.NOTHING;
     String[] names = entry.replaceFirst("[=?]$", "").split(",", -1);
+    // If the last name is that of a declared option, the entry adds aliases for that option.
     String name = names[names.length - 1];
     Option option = declared.getOrDefault(name, Option.flag(name, ""));
     for (String typed : names) {
@@ -117,7 +126,7 @@ public final class KnownOptions {
     if (number != null && word.matches("-\\d+")) {
       GivenOption given =
           new GivenOption(number.option(), word, Optional.of(word.substring(1)), number.lacking());
-      return new Word.Options(List.of(given), false);
+      return new Word.Options(List.of(given), /* valueFollows= */ false);
     }
     return readShortOptions(word);
   }
@@ -136,11 +145,12 @@ public final class KnownOptions {
         given.add(one);
         continue;
       }
+      // The rest of the word is this option's value. If there is no rest, the next word is.
       String value = word.substring(i + 1);
       given.add(value.isEmpty() ? one : withValue(one, value));
       return new Word.Options(given, value.isEmpty());
     }
-    return new Word.Options(given, false);
+    return new Word.Options(given, /* valueFollows= */ false);
   }
 
   private Word readLongOption(String word) {
@@ -164,7 +174,7 @@ public final class KnownOptions {
     if (option.valueMode() == ValueMode.ATTACHED && value.isEmpty()) {
       return new Word.Unknown("its value is missing");
     }
-    return new Word.Options(List.of(withValue(given, value)), false);
+    return new Word.Options(List.of(withValue(given, value)), /* valueFollows= */ false);
   }
 
   /// Returns the long names that match a possibly abbreviated name, one per option. An exact match
@@ -191,7 +201,8 @@ public final class KnownOptions {
     return given.with(value, given.lacking() || isUnsupportedValue(given.option().name(), value));
   }
 
-  /// Whether the tool supports this value and the instruction does not.
+  /// Whether the real tool supports this value and the instruction does not. Each case is an
+  /// instruction and an option name. For example, the first covers `head --lines=-5`.
   private boolean isUnsupportedValue(String option, String value) {
     return switch (instruction + " " + option) {
       case "head lines", "head bytes" -> value.matches("-.+");

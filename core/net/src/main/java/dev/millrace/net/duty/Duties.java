@@ -28,18 +28,23 @@ import java.util.function.Supplier;
 /// whole.
 ///
 /// A step reports a failure by throwing, or through [DutyRun]. It is then retried within a minute,
-/// regardless of its period. UNSUPPORTED doesn't count as a failure, because such a step is waiting
-/// for an upgrade to finish.
+/// regardless of its period. The error code UNSUPPORTED doesn't count as a failure, because such a
+/// step is waiting for an upgrade to finish.
+///
+/// [DutyRun] holds the outcome of one run. A step calls its static methods to report on the run in
+/// progress, for example that there is nothing to do until some event.
 public final class Duties {
 
-  /// A duty that needs only one gateway runs on the preferred one. The other gateways run it once
-  /// in this many periods, in case the preferred gateway can't.
+  /// A duty that needs only one gateway (a node that serves clients) runs on the preferred one. The
+  /// other gateways run it once in this many periods, in case the preferred gateway can't.
   private static final int STANDBY_PERIODS = 60;
 
   private final Clock clock;
   private final DutyStates states;
   private final CatalogWakeups catalogWakeups;
   private final Optional<Catalog> catalog;
+
+  /// Whether this node is the preferred gateway. Always true unless [#preferredWhile] is used.
   private final BooleanSupplier preferred;
 
   /// Creates the runner for a cluster node, which discards a duty's state when the duty stops.
@@ -76,14 +81,14 @@ public final class Duties {
     this.preferred = preferred;
   }
 
-  /// Returns a view of these duties that can check the catalog to see whether the store is paused,
-  /// as it is after a restore from a backup. A duty that must not run during a pause can be started
-  /// only through such a view.
+  /// Returns a runner that shares this one's state, and can also check the catalog to see whether
+  /// the store is paused, as it is after a restore from a backup. A duty that must not run in a
+  /// paused store (`waitsInPause`) can be started only through such a runner.
   public Duties withCatalog(Catalog store) {
     return new Duties(clock, states, catalogWakeups, Optional.of(store), preferred);
   }
 
-  /// Returns a view of these duties for a gateway of a cluster.
+  /// Returns a runner for a gateway of a cluster, which shares this one's state.
   ///
   /// @param isPreferredGateway tests whether this is the preferred gateway for
   ///   [DutyScope#ONE_GATEWAY] duties. A wrong result may delay or repeat work, but does no harm
@@ -138,6 +143,7 @@ public final class Duties {
   public Registration startEach(Duty duty, Supplier<Map<String, Runnable>> steps) {
     return new Loop(duty)
         .start(loop -> {
+          // Listing the subjects and starting their threads counts as a run of the duty as a whole.
           DutyRun listing =
               states
                   .runs()
@@ -172,9 +178,8 @@ public final class Duties {
       Duty duty, String subject, Runnable step, BooleanSupplier closed) {
     if (states.claim(duty, subject)) {
       try {
-        // Check `closed` only after claiming the subject. The claim may have succeeded because the
-        // duty was closed, which interrupted the subject's previous step. No new step may start in
-        // that case.
+        // Stopping the duty interrupts the subject's previous step, which then releases its claim.
+        // That may be why this claim succeeded, so check only now whether the duty was stopped.
         if (!closed.getAsBoolean()) {
           run(duty, subject, step, closed);
         }
@@ -200,6 +205,9 @@ public final class Duties {
     states.save();
   }
 
+  /// Runs a step in this thread, and records its success or failure.
+  ///
+  /// @param closed tests whether the duty has been stopped by closing its handle
   private DutyRun run(Duty duty, String subject, Runnable step, BooleanSupplier closed) {
     DutyRun run =
         states
@@ -291,14 +299,16 @@ public final class Duties {
       if (run.failure().isPresent() || run.wasSkipped()) {
         return Optional.empty();
       }
+      // `listen` returns false if a catalog change could be missed: on the first call, or while
+      // nothing on this node signals such changes. The duty then can't sleep until the next change.
       return run.awaitsCatalog() && catalogWakeups.listen(catalogChanged)
           ? Optional.of(catalogChanged)
           : run.wakeup();
     }
 
     /// Sleeps for `pause`, which is shortened slightly so that different duties wake up together.
-    /// If there is an `event`, this also waits until the event is signalled or its fallback timeout
-    /// expires.
+    /// If there is an `event`, this first waits for it, for up to `maxIdleWait`, and then sleeps
+    /// only for what is left of the pause.
     private void sleep(Duration pause, Optional<Wakeup> event) throws InterruptedException {
       long startNanos = Clock.system().nanoTime();
       if (event.isPresent()) {
@@ -309,9 +319,9 @@ public final class Duties {
               .minusNanos(Clock.system().nanoTime() - startNanos));
     }
 
-    /// Whether this node runs the duty in period number `count`. Only a duty that needs one gateway
-    /// is ever left out: the other gateways run it occasionally, or for as long as it keeps failing
-    /// on them.
+    /// Whether this node runs the duty in period number `count`. It always does, except for a
+    /// `ONE_GATEWAY` duty on a gateway that isn't the preferred one. Such a gateway runs the duty
+    /// once in `STANDBY_PERIODS`, or in every period while the duty keeps failing there.
     private boolean shouldRunHere(long count) {
       return duty.scope() != DutyScope.ONE_GATEWAY
           || preferred.getAsBoolean()
@@ -319,6 +329,7 @@ public final class Duties {
           || states.of(duty).keepsFailing();
     }
 
+    /// Starts a thread for each subject's step.
     void fork(Map<String, Runnable> steps) {
       subjectThreads.removeIf(thread -> !thread.isAlive());
       steps.forEach((subject, step) ->
@@ -327,6 +338,7 @@ public final class Duties {
     }
 
     private Thread thread(Runnable work) {
+      // A hanging disk would block a virtual thread's carrier, so disk work gets a platform thread.
       Thread.Builder builder =
           duty.callsDisks() ? Thread.ofPlatform().daemon() : Thread.ofVirtual();
       return builder.name("millrace-" + duty.label()).start(work);

@@ -36,7 +36,8 @@ import java.util.Locale;
 ///
 /// The scope `MACHINE` means a standalone node, and the `CLUSTER_` scopes apply only in a cluster.
 /// A standalone node is its own leader and gateway, so it also runs the duties of `LEADER`,
-/// `GATEWAY` and `ONE_GATEWAY`. A `KEY_HOLDER` is a master or gateway of a cluster.
+/// `GATEWAY` and `ONE_GATEWAY`. A `BUSY_GATEWAY` duty starts only when a gateway first has work for
+/// it. A `KEY_HOLDER` is a master or gateway of a cluster.
 public enum Duty {
   CATALOG_COPY(
       LEADER, ofSeconds(1), "copies the catalog into the volumes when that is due", LONG_STEPS),
@@ -48,12 +49,16 @@ public enum Duty {
   AUDIT_CHAIN(LEADER, ofSeconds(10), "links audit entries into the hash chain"),
   JOB_INDEX(LEADER, ofSeconds(5), "indexes the jobs of earlier releases"),
   QUOTA_COUNT(LEADER, ofSeconds(5), "counts the files of earlier releases for quotas"),
+  /// A *volunteer* is an untrusted PC that contributes CPU time to jobs.
   DOUBTED_RESULTS(LEADER, ofSeconds(10), "finds the results of suspended volunteers"),
   EVENTS(LEADER, ofSeconds(1), "sends the events of buckets", WAITS_IN_PAUSE),
+  /// A bucket's *feed* lists the changes to its files.
   FEEDS(LEADER, ofMinutes(1), "trims the feeds of buckets"),
   ALERTS(LEADER, ofSeconds(10), "sends alerts, and the findings of rules", WAITS_IN_PAUSE),
+  /// A running backup is *silent* if its record is no longer being renewed (`BACKUP_RENEWAL`).
   BACKUPS(LEADER, ofSeconds(5), "takes over a silent backup, and starts due ones unless paused"),
 
+  /// A *rule* is a folder automation, which processes each new file in a folder.
   RULES(ONE_GATEWAY, ofSeconds(1), "advances the rules", LONG_STEPS, WAITS_IN_PAUSE),
   MOVES(ONE_GATEWAY, ofSeconds(2), "finishes abandoned moves", WAITS_IN_PAUSE),
   FINDINGS(ONE_GATEWAY, ofSeconds(2), "records which analyses need attention"),
@@ -81,6 +86,7 @@ public enum Duty {
   ORPHANS(MACHINE, ofHours(1), "deletes the chunks of writers that died"),
 
   NODES(CLUSTER_LEADER, ofMillis(100), "decides which nodes are alive"),
+  /// Writes the list of members again if the outcome of the last write is unknown.
   REGISTRY(CLUSTER_LEADER, ofSeconds(1), "settles a change of members whose answer was lost"),
   /// The map version is announced repeatedly because subscribers may miss a message. The repetition
   /// also shows them that they are connected.
@@ -98,6 +104,8 @@ public enum Duty {
   DUTY_REPORTS(CLUSTER_LEADER, ofSeconds(5), "asks the nodes about their duties"),
 
   HOME_FORMAT(MASTER, ofMillis(500), "notes the catalog's format in the home", CALLS_DISKS),
+  /// A master sets its copy of the catalog aside if that has *diverged* from the cluster's. This
+  /// duty recovers the file versions that only the copy still has.
   LOST_FILES(
       MASTER,
       ofMillis(500),
@@ -105,6 +113,8 @@ public enum Duty {
       LONG_STEPS,
       CALLS_DISKS),
   ALERT_SETTINGS(MASTER, ofSeconds(2), "copies the master's alert settings into the catalog"),
+  /// The *settled time* follows a jump of the system clock only after a delay, so that a wrong
+  /// clock doesn't expire data.
   HOME_TIME(MASTER, ofSeconds(10), "notes the settled time in the home", CALLS_DISKS),
   MASTER_KEYS(KEY_HOLDER, ofSeconds(10), "fetches the master keys"),
   MISSED_KEY(KEY_HOLDER, ofMillis(250), "fetches them at once after a missed rotation"),
@@ -139,8 +149,8 @@ public enum Duty {
     /// The duty deletes files, starts jobs or contacts another system, which a paused store must
     /// not do.
     WAITS_IN_PAUSE,
-    /// The duty needs a platform thread. A virtual thread would keep its carrier while a disk
-    /// hangs.
+    /// The duty accesses disks, so it needs a platform thread. A virtual thread would block its
+    /// carrier thread while a disk hangs.
     CALLS_DISKS
   }
 

@@ -12,6 +12,7 @@ import java.util.List;
 ///
 /// @param name the [Duty#label]. Nodes of other releases may have different duties
 /// @param failures the number of failures since the last success
+/// @param firstFailureMillis when the first of those failures happened
 /// @param lastError a one-line message, or empty if there are no failures
 public record DutyState(
     String name,
@@ -26,9 +27,9 @@ public record DutyState(
 
   private static final Duration TOLERANCE = Duration.ofSeconds(30);
 
-  /// Replaces `TOLERANCE` if the failure is that a node doesn't respond or a resource is exhausted.
-  /// Elections, restarts and lost nodes cause such failures, and `millrace health` already reports
-  /// those separately.
+  /// Replaces `TOLERANCE` during an *outage*, when a duty fails because a node doesn't respond or a
+  /// resource is exhausted. The wait is longer because the usual causes, such as elections,
+  /// restarts and lost nodes, are already reported separately by `millrace health`.
   private static final Duration OUTAGE_TOLERANCE = Duration.ofMinutes(5);
 
   private static final int ERROR_CHARS = 600;
@@ -45,8 +46,8 @@ public record DutyState(
     RETRYING,
     /// The duty fails persistently. Only a successful run clears this status.
     FAILING,
-    /// A run has stopped making progress. This is written as `FAILING` with an additional field,
-    /// because release 0.5 rejects unknown names.
+    /// A run has stopped making progress. Release 0.5 would reject this name, so `write` sends
+    /// `FAILING` as the status, and adds `OVERDUE` as an extra field that 0.5 ignores.
     OVERDUE
   }
 
@@ -55,13 +56,21 @@ public record DutyState(
   }
 
   static DutyState pending(Duty duty) {
-    return new DutyState(duty.label(), Status.PENDING, 0, 0, 0, "");
+    return new DutyState(
+        duty.label(),
+        Status.PENDING,
+        /* lastSuccessMillis= */ 0,
+        /* failures= */ 0,
+        /* firstFailureMillis= */ 0,
+        /* lastError= */ "");
   }
 
   DutyState succeeded(long nowMillis) {
-    return new DutyState(name, Status.OK, nowMillis, 0, 0, "");
+    return new DutyState(
+        name, Status.OK, nowMillis, /* failures= */ 0, /* firstFailureMillis= */ 0, "");
   }
 
+  /// @param subject the item that the run is stuck on, or an empty string
   DutyState overdue(String subject, Duration timeout) {
     String reason = "it has made no progress for over " + timeout.toMinutes() + " minutes";
     return new DutyState(
@@ -74,11 +83,16 @@ public record DutyState(
   }
 
   DutyState paused() {
-    return new DutyState(name, Status.PAUSED, lastSuccessMillis, 0, 0, "");
+    return new DutyState(
+        name, Status.PAUSED, lastSuccessMillis, /* failures= */ 0, /* firstFailureMillis= */ 0, "");
   }
 
+  /// Returns the state after one more failed run. The status is `RETRYING` until the failures have
+  /// lasted long enough (see `MIN_FAILURES`), and then stays `FAILING`.
+  ///
   /// @param subject the item that the run was working on, or an empty string
   DutyState failed(String subject, Throwable cause, long nowMillis) {
+    // `min` keeps the first failure from lying in the future if the clock has been set back.
     long firstMillis = failures == 0 ? nowMillis : Math.min(firstFailureMillis, nowMillis);
     Duration tolerance = isOutage(cause) ? OUTAGE_TOLERANCE : TOLERANCE;
     boolean lasting =
@@ -104,7 +118,8 @@ public record DutyState(
             || failure.code().kind() == ErrorCode.Kind.EXHAUSTED);
   }
 
-  /// Serializes the states, one per line, with tab-separated fields.
+  /// Serializes the states, one per line. Fields 0 to 5 are the record's components in order,
+  /// separated by tabs. Only an overdue duty has a field 6 (see [Status#OVERDUE]).
   public static String write(List<DutyState> states) {
     StringBuilder text = new StringBuilder();
     for (DutyState it : states) {

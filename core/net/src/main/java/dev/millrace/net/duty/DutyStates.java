@@ -28,8 +28,12 @@ final class DutyStates {
   private static final Logger LOG = LoggerFactory.getLogger(Duties.class);
 
   private static final class Entry {
+    /// The subjects whose last run failed.
     final Set<String> failedSubjects = new HashSet<>();
+
+    /// The subjects for which a run is in progress.
     final Set<String> busySubjects = new HashSet<>();
+
     DutyState state;
 
     /// How many times the duty has been started and not yet stopped.
@@ -117,8 +121,9 @@ final class DutyStates {
     change(
         duty,
         entry -> {
-          // A failure to list the subjects is recorded under the subject "", so this drops it too.
-          // With no subjects, no step will run and report success, so the listing counts as one.
+          // A failure to list the subjects is recorded under the subject "", so `retainAll` drops
+          // it too. If a failure was dropped, the duty may now count as successful. A duty without
+          // subjects has no runs that could report success, so this call reports it instead.
           if (entry.failedSubjects.retainAll(subjects) || subjects.isEmpty()) {
             entry.markSucceededIfNoFailures(clock.currentMillis());
           }
@@ -134,6 +139,7 @@ final class DutyStates {
         });
   }
 
+  /// Records that a run was skipped because the store is paused, as it is after a restore.
   void paused(Duty duty) {
     change(
         duty,
@@ -154,6 +160,8 @@ final class DutyStates {
               entry.failedSubjects.add(subject);
               entry.state = entry.state.failed(subject, cause, clock.currentMillis());
             });
+    // The last argument logs a stack trace, except for an outage: a temporary error, or a resource
+    // that is used up.
     if (Long.bitCount(updated.failures()) == 1) {
       LOG.warn(
           "event=upkeep-failed task={} reason=\"{}\" failures={}",
@@ -165,7 +173,8 @@ final class DutyStates {
   }
 
   /// Updates a duty's state. The log and the file are written outside the lock, so that a slow disk
-  /// doesn't block other duties.
+  /// doesn't block other duties. The file is written only when `keepsFailing()` changes, which says
+  /// whether the failures have lasted long enough to count as a problem.
   private DutyState change(Duty duty, Consumer<Entry> change) {
     DutyState before;
     DutyState updated;
@@ -199,6 +208,9 @@ final class DutyStates {
     return all(runs.overdue());
   }
 
+  /// Returns the states of the duties that are started, or whose state is saved in the file.
+  ///
+  /// @param overdue the duties that have stopped making progress, each with its stalled subject
   private synchronized List<DutyState> all(Map<Duty, String> overdue) {
     List<DutyState> states = new ArrayList<>();
     for (Duty duty : Duty.values()) {

@@ -26,8 +26,9 @@ import org.slf4j.LoggerFactory;
 
 /// Sends and receives this process's heartbeats (also called pulses). A node sends five per second
 /// to every master, and a master answers every fifth one with an *echo*. One thread and one UDP
-/// socket on a random port handle them all. Datagrams that are replayed, or not authenticated by
-/// the session key, are counted and dropped. Thread-safe.
+/// socket on a random port handle them all. Each node has a *session* with each master, and a
+/// secret key for that session. Datagrams that are replayed, or not authenticated by the session
+/// key, are counted and dropped. Thread-safe.
 public final class HeartbeatService implements AutoCloseable {
   /// The interval between heartbeats.
   public static final Duration PERIOD = Duration.ofMillis(200);
@@ -45,8 +46,13 @@ public final class HeartbeatService implements AutoCloseable {
   private final DatagramChannel channel;
   private final Selector selector;
   private final int port;
+
+  /// The masters to which this process sends heartbeats, and from which it accepts echoes.
   private final Map<NodeId, HeartbeatChannel> masters = new ConcurrentHashMap<>();
+
+  /// The nodes from which this process, as a master, accepts heartbeats.
   private final Map<NodeId, HeartbeatChannel> nodes = new ConcurrentHashMap<>();
+
   private final AtomicLong refusedCount = new AtomicLong();
   private final Thread thread;
   private volatile boolean closed;
@@ -118,6 +124,8 @@ public final class HeartbeatService implements AutoCloseable {
           next = now + PERIOD.toNanos();
           sendHeartbeats(listener.load());
         }
+        // Wait for a datagram, or until the next heartbeats are due. The timeout is in
+        // milliseconds, and 0 would mean no timeout.
         selector.select(Math.max(1, Math.ceilDiv(next - now, 1_000_000L)));
         selector.selectedKeys().clear();
         receive();
@@ -144,6 +152,8 @@ public final class HeartbeatService implements AutoCloseable {
   }
 
   private void receive(byte[] datagram) {
+    // Find the session of the claimed sender: a heartbeat comes from a node, and an echo from a
+    // master. Then verify the datagram with that session's key. Null at any step rejects it.
     HeartbeatCodec.Origin origin = HeartbeatCodec.origin(datagram);
     HeartbeatChannel peer =
         origin == null ? null : (origin.isHeartbeat() ? nodes : masters).get(origin.sender());
@@ -156,6 +166,7 @@ public final class HeartbeatService implements AutoCloseable {
       case Heartbeat.Echo echo -> listener.onEcho(signed.sender(), echo);
       case Heartbeat.Ping ping -> {
         if (wantsEcho(signed.sequence())) {
+          // The echo tells the node the version (epoch) of this master's cluster map, and its time.
           long epoch = listener.load().mapEpoch();
           send(
               signed.sender(),
@@ -175,6 +186,7 @@ public final class HeartbeatService implements AutoCloseable {
         HeartbeatCodec.write(new HeartbeatCodec.Signed(self, number, beat), peer.key());
     try {
       channel.send(ByteBuffer.wrap(datagram), peer.address());
+      // `updateUnreachable` returns whether the state has changed, so each change is logged once.
       if (peer.updateUnreachable(false)) {
         LOG.info("event=pulse-reachable node={} address={}", to, peer.address());
       }

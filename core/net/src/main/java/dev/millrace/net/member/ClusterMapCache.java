@@ -28,6 +28,12 @@ import org.slf4j.LoggerFactory;
 final class ClusterMapCache {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterMapCache.class);
 
+  /// A map in its signed and its decoded form.
+  ///
+  /// @param notice the decoded content: the map, and the revision of the catalog's list of members
+  ///   from which it was built
+  /// @param byKey each member's identity, by the public CURVE key that authenticates its
+  ///   connections
   private record CachedMap(SignedMap signed, SignedMap.Notice notice, Map<Bytes, Identity> byKey) {
     static CachedMap of(SignedMap signed) {
       SignedMap.Notice notice = signed.notice().orElseThrow();
@@ -48,12 +54,14 @@ final class ClusterMapCache {
   /// This field is written under this object's lock.
   private volatile CachedMap cached;
 
+  /// Starts with the map that is saved in `folder`.
   ClusterMapCache(Path folder) {
     this.folder = folder;
     this.cached = CachedMap.of(MemberFile.MAP.read(folder));
   }
 
-  /// Fetches another node's complete map, in several parts if necessary.
+  /// Fetches another node's complete map, in several parts if necessary. A map consists of a signed
+  /// head and one *entry* per member.
   ///
   /// @param ownEntries the entries that this node already has, which need not be sent
   /// @param masters the certificate of the authority that signs maps
@@ -64,7 +72,7 @@ final class ClusterMapCache {
       List<Bytes> ownEntries,
       X509Certificate masters,
       Function<Set<Bytes>, SignedMap> fetchFromPeer) {
-    // A map consists of a signed head and one entry per member. Each request lists the digests of
+    // Start with this node's entries, and no head or signature. Each request lists the digests of
     // the entries collected so far, and each response has the head and as many of the missing
     // entries as fit. `notice()`, the decoded map, is present once all entries have arrived.
     SignedMap map = new SignedMap(Bytes.EMPTY, Bytes.EMPTY, ownEntries);
@@ -99,6 +107,7 @@ final class ClusterMapCache {
     return cached.signed();
   }
 
+  /// Finds the member that has this public key.
   Optional<Identity> withKey(Bytes curveKey) {
     return Optional.ofNullable(cached.byKey().get(curveKey));
   }

@@ -48,7 +48,10 @@ public final class ConnectionChecks implements Registration {
 
   private final Membership view;
   private final Clock clock;
+
+  /// The time at which each member last passed a check.
   private final Map<Member, Long> passedNanos = new ConcurrentHashMap<>();
+
   private final PerNodeExecutor checks = new PerNodeExecutor("connection-check");
 
   /// The consecutive failures per member. A member that restarts or changes state becomes a new
@@ -65,6 +68,8 @@ public final class ConnectionChecks implements Registration {
     this.thread = duties.start(Duty.CONNECTION_CHECKS, this::step);
   }
 
+  /// Runs once a second. It checks the next few live (`OPEN`) members in rotation if they are due,
+  /// and every member that failed its last check.
   private void step() {
     List<Member> liveMembers = new ArrayList<>(view.map().members());
     liveMembers.removeIf(
@@ -104,7 +109,7 @@ public final class ConnectionChecks implements Registration {
         return true;
       }
       try (Socket tiny = new Socket()) {
-        sendPaddedRequest(member, tiny, 1);
+        sendPaddedRequest(member, tiny, /* paddingBytes= */ 1);
         // If the tiny request gets no response either, the process is only busy, which passes.
         // Otherwise the large request gets one more chance, in case the process has just caught up.
         return !getsResponse(tiny) || getsResponse(large);

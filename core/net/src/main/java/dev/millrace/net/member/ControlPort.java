@@ -28,13 +28,16 @@ import java.util.function.Consumer;
 
 /// Owns this node's ZeroMQ messenger for control messages and its heartbeat socket, and keeps
 /// connections open to the cluster members that it needs. Thread-safe.
+///
+/// Several parts of a node need connections, each for its own [Purpose]. They list their members
+/// with [#setNeededMembers], and [#connect] then keeps a connection to every member on any list.
 final class ControlPort implements Registration {
   /// The reasons for keeping connections to other members.
   enum Purpose {
-    /// Sessions with the masters.
+    /// These members are the masters, with which this node keeps sessions.
     SESSIONS,
     /// This node hears from no leader, so it asks other members whether they have a newer cluster
-    /// map.
+    /// map (the list of members and their addresses).
     SEARCH,
     /// This node is the primary balancer (active job scheduler), and these members have workers.
     TASKS,
@@ -70,9 +73,9 @@ final class ControlPort implements Registration {
     }
     this.self = credentials.identity();
     this.handler = handler;
-    // The leader hasn't approved this process's start yet (`NOT_GRANTED`). Until it does, the
-    // process might be running on a copy of the node's data directory, so its connections must not
-    // replace those of the real node.
+    // A node's new connection normally replaces its old one. But this process might be running on a
+    // copy of the node's data directory, and must not displace the real node. Its connections are
+    // therefore marked `NOT_GRANTED` until the leader has approved its start.
     this.messenger =
         new ZmqMessenger(
             new LocalIdentity(self, credentials.keys().curveSecret(), LocalIdentity.NOT_GRANTED),
@@ -96,7 +99,8 @@ final class ControlPort implements Registration {
     return heartbeats;
   }
 
-  /// Sends a request to a member, which may be this node. Fails like `Messenger.call`.
+  /// Sends a request to a member, and waits up to `within` for the response. A request to this node
+  /// goes straight to the handler. Fails like `Messenger.call`.
   <Q, A> A call(Member member, ControlExchange<Q, A> exchange, Q request, Duration within) {
     Identity peer = Identity.of(self.cluster(), member);
     return exchange.call(
@@ -107,7 +111,8 @@ final class ControlPort implements Registration {
                 : messenger.call(peer, message, within));
   }
 
-  /// Subscribes to the map versions that the leader publishes. Resolving its host name may block.
+  /// Subscribes to the leader's announcements of new cluster map versions. Resolving the leader's
+  /// host name may block. Does nothing if that fails, or if this node is the leader.
   void subscribe(Member leader, int publisherPort, Consumer<MapVersion> listener) {
     Identity peer = Identity.of(self.cluster(), leader);
     InetSocketAddress address = new InetSocketAddress(leader.addresses().host(), publisherPort);
@@ -142,7 +147,7 @@ final class ControlPort implements Registration {
     for (Member member : membersByPurpose.values().stream().flatMap(List::stream).toList()) {
       Identity peer = Identity.of(self.cluster(), member);
       InetSocketAddress found = member.addresses().control().resolve();
-      // A DNS failure must not close a working connection.
+      // If DNS fails, keep the previous address, so that a working connection isn't closed.
       InetSocketAddress address = found.isUnresolved() ? connected.get(peer) : found;
       if (address != null && !peer.equals(self)) {
         peers.put(peer, address);

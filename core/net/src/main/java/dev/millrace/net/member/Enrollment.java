@@ -53,9 +53,9 @@ public final class Enrollment {
     return MemberFile.MAP.existsIn(folder);
   }
 
-  /// Returns the host of another master, which the node uses to determine its own address. The host
-  /// comes from the join token, or from the cluster map if the node is already a member and has no
-  /// valid token.
+  /// Returns the host of a master other than this node, which the node uses to determine its own
+  /// address. It is normally the first master in the join token. If the node is already a member
+  /// and its token is absent or expired, the host comes from the cluster map instead.
   public static Optional<String> masterHost(
       Path folder, NodeId self, Optional<String> tokenText, Clock clock) {
     Optional<JoinToken> token = tokenText.map(JoinToken::parse);
@@ -94,13 +94,18 @@ public final class Enrollment {
             roles,
             settings.firstLabels(),
             settings.addresses(),
-            0,
+            /* generation= */ 0,
             Standing.SERVING,
             Liveness.JOINING,
             keys.tlsPublic());
     ClusterMap map =
         new ClusterMap(
-            cluster, lineage, 0, Optional.empty(), List.of(founder), masterKeys.current());
+            cluster,
+            lineage,
+            /* epoch= */ 0,
+            /* leader= */ Optional.empty(),
+            List.of(founder),
+            masterKeys.current());
     CertificateAuthorities authorities = CertificateAuthorities.create(cluster, clock);
     Bytes encrypted =
         Bytes.copyOf(ClusterSecrets.encryptedBy(masterKeys).write(authorities.secrets()));
@@ -109,7 +114,7 @@ public final class Enrollment {
         authorities
             .certifyMaster(Identity.of(cluster, founder), keys.tlsPublic())
             .withSecrets(encrypted),
-        authorities.sign(new SignedMap.Notice(map, 1, 0)));
+        authorities.sign(new SignedMap.Notice(map, /* revision= */ 1, /* joinUntilMillis= */ 0)));
   }
 
   /// Joins the cluster that issued a token. If the node already belongs to that cluster, it isn't
@@ -124,8 +129,9 @@ public final class Enrollment {
     JoinToken token = JoinToken.parse(tokenText);
     Path folder = settings.folder();
     boolean member = isMember(folder);
-    // The token's id is stored only from data format 11 (`RELEASE_05`) on. A member can tell that
-    // the cluster has this format from its fingerprint file. A new node is told on admission.
+    // The token's id is stored only if the cluster has data format 11 (`RELEASE_05`) or later. An
+    // existing member has a fingerprint file in that case. A new node learns the format when it is
+    // admitted.
     boolean recordsTokenId = MemberFile.FINGERPRINT.existsIn(folder);
     if (!member) {
       try (JoinClient joinClient = new JoinClient(settings, keys(folder), token, clock)) {
@@ -154,21 +160,23 @@ public final class Enrollment {
       updateMap(settings, token, mapCache, clock).ifPresent(warnings::add);
     }
     Optional<Member> own = map.member(settings.node());
+    // Warn if this node's machine appears under several addresses, which suggests a cloned image.
     own.flatMap(map::sharedMachine)
         .ifPresent(problem -> warnings.add(problem.what() + ": " + problem.remedy()));
     return new Joined(map.cluster(), own.map(Member::roles).orElse(Set.of()), warnings);
   }
 
   /// Prevents two machines from running as the same node, as happens when a node's home is cloned.
-  /// The check applies only if a member that has started before (its generation isn't 0) runs a
-  /// join command at a new address. The command is rejected in these cases:
+  /// The check applies only if a member that has started before runs a join command at a new
+  /// address. (`generation` counts a node's starts.) The command is rejected in these cases:
   ///
   /// - It gives a different machine name.
   /// - The home's fingerprint shows that the home is a copy.
-  /// - The node is on another host, and uses a different join token that hasn't expired.
+  /// - The node is on another host, and has an unexpired token other than the one it last used.
   ///
-  /// The last two cases are allowed if the token is new and shows that the masters have moved too.
-  /// The original home may always repeat its original join command at a new address. See
+  /// The last two cases have an exception. If the token is new, unexpired, and lists the masters at
+  /// new addresses, then the node is assumed to be moving together with its masters, and may
+  /// continue. The original home may always repeat its original join command at a new address. See
   /// `docs/design/membership-and-repair.md`.
   ///
   /// @return a warning if the node is allowed to continue on another host
@@ -252,7 +260,8 @@ public final class Enrollment {
   }
 
   /// Loads or creates the node's keys. They are made durable before first use, so that the cluster
-  /// recognizes a node that repeats its join request because the response (WELCOME) was lost.
+  /// recognizes a node that repeats its join request because the response was lost. There are two
+  /// key pairs: one for ZeroMQ's CURVE encryption, and one for TLS.
   private static NodeKeys keys(Path folder) {
     if (!MemberFile.KEYS.existsIn(folder)) {
       CurveKeyPair curve = CurveKeyPair.create();
@@ -270,9 +279,12 @@ public final class Enrollment {
 
   private static void saveMemberFiles(Path folder, Certificates certificates, SignedMap map) {
     MemberFile.CERTIFICATES.write(folder, certificates);
+    // Prepare the record of the node's first start, which the cluster has yet to accept.
     if (!MemberFile.START.existsIn(folder)) {
-      MemberFile.START.write(folder, new NodeStart(1, Entropy.secret(), false));
+      MemberFile.START.write(
+          folder, new NodeStart(/* generation= */ 1, Entropy.secret(), /* granted= */ false));
     }
+    // Write the map last, because its presence is what marks the node as a member.
     MemberFile.MAP.write(folder, map);
   }
 }

@@ -33,13 +33,19 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Contacts the masters listed in a join token, one after another, to request admission or to fetch
-/// the cluster map. Not thread-safe.
+/// The client with which a node asks to join a cluster, or fetches the cluster map (the signed list
+/// of members). Not thread-safe.
+///
+/// It uses a *join token*, which `millrace token` creates. The token holds a secret and the
+/// addresses of the masters, the nodes that manage the cluster. The masters are tried one after
+/// another. Connections are secured with ZeroMQ's CURVE protocol, which the `curve` keys are for.
 final class JoinClient implements AutoCloseable {
+  /// How long [#requestAdmission] keeps trying.
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-  /// The request timeout. A HELLO request carries this node's time and may be queued for this long,
-  /// so the timeout must be shorter than the clock skew at which a master rejects the node.
+  /// The timeout of a single request. The request for admission (HELLO) carries this node's time,
+  /// and a master rejects a node whose clock differs too much from its own. Time spent in a queue
+  /// looks like such a difference, so this timeout must be shorter than the difference allowed.
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
 
   private static final Duration PAUSE = Duration.ofMillis(200);
@@ -66,20 +72,22 @@ final class JoinClient implements AutoCloseable {
     this.token = token;
     this.clock = clock;
     this.self = new Identity(token.cluster(), settings.node(), keys.curvePublic());
+    // The messenger only makes outgoing connections. `NOT_GRANTED` marks a process whose start the
+    // leader hasn't approved, so its connections don't replace those of a node that is running.
     NonMember outsider = new NonMember();
     this.messenger =
         new ZmqMessenger(
             new LocalIdentity(self, keys.curveSecret(), LocalIdentity.NOT_GRANTED),
-            Optional.empty(),
-            outsider,
-            outsider,
+            /* listen= */ Optional.empty(),
+            /* memberKeys= */ outsider,
+            /* handler= */ outsider,
             clock);
   }
 
   /// Asks the masters for admission, and fails as [Enrollment#join] does.
   Admitted requestAdmission(Set<Role> roles) {
-    // Try an expired token only once, because masters stop accepting connections from non-members
-    // some time after the last token has expired.
+    // With an expired token, try each master only once. Masters stop accepting connections from
+    // non-members some time after the last token has expired, so retrying could only time out.
     boolean expired = clock.currentMillis() >= token.expiresMillis();
     long endNanos = clock.nanoTime() + (expired ? 0 : TIMEOUT.toNanos());
     MillraceException last = null;
@@ -122,7 +130,9 @@ final class JoinClient implements AutoCloseable {
       try {
         return Optional.of(
             ClusterMapCache.fetch(
-                List.of(), masters, digests -> SignedMap.FETCH.call(digests, master)));
+                /* ownEntries= */ List.of(),
+                masters,
+                digests -> SignedMap.FETCH.call(digests, master)));
       } catch (MillraceException e) {
         LOG.info(
             "event=map-not-fetched master={} reason=\"{}\"", masterAddress.node(), e.getMessage());
@@ -134,17 +144,20 @@ final class JoinClient implements AutoCloseable {
   /// Connects to a master, and returns a function that sends it a request and returns the response.
   private UnaryOperator<Message> connect(JoinToken.MasterAddress masterAddress) {
     Identity master = new Identity(token.cluster(), masterAddress.node(), masterAddress.curveKey());
+    // `messenger.connect` closes the connections that aren't in its argument, so pass all masters
+    // contacted so far. It accepts only resolved addresses.
     contactedMasters.put(master, masterAddress.address().resolve());
     contactedMasters.values().removeIf(InetSocketAddress::isUnresolved);
     messenger.connect(contactedMasters);
     return message -> messenger.call(master, message, REQUEST_TIMEOUT);
   }
 
+  /// Asks one master for admission, and then fetches the cluster map from it.
   private Admitted applyAt(UnaryOperator<Message> master, Set<Role> roles) {
     Hello hello =
         new Hello(
-            Call.VERSION,
-            Call.VERSION,
+            /* lowestVersion= */ Call.VERSION,
+            /* highestVersion= */ Call.VERSION,
             settings.format(),
             clock.currentMillis(),
             keys.tlsPublic(),
@@ -158,11 +171,12 @@ final class JoinClient implements AutoCloseable {
           certificates,
           welcome.format(),
           ClusterMapCache.fetch(
-              List.of(),
+              /* ownEntries= */ List.of(),
               Der.certificate(certificates.masters()),
               digests -> SignedMap.FETCH.call(digests, master)));
     } catch (MillraceException e) {
-      // A follower rejects the fetch until its own map includes the new node.
+      // A master other than the leader rejects the fetch until its own map includes the new node.
+      // Report that as UNAVAILABLE, so that `requestAdmission` tries again.
       throw new MillraceException(ErrorCode.UNAVAILABLE, String.valueOf(e.getMessage()), e);
     }
   }

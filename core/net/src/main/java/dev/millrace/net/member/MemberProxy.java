@@ -29,9 +29,10 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 
-/// Lets another process, such as a CLI command, call cluster nodes on behalf of a member. It uses
-/// the certificate and the cluster map in that member's folder. The member itself need not be
-/// running. Thread-safe.
+/// Lets a process that isn't a node, such as a CLI command, call cluster nodes on behalf of a
+/// member (a node of the cluster). It uses the TLS certificate and the cluster map (the list of
+/// members) from `folder`, which is inside that member's home (data directory). The member itself
+/// need not be running. Thread-safe.
 public final class MemberProxy implements ClusterView, Peers, AutoCloseable {
   private final Path folder;
   private final Clock clock;
@@ -41,6 +42,8 @@ public final class MemberProxy implements ClusterView, Peers, AutoCloseable {
   private final LeaderSearch search = new LeaderSearch(this);
 
   private volatile ClusterMap map;
+
+  /// The modification times of the map, key and certificate files when [#refresh] last loaded them.
   private volatile List<Long> refreshedTimes = List.of();
 
   /// Creates a proxy, which doesn't connect until its first call.
@@ -50,6 +53,8 @@ public final class MemberProxy implements ClusterView, Peers, AutoCloseable {
     this(folder, clock, (root, admitted) -> new PeerTrust(root, clock, admitted));
   }
 
+  /// @param trust creates the TLS trust manager from the cluster's root certificate and a test for
+  ///   the peer identities to accept
   private MemberProxy(
       Path folder, Clock clock, BiFunction<X509Certificate, Predicate<Identity>, PeerTrust> trust) {
     if (!Enrollment.isMember(folder)) {
@@ -66,13 +71,14 @@ public final class MemberProxy implements ClusterView, Peers, AutoCloseable {
     this.connections = new DataConnections(this, key, admitted -> trust.apply(root, admitted));
   }
 
-  /// Acts for a stopped master whose home the caller has locked. The cluster may have had no leader
-  /// for a long time, so the proxy renews that master's certificate and accepts expired
-  /// certificates from other nodes.
+  /// Creates a proxy for a stopped master whose home the caller has locked. The cluster may have
+  /// had no leader for so long that its certificates have expired. The proxy therefore renews that
+  /// master's certificate, and accepts expired certificates from other nodes.
   ///
   /// @throws MillraceException PRECONDITION_FAILED if the node isn't a master; KEY_WRONG
   public static MemberProxy ofStoppedMaster(Path folder, Supplier<MasterKeys> keys, Clock clock) {
     MemberProxy master = new MemberProxy(folder, clock, PeerTrust::acceptingExpired);
+    // Only masters hold the secrets that are needed to issue certificates.
     if (!MemberFile.CERTIFICATES.read(folder).hasSecrets()) {
       throw new MillraceException(
           ErrorCode.PRECONDITION_FAILED,
@@ -83,8 +89,8 @@ public final class MemberProxy implements ClusterView, Peers, AutoCloseable {
     return master;
   }
 
-  /// Returns a `Peers` in which calls addressed to the member itself are handled in this process by
-  /// `localProcedures`.
+  /// Returns a `Peers` (a client for calls to members) in which calls addressed to the represented
+  /// member are handled in this process by `localProcedures`. Other calls go over the network.
   public Peers withLocalHandlers(Procedures localProcedures) {
     return new NetworkPeers(
         this,
@@ -146,8 +152,8 @@ public final class MemberProxy implements ClusterView, Peers, AutoCloseable {
     return map;
   }
 
-  /// Returns 0, for none. A generation identifies one start of a node's process, and a proxy isn't
-  /// such a process.
+  /// Always returns 0, which means no generation. A generation numbers one start of a node's
+  /// process, and a proxy isn't such a process.
   @Override
   public int generation() {
     return 0;

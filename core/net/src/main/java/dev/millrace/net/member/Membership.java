@@ -61,9 +61,12 @@ import org.slf4j.LoggerFactory;
 /// Manages this node's membership in its cluster: its credentials, the cluster map (the list of
 /// members), and its sessions with the masters. Thread-safe.
 ///
-/// A *session* is an authenticated relationship with one master, over which the node sends
-/// heartbeats. Each start of the node has a new *generation* number, which the leader must *grant*
-/// when the node sends its HELLO message. Until then, `generation()` returns 0.
+/// The *masters* are the nodes that run the cluster's catalog, and one of them is the leader. A
+/// *session* is an authenticated relationship with one master, over which the node sends
+/// heartbeats.
+///
+/// Each start of the node has a new *generation* number. The node announces it in a HELLO message,
+/// and the leader must *grant* it. Until then, `generation()` returns 0.
 ///
 /// [#open] works without any other node. It loads the map and certificate from the node's data
 /// directory, and a master issues its own certificate, so that the data port and Raft can start.
@@ -86,6 +89,8 @@ public final class Membership implements ClusterView, AutoCloseable {
   private final Wakeup rolesChanged = new Wakeup();
   private final Map<NodeId, Long> lastHeartbeatNanos = new ConcurrentHashMap<>();
   private final CountDownLatch acceptedOrRefused = new CountDownLatch(1);
+
+  /// Completes with the reason if the cluster permanently rejects this node.
   private final CompletableFuture<MillraceException> refusal = new CompletableFuture<>();
 
   /// Everything that [#start] has started, and that [#close] has to stop.
@@ -145,6 +150,7 @@ public final class Membership implements ClusterView, AutoCloseable {
             statusSources.busy(),
             statusSources.localProblems());
     localProblems = statusSources.localProblems();
+    // The port uses `incoming` to look up keys, to handle requests and to receive heartbeats.
     Incoming incoming = new Incoming(procedures, statusSources.busy());
     ControlPort port = new ControlPort(settings, credentials, incoming, incoming, incoming, clock);
     SessionClient sessionClient =
@@ -221,9 +227,13 @@ public final class Membership implements ClusterView, AutoCloseable {
     }
   }
 
-  /// Issues or renews this node's master certificate. That needs the cluster's secrets, which
-  /// contain the certificate authorities and are encrypted with the master keys. A node that is no
-  /// longer a master drops the secrets.
+  /// Issues or renews this node's master certificate. That needs the cluster's *secrets*, which
+  /// contain the certificate authorities' keys and are encrypted with the master keys. A node that
+  /// is no longer a master drops the secrets.
+  ///
+  /// This also runs as a periodic background task, which reports its state through `DutyRun`.
+  /// `maps.isMaster` checks only the role in the cluster map, whereas [#isMaster] also requires the
+  /// certificate.
   private void certifyIfMaster() {
     if (!maps.isMaster(self())) {
       credentials.dropSecrets();
@@ -231,8 +241,8 @@ public final class Membership implements ClusterView, AutoCloseable {
     // There is nothing to do without the secrets, or while the master certificate is still fresh.
     if (!credentials.certificates().hasSecrets()
         || (credentials.hasAuthorities() && !credentials.needsRenewal())) {
-      // Sleep until the roles change if this node is a working master, or has no master role. The
-      // remaining case is a new master that is still waiting for its secrets, and keeps checking.
+      // A new master that is still waiting for its secrets keeps checking. On any other node, the
+      // task can slow down until the roles change.
       if (isMaster() || !maps.isMaster(self())) {
         DutyRun.idleUntil(rolesChanged);
       }
@@ -270,7 +280,8 @@ public final class Membership implements ClusterView, AutoCloseable {
     return credentials.ownKey();
   }
 
-  /// The session keys that decrypt the job keys which the leader has encrypted for this node.
+  /// The keys of this node's recent sessions. The leader uses them to encrypt the keys that it
+  /// sends to this node for a job.
   public SessionKeyRing sessionKeys() {
     return credentials.sessionKeys();
   }
@@ -285,13 +296,16 @@ public final class Membership implements ClusterView, AutoCloseable {
     return Der.certificate(credentials.certificates().masters());
   }
 
-  /// The trust manager that verifies peers on the Raft port.
+  /// The trust manager that verifies peers on the Raft port. A peer must be in the cluster map, and
+  /// must have the public key that the map lists for it, if any.
   public PeerTrust mastersTrust() {
     return new PeerTrust(mastersAuthority(), clock, other -> other.isIn(map())).pinnedBy(this::map);
   }
 
-  /// Returns the fingerprint of the newest master key on this master that may be in use. When the
-  /// catalog is restored or recovered, its new history (*lineage*) starts with that key.
+  /// Returns the fingerprint of the master key with which a restored or recovered catalog starts:
+  /// the newest one that may be in use. During a key rotation, the catalog may already have
+  /// recorded a key that this node has only *prepared* (received but not activated). In that case,
+  /// this method activates the key.
   ///
   /// @param recorded the key that the catalog had recorded before it was restored or recovered
   public KeyFingerprint newestKey(KeyFingerprint recorded) {
@@ -395,6 +409,7 @@ public final class Membership implements ClusterView, AutoCloseable {
       this.busy = busy;
     }
 
+    /// Finds a member by the public key with which it authenticates on the control port.
     @Override
     public Optional<Identity> findByCurveKey(Bytes curveKey) {
       return maps.withKey(curveKey);
@@ -421,6 +436,8 @@ public final class Membership implements ClusterView, AutoCloseable {
 
     @Override
     public Message handle(Identity from, Message request, Duration within) {
+      // INTRODUCE is a joining node's HELLO, which a master forwards to the leader. MAP fetches the
+      // cluster map, without the entries that the requester already has.
       return switch (request.type()) {
         case HELLO -> handleHello(from, request);
         case INTRODUCE ->
@@ -459,7 +476,7 @@ public final class Membership implements ClusterView, AutoCloseable {
 
     @Override
     public NodeLoad load() {
-      return new NodeLoad(usage.freeBytes(), map().epoch(), busy.getAsInt(), 0);
+      return new NodeLoad(usage.freeBytes(), map().epoch(), busy.getAsInt(), /* loadMilli= */ 0);
     }
 
     @Override
@@ -468,6 +485,7 @@ public final class Membership implements ClusterView, AutoCloseable {
       sessionListener().registrar().ifPresent(leader -> leader.onHeartbeat(node, ping));
     }
 
+    /// Handles a master's reply to this node's heartbeat.
     @Override
     public void onEcho(NodeId master, Heartbeat.Echo echo) {
       map().member(master).ifPresent(member -> running().sessionClient().onEcho(member, echo));

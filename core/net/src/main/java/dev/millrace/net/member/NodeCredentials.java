@@ -24,17 +24,25 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The credentials with which this node authenticates: its keys, its certificate and the record of
-/// its current start. Each start has a new generation number, which is valid once the leader has
-/// granted it. A master also holds the certificate authorities, which it decrypts from the
-/// cluster's secrets. Thread-safe.
+/// The credentials with which this node authenticates to its cluster: its keys, its certificate and
+/// a [NodeStart]. Thread-safe.
+///
+/// A `NodeStart` identifies one run of the node's process, by a sequence number (the *generation*)
+/// and a random nonce. The node presents it when it connects to a master, and it is valid once the
+/// leader has accepted (*granted*) it.
+///
+/// A master also holds the certificate authorities, which issue the nodes' certificates. It
+/// decrypts them from the cluster's *secrets*, which it stores together with its certificates.
 final class NodeCredentials {
   private static final Logger LOG = LoggerFactory.getLogger(NodeCredentials.class);
 
   private final Path folder;
   private final Clock clock;
   private final NodeKeys keys;
+
+  /// Presents this node's newest certificate and its private key in TLS handshakes.
   private final NodeKeySelector ownKey;
+
   private final Identity identity;
   private final SessionKeyRing sessionKeys = new SessionKeyRing();
 
@@ -57,7 +65,9 @@ final class NodeCredentials {
     NodeStart last = MemberFile.START.read(folder);
     // If the last start was never granted, present the same one again instead of a new generation.
     this.start =
-        last.granted() ? new NodeStart(last.generation() + 1, Entropy.secret(), false) : last;
+        last.granted()
+            ? new NodeStart(last.generation() + 1, Entropy.secret(), /* granted= */ false)
+            : last;
     MemberFile.START.rewrite(folder, start);
   }
 
@@ -103,7 +113,7 @@ final class NodeCredentials {
   }
 
   /// Whether the certificate needs renewal: half of its lifetime has passed, or the clock was set
-  /// back to before its start.
+  /// back to before it became valid.
   boolean needsRenewal() {
     X509Certificate certificate = ownKey.newest().certificate();
     Instant now = Instant.ofEpochMilli(clock.currentMillis());
@@ -128,12 +138,13 @@ final class NodeCredentials {
       renew(issued);
     }
     if (!start.granted()) {
-      NodeStart next = new NodeStart(welcome.generation(), start.nonce(), true);
+      NodeStart next = new NodeStart(welcome.generation(), start.nonce(), /* granted= */ true);
       MemberFile.START.rewrite(folder, next);
       onGranted.accept(next.generation());
       start = next;
     }
-    // Once per process, save the fingerprint that tells this data directory from a copy of it.
+    // Once per process, save the fingerprint that distinguishes this data directory (the *home*)
+    // from a copy of it. This waits until the cluster has the data format of release 0.5.
     if (!homeFingerprintWritten && welcome.format() >= FeatureFormat.RELEASE_05) {
       homeFingerprintWritten = true;
       MemberFile.FINGERPRINT.writeIfPossible(folder, HomeFingerprint.of(folder));
@@ -153,6 +164,7 @@ final class NodeCredentials {
   synchronized void dropSecrets() {
     authorities = null;
     if (certificates.hasSecrets()) {
+      // Save the same certificates again, without the secrets.
       renew(certificates, Bytes.EMPTY);
     }
   }
@@ -164,6 +176,7 @@ final class NodeCredentials {
         ownKey.newest().certificate().getNotAfter().toInstant());
   }
 
+  /// Starts using the certificates `issued`, and saves them together with `secrets`.
   private void renew(Certificates issued, Bytes secrets) {
     ownKey.renew(Der.credential(keys.tlsPrivate(), issued.chain()));
     certificates = issued.withSecrets(secrets);

@@ -77,6 +77,8 @@ final class SessionClient implements Registration {
   /// @param generation the master's generation, which increases each time the master starts
   /// @param equipment the cores, memory and programs that this node reported when it opened the
   ///   session
+  /// @param keyId identifies the session key. The leader's probes carry the id of its own key for
+  ///   the session, which reveals if the two differ
   private record Session(int generation, long openedNanos, Equipment equipment, Bytes keyId) {}
 
   private final MemberSettings settings;
@@ -104,6 +106,7 @@ final class SessionClient implements Registration {
   @GuardedBy("this")
   private int roundCount;
 
+  /// @param onRefused called when a master rejects this node permanently
   SessionClient(
       MemberSettings settings,
       NodeCredentials credentials,
@@ -134,10 +137,10 @@ final class SessionClient implements Registration {
     port.connect();
     if (now - lastRoundNanos >= ROUND_NANOS) {
       lastRoundNanos = now;
-      runRecoveryRound(map, now - lastProbeNanos >= ROUND_NANOS);
+      runRecoveryRound(map, /* leaderless= */ now - lastProbeNanos >= ROUND_NANOS);
     }
-    // A master needs the cluster's secrets, which are sent only to masters. If this one lacks them,
-    // repeat the handshake with the leader, whose response (WELCOME) will then contain them.
+    // If this node is a master but lacks the cluster's secrets, which only masters receive, drop
+    // its session with the leader. The new handshake's response (WELCOME) will contain them.
     if (maps.isMaster(settings.node()) && !credentials.certificates().hasSecrets()) {
       map.leader().ifPresent(sessions::remove);
     }
@@ -177,8 +180,9 @@ final class SessionClient implements Registration {
     if (leaderless || credentials.needsRenewal()) {
       sessions.clear();
     }
-    // Reopen the session with the leader if a task's keys couldn't be decrypted. A leader before
-    // release 0.6 sends no key id, so this is the only sign that the session keys differ.
+    // The session key also encrypts the keys that are sent with a job's tasks. If those couldn't be
+    // decrypted, the leader has another session key, so reopen the session. With a leader before
+    // release 0.6, whose probes have no key id, this is the only sign of such a mismatch.
     if (credentials.sessionKeys().takeDecryptionFailure()) {
       map.leader().ifPresent(leader -> dropSessionIf(leader, _ -> true));
     }
@@ -193,6 +197,7 @@ final class SessionClient implements Registration {
     }
   }
 
+  /// Chooses the members to ask for their maps besides the masters. Each call chooses the next few.
   @GuardedBy("this")
   private List<Member> nextToAsk(ClusterMap map) {
     List<Member> others = new ArrayList<>(map.members());
@@ -230,7 +235,7 @@ final class SessionClient implements Registration {
             statusSources.equipment().get(),
             HeartbeatSessionKey.id(key));
     Ready.Open open = port.call(master, Ready.EXCHANGE, ready, CALL_TIMEOUT);
-    // The master's own start may have changed its address in the map meanwhile.
+    // Look up the master's address again. If it has just restarted, the address may have changed.
     String host = maps.map().member(master.id()).orElse(master).addresses().host();
     port.heartbeats().sendTo(master.id(), new InetSocketAddress(host, open.udpPort()), key);
     sessions.put(
@@ -245,8 +250,8 @@ final class SessionClient implements Registration {
     NodeStart start = credentials.start();
     Hello hello =
         new Hello(
-            Call.VERSION,
-            Call.VERSION,
+            /* lowestVersion= */ Call.VERSION,
+            /* highestVersion= */ Call.VERSION,
             settings.format(),
             clock.currentMillis(),
             credentials.keys().tlsPublic(),
@@ -256,10 +261,11 @@ final class SessionClient implements Registration {
     try {
       return port.call(master, Hello.EXCHANGE, hello, CALL_TIMEOUT);
     } catch (MillraceException e) {
-      // A `USER` error rejects this node permanently, with one exception. The cluster must accept
-      // (*grant*) each start of a node's process. If the leader granted this start while the HELLO
-      // was in flight, `credentials.start()` has changed, and the rejecting master merely mistook
-      // the HELLO for a second start.
+      // A `USER` error means that the master rejects this node, which is normally final.
+      //
+      // The exception is a race at startup. The cluster must accept (*grant*) each start of a
+      // node's process. If the leader granted this start while this HELLO was in flight, the HELLO
+      // is outdated, and looks like a second start. `credentials.start()` has then changed.
       if (e.code().kind() == ErrorCode.Kind.USER && start.equals(credentials.start())) {
         onRefused.accept(e);
       }
@@ -272,6 +278,7 @@ final class SessionClient implements Registration {
     fetchMapIfNewer(sender, probe.map());
     if (maps.map().leader().equals(Optional.of(sender.id()))) {
       lastProbeNanos = clock.nanoTime();
+      // If the leader has no session with this node, drop this side too, and have `step` reopen it.
       if (!probe.inSession()) {
         sessions.remove(sender.id());
         port.changed().signal();
@@ -290,6 +297,9 @@ final class SessionClient implements Registration {
     }
   }
 
+  /// Subscribes to the leader's map versions, unless the subscription was created or has delivered
+  /// a message within the last round. A `publisherPort` of 0 means that the leader isn't
+  /// publishing.
   private void subscribeIfSilent(Member leader, int publisherPort) {
     long last = subscribedNanos.get();
     long now = clock.nanoTime();
@@ -324,6 +334,7 @@ final class SessionClient implements Registration {
   }
 
   private void fetchMap(Member from) {
+    // The certificate that verifies the signature on the map.
     X509Certificate masters = Der.certificate(credentials.certificates().masters());
     fetches.start(
         from.id(),

@@ -30,7 +30,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import javax.crypto.SecretKey;
 import org.jspecify.annotations.Nullable;
 
-/// The master's side of the session protocol. Thread-safe.
+/// The master's side of the session protocol, through which each node of a cluster stays in contact
+/// with the masters (the nodes that elect a leader among themselves). Thread-safe.
 ///
 /// A node opens a session in two exchanges: it sends HELLO and gets WELCOME, and then sends READY
 /// and gets OPEN. Both sides derive a session key from these messages. That key authenticates the
@@ -44,6 +45,8 @@ public final class SessionListener {
   private static final Duration INTRODUCE_WITHIN = Duration.ofSeconds(8);
 
   /// The state of a session between WELCOME and READY.
+  ///
+  /// @param secret the random value in the WELCOME, from which the session key is derived
   private record Handshake(int generation, String host, Bytes secret) {}
 
   private record Session(int generation, Ready ready, SessionCipher cipher, Bytes keyId) {}
@@ -92,7 +95,7 @@ public final class SessionListener {
     return localCertificates.secrets();
   }
 
-  /// Signs a map, adopts it on this node, and announces its version to the subscribers.
+  /// Signs a cluster map, adopts it on this node, and announces its version to subscribed nodes.
   public void publish(SignedMap.Notice notice) {
     maps.adoptIfNewer(credentials.authorities().sign(notice));
     announce();
@@ -142,8 +145,9 @@ public final class SessionListener {
         within);
   }
 
-  /// Keeps outgoing connections from the leader to these members. They haven't connected on their
-  /// own, and may not know where this master is. `SUMMONS` is the label for such connections.
+  /// Keeps outgoing connections from the leader to these members, which haven't connected on their
+  /// own and may not know where this master is. The port tracks such connections under the purpose
+  /// `SUMMONS`, and each call replaces the previous list.
   public void keepConnectedTo(List<Member> members) {
     port.setNeededMembers(ControlPort.Purpose.SUMMONS, members);
   }
@@ -157,10 +161,9 @@ public final class SessionListener {
     sessions.keySet().stream().filter(node -> maps.map().member(node).isEmpty()).forEach(this::end);
   }
 
-  /// Responds to a HELLO. The leader decides every case itself. A follower forwards a new node's
-  /// request to the leader, and accepts an existing member only if its own map confirms the
-  /// member's claim. A follower's WELCOME has the data format 0, because only the leader reports
-  /// the format.
+  /// Responds to a HELLO, which claims either that the node is new (`Join`) or that it is already a
+  /// member (`Rejoin`). The leader decides every case itself. A follower forwards a `Join` to the
+  /// leader, and accepts a `Rejoin` only if its own map confirms it.
   Hello.Welcome hello(Identity from, Hello hello) {
     Registrar leader = registrar.get();
     if (leader != null) {
@@ -179,26 +182,30 @@ public final class SessionListener {
             INTRODUCE_WITHIN);
       }
       case Hello.Rejoin(NodeStart start, long lineage) -> {
-        // Leave the decision to the leader if it hasn't granted this start yet, if the node knows a
-        // newer catalog history (lineage) than this map, if the node isn't in the map, or if the
-        // map has a later start of the node. A follower's map may be stale, so it never rejects a
-        // node permanently.
+        // A follower's map may be stale, so it never rejects a node permanently. It refers the node
+        // to the leader if any of these holds:
+        // - The leader hasn't granted this start of the node a generation yet.
+        // - The node knows a newer catalog history (lineage) than this map.
+        // - The node isn't in the map.
+        // - The map has a later generation of the node.
         if (!start.granted()
             || lineage > map.lineage()
             || !from.isIn(map)
             || start.generation() < map.member(from.node()).orElseThrow().generation()) {
           throw notLeader();
         }
+        // The data format version is 0, because only the leader reports it.
         yield beginHandshake(
             from,
             hello,
             start.generation(),
             credentials.authorities().certifyNode(from, hello.tlsKey()),
-            0);
+            /* format= */ 0);
       }
     };
   }
 
+  /// Handles, on the leader, a joining node's HELLO that another master has forwarded.
   Hello.Welcome onIntroduction(Identity master, Hello.Introduction other) {
     Registrar leader = registrar.get();
     if (leader == null || !maps.isMaster(master.node())) {
@@ -235,6 +242,8 @@ public final class SessionListener {
     return new Hello.Welcome(certificates, generation, handshake.secret(), format);
   }
 
+  /// Responds to a READY by opening the session. The READY identifies the key that the node
+  /// derived. If this side derives another key, the node has used an earlier WELCOME's secret.
   Ready.Open ready(NodeId node, Ready ready) {
     Handshake handshake = handshakes.get(node);
     if (handshake == null) {

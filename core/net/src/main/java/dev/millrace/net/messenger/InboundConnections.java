@@ -26,22 +26,24 @@ import zmq.ZMQ;
 import zmq.io.Metadata;
 
 /// The ZeroMQ connections that other processes open to this node's control port. It decides from a
-/// peer's CURVE key whether the peer is a member, a client or unknown, and passes each message to
-/// that peer's `MessageChannel`. Confined to the event loop thread.
+/// peer's CURVE key (its ZeroMQ public key) whether the peer is a cluster member, a client program
+/// or unknown, and passes each message to that peer's `MessageChannel`. Confined to the event loop
+/// thread.
 ///
 /// A `route` is ZeroMQ's routing id for a connection. A `domain` is the connection's ZeroMQ
-/// authentication (ZAP) domain. Each connection to the control port has a unique one, which also
-/// identifies its `ReceiveLimiter`, the limit on its unprocessed bytes. Subscribers have
-/// `Publisher.DOMAIN` instead.
+/// authentication (ZAP) domain. Each connection to the control port has a unique domain, which also
+/// identifies its `ReceiveLimiter`, the limit on its unprocessed bytes. Connections to the
+/// `Publisher`, a second socket for broadcasts to members, all have `Publisher.DOMAIN`.
 ///
 /// A session number identifies one connection attempt of a peer, and later attempts have higher
-/// numbers. A node sends `NO_SESSION` until the leader has granted (accepted) its current start.
+/// numbers. Each time that a node starts, it asks the cluster's leader to *grant* (accept) that
+/// start. Until then, its messages carry `NO_SESSION`.
 final class InboundConnections {
 
   /// How many messages a peer may leave unread before it is disconnected. This covers the maximum
   /// number of outstanding requests (`Messenger.CREDIT`), as many responses, and some keepalives.
-  /// The sum is doubled, because ZeroMQ learns what was read only after each half of the high-water
-  /// mark.
+  /// The sum is doubled, because ZeroMQ updates its count of unread messages only each time that
+  /// half of this limit has been read.
   private static final int MAX_UNREAD = 2 * (2 * Messenger.CREDIT + 16);
 
   private static final int DISCONNECT_MARKER_BYTES = 32;
@@ -52,13 +54,18 @@ final class InboundConnections {
   private final Socket socket;
   private final ZapAuthenticator authenticator;
   private final ReceiveLimiters limiters;
+
+  /// Limits the connections that have been accepted, but haven't sent a message yet.
   private final PendingConnections pendingConnections;
+
   private final Publisher publisher;
   private final MessengerState state;
   private final MemberKeys memberKeys;
   private final ClusterId cluster;
   private final SecureRandom random;
   private final byte[] disconnectMarker = new byte[DISCONNECT_MARKER_BYTES];
+
+  /// The connections that have sent a message, by route.
   private final Map<Bytes, Connection> connections = new HashMap<>();
 
   /// Each member's latest connection. Closed connections stay here, so that older ones can be
@@ -72,12 +79,14 @@ final class InboundConnections {
     private final Bytes key;
     private final String domain;
 
-    /// The accepted TCP connection, found by the address that the peer reports. It is closed
-    /// together with this connection. A peer can lie about its address, and the TCP connection that
-    /// it names could otherwise stay open without counting against any limit.
+    /// The TCP connection that was taken out of `pendingConnections` for this peer. It is looked up
+    /// by the address that the peer reports, so a lying peer can name a different one, which then
+    /// counts against no limit. To keep it from staying open, it is closed with this connection.
     private final Optional<PendingConnections.Connection> accepted;
 
     private MessageChannel channel;
+
+    /// Null unless the peer is a client program.
     private @Nullable ClientChannel client;
 
     Connection(
@@ -133,7 +142,8 @@ final class InboundConnections {
     if (event.event == ZMQ.ZMQ_EVENT_ACCEPTED) {
       pendingConnections.accepted(event);
     } else {
-      // A connection has begun its handshake and taken the prepared limiter.
+      // A connection has begun its handshake, and has taken the limiter that was waiting for it.
+      // Create another one for the next connection.
       limiters.prepareNext();
     }
   }
@@ -178,6 +188,8 @@ final class InboundConnections {
     } else if (clientService != null && clientService.findByPublicKey(key).isPresent()) {
       return ControlPortAccess.CLIENT;
     }
+    // Any other peer may connect only while a join token is outstanding, or if it is a removed
+    // node, which must be told of its removal.
     return memberKeys.mayOthersJoin() || memberKeys.wasRemoved(key)
         ? ControlPortAccess.UNKNOWN_PEER
         : ControlPortAccess.UNWANTED;
@@ -297,10 +309,13 @@ final class InboundConnections {
     } else if (envelope.call().session() == LocalIdentity.NO_SESSION) {
       receive(
           connection.channel,
-          new MessengerState.Sender(member.get(), true, null),
+          new MessengerState.Sender(member.get(), /* isMember= */ true, /* handler= */ null),
           beforeSession(envelope));
     } else if (takesOver(route, connection, member.get(), envelope.call().session())) {
-      receive(connection.channel, new MessengerState.Sender(member.get(), true, null), envelope);
+      receive(
+          connection.channel,
+          new MessengerState.Sender(member.get(), /* isMember= */ true, /* handler= */ null),
+          envelope);
     } else {
       state.drop(DropReason.STALE);
     }
@@ -363,6 +378,8 @@ final class InboundConnections {
     return envelope;
   }
 
+  /// Fails a channel's requests if the channel has ended, which it does by itself when the peer
+  /// sends too many requests, or leaves too many messages unread.
   private static void endIfLost(MessageChannel channel) {
     if (channel.hasEnded()) {
       end(channel, "it sent more than it may, or read too little");
@@ -373,7 +390,8 @@ final class InboundConnections {
   /// gets an error that tells the sender to join.
   private void receiveUnknownPeer(Bytes route, Connection connection, Envelope.Addressed envelope) {
     if (latestChannels.values().remove(connection.channel)) {
-      // The peer used to be a member. Requests that were queued for it must no longer reach it.
+      // The peer has been removed from the cluster, so fail the requests that were queued for it.
+      // `moveTo` then reopens the channel, so that the peer can still get a response.
       end(connection.channel, "it was removed");
       connection.channel.moveTo(frameSender(route));
     }
@@ -390,6 +408,7 @@ final class InboundConnections {
     }
   }
 
+  /// Makes the channel treat a message as invalid, so that a request gets `reason` as its response.
   private void refuse(
       Connection connection, Envelope.Addressed envelope, MillraceException reason) {
     state.drop(DropReason.NO_MEMBER);
@@ -402,7 +421,9 @@ final class InboundConnections {
   private MessengerState.Sender unverifiedSender(
       Connection connection, Envelope.Addressed envelope) {
     return new MessengerState.Sender(
-        new Identity(cluster, envelope.sender(), connection.key), false, null);
+        new Identity(cluster, envelope.sender(), connection.key),
+        /* isMember= */ false,
+        /* handler= */ null);
   }
 
   /// Makes this connection the member's only one, unless a newer one is known.
@@ -413,6 +434,7 @@ final class InboundConnections {
     if (latest == connection.channel) {
       return true;
     } else if (latest == null) {
+      // This is the member's first connection. Take the opportunity to forget former members.
       latestChannels.keySet().removeIf(peer -> !isMember(peer));
     } else if (latest.session() > session) {
       return false;
@@ -443,6 +465,7 @@ final class InboundConnections {
       return;
     }
     connection.accepted.ifPresent(PendingConnections.Connection::end);
+    // A non-client's channel stays open if it has moved to another connection after a reconnect.
     if (connection.client != null) {
       connection.client.end();
     } else if (connections.values().stream()

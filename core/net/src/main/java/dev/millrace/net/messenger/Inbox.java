@@ -14,8 +14,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 /// A bounded queue of tasks that other threads submit to the event loop. Tasks run in order, and
 /// submitters block while the queue is full.
 ///
-/// Writing a byte to a pipe wakes the loop. That costs twenty times as much as queuing a task, so
-/// it is done only while the loop is asleep.
+/// The loop sleeps by polling its sockets together with a pipe, so writing a byte to that pipe
+/// wakes it. That costs twenty times as much as queuing a task, so it is done only while the loop
+/// is asleep. The loop calls [#fallAsleep] before it polls, and [#wakeUp] afterwards.
 final class Inbox {
   private static final int CAPACITY = 4096;
 
@@ -28,21 +29,23 @@ final class Inbox {
     try {
       pipe = Pipe.open();
       pipe.source().configureBlocking(false);
-      // A blocking channel is closed when an interrupted thread writes to it.
+      // Make the writing end non-blocking too, because Java closes a blocking channel if an
+      // interrupted thread writes to it.
       pipe.sink().configureBlocking(false);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
-  /// Readable when the loop has something to do.
+  /// Returns the channel for the loop to poll. It becomes readable when the loop is woken.
   SelectableChannel wakeupChannel() {
     return pipe.source();
   }
 
-  /// Adds a task, and waits for room if the inbox is full.
+  /// Adds a task. If the queue is full, waits for space, and checks every second whether the inbox
+  /// has been closed.
   ///
-  /// @return false when the loop has ended, or soon will
+  /// @return false if the inbox is closed, in which case the task may never run
   boolean put(Runnable task) {
     boolean[] queued = {false};
     Waits.uninterrupted(() -> {
@@ -86,7 +89,8 @@ final class Inbox {
     return closed;
   }
 
-  /// Runs the queued tasks. This method and the ones below are confined to the event loop thread.
+  /// Runs the queued tasks, but at most `CAPACITY`, so that a constant stream of tasks can't starve
+  /// the loop's other work. This method and the ones below are confined to the event loop thread.
   void run() {
     for (int i = 0; i < CAPACITY; i++) {
       Runnable task = tasks.poll();
@@ -97,19 +101,21 @@ final class Inbox {
     }
   }
 
-  /// Notes that the loop is about to sleep.
+  /// Notes that the loop is about to sleep. The flag is set before the queue is checked, so a task
+  /// that is added concurrently is either seen here or causes a wakeup.
   ///
-  /// @return false when there is something to do
+  /// @return false if the loop must not sleep, because a task is queued or the inbox is closed
   boolean fallAsleep() {
     asleep.set(true);
     return tasks.isEmpty() && !closed;
   }
 
-  /// Whether no wakeup was sent since [#fallAsleep].
+  /// Whether the loop has called [#fallAsleep], and hasn't been woken since.
   boolean isAsleep() {
     return asleep.get();
   }
 
+  /// Notes that the loop is awake, and drains the wakeup bytes from the pipe.
   void wakeUp() {
     asleep.set(false);
     try {

@@ -32,10 +32,18 @@ final class MessageChannel {
     boolean send(List<byte[]> frames);
   }
 
+  /// Identifies this connection. Every message carries it, so that a message from another
+  /// connection can be dropped.
   private final long session;
+
   private final MessengerState state;
+
+  /// The requests that were sent and have no response yet, by request id.
   private final Map<Long, PendingRequest> pending = new HashMap<>();
+
+  /// The requests that haven't been sent yet.
   private final Queue<PendingRequest> waiting = new ArrayDeque<>();
+
   private FrameSender frameSender;
   private boolean ended;
   private boolean peerHasSpoken;
@@ -43,6 +51,8 @@ final class MessageChannel {
   private long lastRequest;
   private LongSupplier requestIds = () -> ++lastRequest;
   private long lastReceivedSequence;
+
+  /// The number of the peer's requests that this end has received and not yet responded to.
   private int requestsInProgress;
 
   MessageChannel(long session, FrameSender frameSender, MessengerState state) {
@@ -82,6 +92,7 @@ final class MessageChannel {
     }
   }
 
+  /// Sends queued requests while there is credit. A request whose deadline has passed is dropped.
   private void sendWaiting() {
     while (peerHasSpoken && !ended && pending.size() < Messenger.CREDIT && !waiting.isEmpty()) {
       PendingRequest pendingRequest = waiting.remove();
@@ -90,14 +101,22 @@ final class MessageChannel {
         pendingRequest.markSent();
         long id = requestIds.getAsLong();
         pending.put(id, pendingRequest);
-        send(id, 0, (int) Math.min(remaining, Integer.MAX_VALUE), pendingRequest.message());
+        send(
+            id,
+            /* correlationId= */ 0,
+            (int) Math.min(remaining, Integer.MAX_VALUE),
+            pendingRequest.message());
       }
     }
   }
 
   /// Sends a keepalive request, which uses no credit.
   void sendKeepalive() {
-    send(++lastRequest, 0, 0, Message.of(MessageType.ALIVE, Bytes.EMPTY));
+    send(
+        ++lastRequest,
+        /* correlationId= */ 0,
+        /* remainingMillis= */ 0,
+        Message.of(MessageType.ALIVE, Bytes.EMPTY));
   }
 
   /// Sends the response to a request that was being handled, which frees its credit.
@@ -106,8 +125,10 @@ final class MessageChannel {
     reply(request, response);
   }
 
+  /// Sends a response without freeing any credit. Called directly for keepalives and invalid
+  /// requests, which use none.
   private void reply(Call request, Message response) {
-    send(0, request.requestId(), 0, response);
+    send(/* requestId= */ 0, request.requestId(), /* remainingMillis= */ 0, response);
   }
 
   /// Sends a request or a response, and ends the channel if that fails.
@@ -122,7 +143,9 @@ final class MessageChannel {
     }
   }
 
-  /// Processes an incoming message.
+  /// Processes an incoming message. Its `Call` is the header with the session, the sequence number
+  /// and the request ids. A `Refused` envelope is a message whose header is readable, but which is
+  /// otherwise invalid.
   ///
   /// @return false if the message was dropped, or the channel has ended
   boolean receive(MessengerState.Sender from, Envelope.Addressed envelope) {
@@ -161,6 +184,7 @@ final class MessageChannel {
       case Envelope.Valid(_, Call call, Message request) when request.type() == MessageType.ALIVE ->
           reply(call, Message.DONE);
       case Envelope.Valid _ when requestsInProgress == Messenger.CREDIT -> {
+        // The peer has exceeded its credit, which ends the channel.
         state.drop(DropReason.PAST_CREDIT);
         ended = true;
       }

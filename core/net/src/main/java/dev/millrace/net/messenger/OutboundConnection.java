@@ -18,6 +18,9 @@ import zmq.ZMQ;
 /// Keeps this process connected to one peer over ZeroMQ. Each connection attempt gets a new socket
 /// and session number, because ZeroMQ doesn't retry after a rejection and is slow to notice a
 /// partition. Confined to the event loop thread.
+///
+/// [ReconnectPolicy] decides when to connect, send a keepalive or give up, and this class carries
+/// that out. A *session* is one sequence of numbered messages, which a [MessageChannel] handles.
 final class OutboundConnection {
   private static final int LOSS_EVENTS =
       ZMQ.ZMQ_EVENT_CONNECT_RETRIED
@@ -70,7 +73,8 @@ final class OutboundConnection {
     return reconnects.isOpen();
   }
 
-  /// Starts a new session on the same connection.
+  /// Starts a new session on the same connection. Requests that were already sent fail, and `end`
+  /// returns the unsent ones, which move to the new session.
   void beginSession() {
     if (connection != null) {
       Socket socket = connection.socket();
@@ -87,7 +91,8 @@ final class OutboundConnection {
     }
   }
 
-  /// Reports that the peer has been heard from through another channel.
+  /// Reports that the peer has been heard from by some other route, so that it is worth
+  /// reconnecting sooner.
   void notePeerIsBack() {
     reconnects.heardElsewhere(state.now());
     step();
@@ -130,6 +135,7 @@ final class OutboundConnection {
   }
 
   private void onSocketEvent(Socket socket, ZMonitor.Event event) {
+    // Ignore late events from a socket that has been closed or replaced.
     if (connection == null || !connection.socket().equals(socket)) {
       return;
     }
@@ -145,6 +151,7 @@ final class OutboundConnection {
     close(reason);
   }
 
+  /// Closes the socket, fails the requests that were already sent, and returns the unsent ones.
   private List<PendingRequest> disconnect(String reason) {
     if (connection == null) {
       return List.of();
@@ -191,9 +198,11 @@ final class OutboundConnection {
         instanceof Envelope.Addressed envelope) {
       if (!envelope.sender().equals(peer.node())) {
         state.drop(DropReason.FORGED);
-      } else if (channel.receive(new MessengerState.Sender(peer, true, null), envelope)) {
+      } else if (channel.receive(
+          new MessengerState.Sender(peer, /* isMember= */ true, /* handler= */ null), envelope)) {
         onMessageReceived();
       } else if (channel.hasEnded()) {
+        // The channel ends itself if the peer exceeds its limit on outstanding requests.
         lost("it sent more than it may");
       }
     } else {

@@ -61,7 +61,9 @@ final class ReconnectPolicy {
 
     /// A connection is being opened, and no message has arrived on it yet.
     ///
-    /// @param tries the number of preceding connections that got no greeting
+    /// @param since when the connection was started or, if `greeted`, when the greeting arrived
+    /// @param failures the number of consecutive failed attempts before this one
+    /// @param tries the number of preceding connections in this attempt that got no greeting
     record Opening(long since, int failures, int tries, boolean greeted) implements State {}
 
     /// The connection works. `heard` is when the last message arrived, and `asked` is when the last
@@ -73,7 +75,7 @@ final class ReconnectPolicy {
 
   /// Creates a policy whose first `step` says to connect.
   ReconnectPolicy(long now) {
-    state = new State.Down(now, 0);
+    state = new State.Down(now, /* failures= */ 0);
   }
 
   boolean isOpen() {
@@ -86,15 +88,18 @@ final class ReconnectPolicy {
       return Step.NONE;
     }
     return switch (state) {
-      case State.Down(_, int failures) -> connect(now, failures, 0);
+      case State.Down(_, int failures) -> connect(now, failures, /* tries= */ 0);
+      // No greeting arrived in time. Try again at once, without counting a failure.
       case State.Opening(_, int failures, int tries, boolean greeted)
           when !greeted && tries + 1 < GREETING_TRIES ->
           connect(now, failures, tries + 1);
+      // The tries are used up, or the rest of the handshake took too long.
       case State.Opening opening -> {
         state = down(now, opening.failures());
         yield Step.CLOSE;
       }
-      case State.Open(long heard, _) when now - heard >= IDLE_TIMEOUT_NANOS -> connect(now, 0, 0);
+      case State.Open(long heard, _) when now - heard >= IDLE_TIMEOUT_NANOS ->
+          connect(now, /* failures= */ 0, /* tries= */ 0);
       case State.Open(long heard, _) -> {
         state = new State.Open(heard, now);
         yield Step.ASK;
@@ -103,7 +108,7 @@ final class ReconnectPolicy {
   }
 
   private Step connect(long now, int failures, int tries) {
-    state = new State.Opening(now, failures, tries, false);
+    state = new State.Opening(now, failures, tries, /* greeted= */ false);
     return Step.CONNECT;
   }
 
@@ -116,6 +121,7 @@ final class ReconnectPolicy {
   long nextActionNanos() {
     return switch (state) {
       case State.Down(long until, _) -> until;
+      // Wait for the rest of the handshake, or for the greeting. Each shift doubles the timeout.
       case State.Opening(long since, int failures, int tries, boolean greeted) ->
           since
               + (greeted
@@ -134,7 +140,7 @@ final class ReconnectPolicy {
   /// connect at once.
   void onGreeting(long now) {
     if (state instanceof State.Opening opening) {
-      state = new State.Opening(now, opening.failures(), opening.tries(), true);
+      state = new State.Opening(now, opening.failures(), opening.tries(), /* greeted= */ true);
     }
   }
 
@@ -161,7 +167,7 @@ final class ReconnectPolicy {
           case State.Open(long heard, _) -> now - heard > PING_AFTER_NANOS + PING_AFTER_NANOS / 2;
         };
     if (stuck) {
-      state = new State.Down(now, 0);
+      state = new State.Down(now, /* failures= */ 0);
     }
   }
 }

@@ -23,9 +23,9 @@ import zmq.msg.MsgAllocator;
 /// loop sleeps. Connections are encrypted with CURVE, ZeroMQ's security protocol, and authenticated
 /// through ZAP, its authentication protocol.
 ///
-/// Receive queues must never have a high-water mark, because a full queue makes JeroMQ deliver
-/// messages as ciphertext, without metadata (JeroMQ issue 1009). Millrace's own flow control bounds
-/// the queues instead.
+/// Receive queues must never have a size limit, which ZeroMQ calls a high-water mark (HWM; 0 means
+/// none). A full queue makes JeroMQ, the Java implementation, deliver messages as ciphertext,
+/// without metadata (JeroMQ issue 1009). Millrace's own flow control bounds the queues instead.
 final class Sockets {
   /// The handshake timeout. A handshake costs 45 ms of CPU time, so it takes seconds when 64 nodes
   /// connect at once.
@@ -34,8 +34,8 @@ final class Sockets {
   /// An upper bound on the bytes that CURVE adds to a frame.
   private static final int CURVE_BYTES = 64;
 
-  /// Effectively disables ZeroMQ's automatic reconnection, because each connection must be a new
-  /// session.
+  /// A reconnection interval so long that ZeroMQ effectively never reconnects by itself. Each new
+  /// connection must start a new session, which an automatic reconnection wouldn't do.
   private static final int NEVER_MILLIS = 24 * 60 * 60 * 1000;
 
   private static final int KEEP_ALIVE_SECONDS = 30;
@@ -48,7 +48,7 @@ final class Sockets {
   /// has 7.
   private static final int FRAMES = 8;
 
-  /// The longest frame from a subscriber. Its handshake needs most of it.
+  /// The maximum size of a frame from a subscriber, with little to spare beyond its handshake.
   private static final int SUBSCRIBER_FRAME_BYTES = 512;
 
   /// How many publications a subscriber may leave unread before it misses further ones.
@@ -60,6 +60,8 @@ final class Sockets {
   private final ZMQ.Poller poller = context.createPoller(8);
   private final LocalIdentity self;
 
+  /// @param self this process's keys
+  /// @param wakeupChannel ends a sleep in [#await] early when it becomes readable
   Sockets(LocalIdentity self, SelectableChannel wakeupChannel) {
     this.self = self;
     // A malformed handshake throws on ZeroMQ's own thread, which keeps running.
@@ -100,9 +102,10 @@ final class Sockets {
     return socket;
   }
 
-  /// A socket for all subscribers, not bound yet.
+  /// Creates the unbound socket that broadcasts to all subscribers.
   Socket publisher() {
     Socket socket = server(SocketType.PUB, UNREAD_PUBLICATIONS);
+    // The domain tells the authenticator that a handshake comes from a subscriber.
     socket.setZAPDomain(Publisher.DOMAIN);
     socket.setMaxMsgSize(SUBSCRIBER_FRAME_BYTES);
     return socket;
@@ -125,8 +128,9 @@ final class Sockets {
     socket.setRcvHWM(0);
     socket.setHandshakeIvl(HANDSHAKE_MILLIS);
     socket.setMaxMsgSize(Message.PIECE_BYTES + CURVE_BYTES);
-    // JeroMQ's size check lets lengths of 2⁶³ and above pass. Allocate an empty frame for an
-    // invalid length. That isn't valid in CURVE, so ZeroMQ closes the connection.
+    // JeroMQ's check of the maximum size misses lengths of 2⁶³ and above, so this allocator checks
+    // the length again. For an invalid length it returns an empty frame. CURVE rejects empty
+    // frames, so ZeroMQ then closes the connection.
     MsgAllocator bounded = bytes -> new Msg(ReceiveLimiter.isFrame(bytes) ? bytes : 0);
     socket.base().setSocketOpt(zmq.ZMQ.ZMQ_MSG_ALLOCATOR, bounded);
     socket.setCurveSecretKey(self.secretKey().toArray());
@@ -134,7 +138,7 @@ final class Sockets {
     return socket;
   }
 
-  /// The socket that decides who may connect (RFC 27), not bound yet.
+  /// Creates the unbound socket on which ZeroMQ asks whether a peer may connect (ZAP, RFC 27).
   Socket zap() {
     Socket socket = context.createSocket(SocketType.REP);
     socket.setLinger(0);
@@ -170,7 +174,8 @@ final class Sockets {
   }
 
   /// Whether this routing id has the form that ZeroMQ generates: a zero byte followed by four more
-  /// bytes. RFC 23 reserves ids that begin with a zero.
+  /// bytes. A routing id identifies one connection of a router socket, and a peer may choose its
+  /// own, but ZeroMQ's RFC 23 reserves those that begin with a zero.
   static boolean isGenerated(Bytes route) {
     return route.length() == 1 + Integer.BYTES && route.toArray()[0] == 0;
   }

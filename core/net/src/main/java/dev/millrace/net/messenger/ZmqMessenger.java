@@ -24,8 +24,8 @@ import org.slf4j.LoggerFactory;
 /// messages to it. Requests use this process's outbound connection to a peer while that is open,
 /// and otherwise the connection that the peer has opened to this process. See decision 23.
 ///
-/// Timeouts are lengthened while the machine is overloaded, through `Clock.paced` and
-/// `Clock.stretch`.
+/// Timeouts are lengthened while the machine is overloaded. Deadlines use `Clock.paced`, a clock
+/// that then runs slower, and a caller's wait uses `Clock.stretch`.
 public final class ZmqMessenger implements Messenger {
   /// The timeout for a message whose response nobody waits for.
   private static final Duration ONE_WAY_TIMEOUT = Duration.ofSeconds(10);
@@ -38,10 +38,10 @@ public final class ZmqMessenger implements Messenger {
   /// How long the event loop pauses after a poll that returned with nothing to do, to avoid
   /// spinning.
   ///
-  /// JeroMQ's I/O thread signals in two steps: it writes to a pipe, and then increments a counter.
-  /// Between those steps, every poll returns immediately but finds nothing. The write often wakes
-  /// the event loop so that it preempts the I/O thread at exactly that point. Without a pause, the
-  /// event loop would then spin for its whole time slice.
+  /// The I/O thread of JeroMQ, the ZeroMQ library, signals in two steps: it writes to a pipe, and
+  /// then increments a counter. Between those steps, every poll returns immediately but finds
+  /// nothing. The write wakes the event loop, which often takes the CPU from the I/O thread before
+  /// the second step. Without a pause, the event loop would then spin for its whole time slice.
   ///
   /// The cost is that a message that arrives during the pause is delayed until the pause ends.
   /// JeroMQ's own thread can spin in the same way, which can't be fixed from outside.
@@ -53,7 +53,10 @@ public final class ZmqMessenger implements Messenger {
   private final Inbox inbox = new Inbox();
   private final MessengerState state;
   private final Sockets sockets;
+
+  /// The connections that peers have opened to this process, or null if it doesn't listen.
   private final @Nullable InboundConnections inbound;
+
   private final Map<Identity, OutboundConnection> outboundConnections = new HashMap<>();
   private final Thread loop;
   private long nextSession;
@@ -135,15 +138,15 @@ public final class ZmqMessenger implements Messenger {
   }
 
   /// Returns the session number for a new outbound connection. The numbers increase even across
-  /// restarts, so the peer can tell which connection is the newest. Until this process has been
-  /// assigned a generation, all of its connections get `NO_SESSION`.
+  /// restarts, so the peer can tell which connection is the newest. They start from this process's
+  /// *generation*, the number that the cluster gives each start of a node. Until the process has
+  /// one, all of its connections get `NO_SESSION`.
   private long newSession() {
     return nextSession == LocalIdentity.NO_SESSION ? LocalIdentity.NO_SESSION : nextSession++;
   }
 
-  /// Assigns a generation (the number that the cluster gives each start of a node) to a process
-  /// that started with [LocalIdentity#NOT_GRANTED]. Its connections stay open and start their
-  /// sessions. Requests that are awaiting a response fail.
+  /// Assigns a generation to a process that started without one ([LocalIdentity#NOT_GRANTED]). Its
+  /// connections stay open, and get session numbers. Requests that are awaiting a response fail.
   public void assignGeneration(int generation) {
     inbox.put(() -> {
       nextSession = LocalIdentity.firstSession(generation);
@@ -259,17 +262,20 @@ public final class ZmqMessenger implements Messenger {
   /// sockets, sleeps until a message or task arrives, or an outbound connection's timer is due.
   private void runLoopIteration() {
     inbox.run();
+    // Each `receive` returns true if it has drained its socket.
     boolean idle = inbound == null || inbound.receive(BATCH);
     idle &= subscription == null || subscription.receive(BATCH);
     long now = clock.nanoTime();
     long sleep = LONGEST_SLEEP_NANOS;
     for (OutboundConnection outbound : outboundConnections.values()) {
       idle &= outbound.receive(BATCH);
+      // `step` connects or sends a keepalive if that is due, and returns when to call it again.
       sleep = Math.min(sleep, outbound.step() - now);
     }
     if (idle && sleep > 0) {
-      // Poll, unless a task has just arrived. If the poll returns with no message and no thread has
-      // sent a wakeup, pause briefly to avoid spinning (see `BACKOFF_NANOS`).
+      // `fallAsleep` returns false if a task has just arrived. Otherwise, `await` polls the
+      // sockets. If it finds no message, and no thread has sent a wakeup (`isAsleep`), pause
+      // briefly to avoid spinning (see `BACKOFF_NANOS`).
       if (inbox.fallAsleep()
           && !sockets.await(Math.ceilDiv(sleep, 1_000_000L))
           && inbox.isAsleep()) {

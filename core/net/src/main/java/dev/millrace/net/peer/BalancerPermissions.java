@@ -19,10 +19,12 @@ import java.util.List;
 /// Checks which catalog calls a balancer (job scheduler) may make. Has no side effects.
 ///
 /// A balancer may change only jobs and their outputs. Each command must be wrapped in `Fenced`,
-/// which carries the balancer's epoch, so that it is rejected once the balancer has been replaced.
+/// which carries the epoch (generation number) of the balancer's lease, so that the command is
+/// rejected once another balancer has taken over.
 ///
-/// Some of the catalog's key-value records hold secrets. A balancer may therefore access only the
-/// records whose kind begins with `job`, and read the records of file moves.
+/// Some of the catalog's key-value records hold secrets. A balancer may therefore read and write
+/// only the records whose kind begins with `job`. The one exception is that it may list the records
+/// that track where moved files went (`MoveRecord.BY_OLD`).
 final class BalancerPermissions {
   private static final String JOB_KINDS = "job";
 
@@ -45,8 +47,8 @@ final class BalancerPermissions {
   }
 
   /// Whether a command changes nothing but jobs and their outputs. The `PIECES` bucket counts as
-  /// output, because it holds the results of jobs' first stages. A command that wraps another one
-  /// is allowed only if the inner command is.
+  /// output, because it holds jobs' intermediate results. A command that wraps another one is
+  /// allowed only if the inner command is.
   private static boolean changesJob(CatalogCommand<?> command) {
     return switch (command) {
       case CatalogCommand.AcceptJob _,
@@ -99,10 +101,12 @@ final class BalancerPermissions {
   }
 
   /// Whether a version is a job's output: it records a job as its producer, and its id is derived
-  /// from that job's id.
+  /// from that job's id. Nothing in the `CATALOG` bucket, which holds copies of the catalog, counts
+  /// as output.
   ///
-  /// A balancer normally publishes outputs together with their job, but commits the finished
-  /// outputs of a failing job individually. Allowing that gives it no additional access.
+  /// A balancer normally publishes all of a job's outputs with a command such as `PublishJob`. If
+  /// the job fails, it instead commits the finished outputs one by one. Allowing this gives it no
+  /// additional access, since it could have published the same outputs.
   private static boolean isOutput(BucketName bucket, VersionId id, Stored stored) {
     return !bucket.equals(BucketName.CATALOG)
         && stored
@@ -117,7 +121,7 @@ final class BalancerPermissions {
 
   private static boolean isNeededForJobs(CatalogQuery<?> query) {
     return switch (query) {
-      // The copies of the catalog hold the cluster's secrets.
+      // The `CATALOG` bucket holds copies of the catalog, which contain the cluster's secrets.
       case CatalogQuery.GetVersion get -> !get.ref().bucket().equals(BucketName.CATALOG);
       case CatalogQuery.LocateVersion locate -> !locate.ref().bucket().equals(BucketName.CATALOG);
       case CatalogQuery.ListObjects list -> !list.request().bucket().equals(BucketName.CATALOG);

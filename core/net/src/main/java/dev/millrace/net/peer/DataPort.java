@@ -49,12 +49,12 @@ public final class DataPort implements AutoCloseable {
   private static final HttpLimits LIMITS =
       new HttpLimits(
           HttpLimits.standard().headerBytes(),
-          4096,
-          2048,
-          Duration.ofSeconds(60),
-          Duration.ofSeconds(10),
-          4 * ByteUnits.KIB,
-          Duration.ofSeconds(10),
+          /* connections= */ 4096,
+          /* concurrentRequests= */ 2048,
+          /* idle= */ Duration.ofSeconds(60),
+          /* bodyIdle= */ Duration.ofSeconds(10),
+          /* bodyBytesPerSecond= */ 4 * ByteUnits.KIB,
+          /* bodyGrace= */ Duration.ofSeconds(10),
           HttpLimits.standard().stop());
 
   private static final HttpHandler NOT_SERVED =
@@ -63,7 +63,9 @@ public final class DataPort implements AutoCloseable {
             ErrorCode.UNAVAILABLE, "node: it does not serve this now: try again in a moment");
       };
 
+  /// Caches the identity in each peer's certificate, to avoid parsing it for every request.
   private final LruMap<X509Certificate, Identity> identities = new LruMap<>(LIMITS.connections());
+
   private final ClusterView view;
   private final Procedures procedures;
   private final HttpServer server;
@@ -82,19 +84,19 @@ public final class DataPort implements AutoCloseable {
             new HttpConfig(
                 bind,
                 port,
-                false,
-                Optional.empty(),
+                /* rawPaths= */ false,
+                /* localSocket= */ Optional.empty(),
                 Optional.of(tls),
-                Optional.empty(),
+                /* https= */ Optional.empty(),
                 TrustedProxies.NONE,
                 LIMITS),
             this::handle,
-            (status, code, message) ->
+            /* errors= */ (status, code, message) ->
                 Response.of(
                     status,
                     BYTES,
                     Failure.message(new MillraceException(code, message)).body().toArray()),
-            (_, _, _, _) -> {});
+            /* observer= */ (_, _, _, _) -> {});
   }
 
   public int port() {
@@ -129,7 +131,8 @@ public final class DataPort implements AutoCloseable {
       api.handle(exchange);
     } else if (path.startsWith(CALLS) && exchange.method().equals("POST")) {
       String procedure = path.substring(CALLS.length());
-      procedures.admit(caller, Service.Port.DATA, procedure); // before its body takes memory
+      // Check the caller's roles before reading the body, so that a rejected call takes no memory.
+      procedures.admit(caller, Service.Port.DATA, procedure);
       byte[] request = exchange.body(CallCodec.CALL_BYTES);
       exchange.respond(
           Response.of(

@@ -22,13 +22,16 @@ import java.util.Map;
 /// connection, so if it fails before any response arrives, the call is resent on a new one. A new
 /// connection asks to upgrade from HTTP to a lighter RPC framing, and falls back to POST requests.
 ///
-/// If the member can't be reached or doesn't respond, the failure's cause is an `IOException`.
+/// If the member can't be reached or doesn't respond, the call throws a `MillraceException` whose
+/// cause is an `IOException`.
 final class HttpCall {
   private static final String HOST = "Host: millrace\r\n";
 
   private final Member member;
   private final String path;
   private final byte[] request;
+
+  /// The deadline for the whole call, including any resending.
   private final long endNanos;
 
   /// Whether the call may be resent on a new connection. A batch of calls may not be. If the
@@ -51,7 +54,8 @@ final class HttpCall {
   /// Makes the call, and fails as [Peers#call] does.
   byte[] over(ConnectionPool connections) {
     try {
-      // `true` also accepts an older connection, which the member is more likely to have closed.
+      // Always pass `true`, even for a batch. It makes the pool also hand out a connection that has
+      // been idle for longer, which the member is more likely to have closed.
       HttpConnection idle = connections.takeIdle(true);
       if (idle != null) {
         try {
@@ -60,15 +64,15 @@ final class HttpCall {
           if (!repeatable || idle.hasReceivedBytes() || !timeLeft().isPositive()) {
             throw e;
           }
-          // The member may have closed the connection while it was idle.
+          // The member may have closed the connection while it was idle, so try a new one.
         }
       }
       return exchange(connections, connect(connections));
     } catch (IOException e) {
       throw noResponseError(e);
     } catch (MillraceException e) {
-      // The pool was replaced, or the member is stopping. This thread wasn't necessarily
-      // interrupted.
+      // INTERRUPTED doesn't always mean that this thread was interrupted. It is also reported if
+      // the member is stopping, or if its connection pool was replaced. Treat that as no response.
       if (e.code() == ErrorCode.INTERRUPTED) {
         throw noResponseError(new IOException("it is stopping or has started again", e));
       }
@@ -98,6 +102,8 @@ final class HttpCall {
     return Duration.ofNanos(Math.max(0, endNanos - Clock.system().nanoTime()));
   }
 
+  /// Makes one attempt: sends the request, and returns the response's body or throws the error that
+  /// it contains. The connection goes back to the pool if it can be reused.
   private byte[] exchange(ConnectionPool connections, HttpConnection connection)
       throws IOException {
     boolean sentBefore = sent;

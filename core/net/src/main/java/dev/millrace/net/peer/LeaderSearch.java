@@ -23,8 +23,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Sends a call to the leader by trying the masters in turn. It starts with the master that
-/// responded last. If the cluster map has changed since then, it starts with the map's leader
-/// instead. Thread-safe.
+/// accepted the previous call. If the cluster map (the list of nodes and their states) has changed
+/// since then, it starts with the map's leader instead. Thread-safe.
 ///
 /// For example, suppose that leader A hangs and C is elected. The call to A times out after 3
 /// seconds, which raises the timeout for later attempts to 6 seconds. B responds with NOT_LEADER. C
@@ -75,6 +75,7 @@ public final class LeaderSearch {
         if (leftNanos <= 0) {
           break;
         }
+        // Skip a master that has just failed to respond (see below), and an unreachable leader.
         if (startNanos - skipUntilNanos.getOrDefault(master, startNanos) < 0
             || partitionedLeader.filter(leader -> leader.id().equals(master)).isPresent()) {
           continue;
@@ -87,6 +88,7 @@ public final class LeaderSearch {
         } catch (MillraceException e) {
           if (e.code() == ErrorCode.TIMEOUT) {
             mayHaveExecuted = true;
+            // Adding this attempt's duration roughly doubles the timeout.
             timeoutNanos = Math.min(timeoutNanos + clock.nanoTime() - startNanos, within.toNanos());
           } else if (e.code() != ErrorCode.NOT_LEADER && e.code() != ErrorCode.UNAVAILABLE) {
             throw mayHaveExecuted ? errorAfterTimedOutAttempt(e) : e;
@@ -97,7 +99,8 @@ public final class LeaderSearch {
           if (e.getCause() instanceof IOException && map.with(Role.MASTER).size() > 1) {
             skipUntilNanos.put(master, now + Math.min(now - startNanos, FIRST_TIMEOUT.toNanos()));
           }
-          // An attempt that the overall deadline cut short says nothing about its master.
+          // Keep each master's latest failure for the error message. An attempt that the overall
+          // deadline cut short says nothing about its master, so it replaces no earlier failure.
           boolean cutShort = now - endNanos >= 0;
           failures.merge(master, e, (before, last) -> cutShort ? before : last);
         }
@@ -117,9 +120,10 @@ public final class LeaderSearch {
   /// Returns the leader if it is working but this node can't reach it. No election will fix that,
   /// so the call fails without waiting.
   ///
-  /// The leader is known to be working if the cluster map lists this node as not responding (its
-  /// liveness isn't `OPEN`), because only a working leader records that. The entry must have this
-  /// process's generation (start count), or it could date from before this node restarted.
+  /// The evidence is this node's own entry in the cluster map. Only a working leader can mark a
+  /// node as not responding (a liveness other than `OPEN`), so such a mark shows that the leader
+  /// works. The entry must have this process's generation (start count), or the mark could date
+  /// from before this node restarted.
   private Optional<Member> findPartitionedLeader(ClusterMap map) {
     return map.member(view.self())
         .filter(own -> own.liveness() != Liveness.OPEN && own.generation() == view.generation())
@@ -132,9 +136,10 @@ public final class LeaderSearch {
     return master.id().brief() + " at " + master.addresses().host();
   }
 
-  /// Returns the error to throw if an earlier attempt timed out and may have been executed. The
-  /// error becomes TIMEOUT, unless it rejects the request itself, in which case the earlier attempt
-  /// must have been rejected too.
+  /// Returns the error to throw for `failure`, given that an earlier attempt timed out. That is
+  /// normally TIMEOUT, which tells the caller that the call may have been executed. A rejection of
+  /// the request itself is kept, because it applies to the earlier attempt too. An interruption is
+  /// also kept.
   private static MillraceException errorAfterTimedOutAttempt(MillraceException failure) {
     return CatalogMaster.isFinalOutcome(failure) || failure.code() == ErrorCode.INTERRUPTED
         ? failure
@@ -154,6 +159,7 @@ public final class LeaderSearch {
           : failure.getCause() instanceof IOException) {
         missing.add(describe(master));
       } else if (failure != null && failure.code() != ErrorCode.NOT_LEADER) {
+        // This master responded with a more specific reason, so show that.
         message = String.valueOf(failure.getMessage());
       }
     }

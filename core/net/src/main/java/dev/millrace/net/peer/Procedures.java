@@ -19,8 +19,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// The registry of the procedures that this node currently serves. Every call, whatever its
-/// transport, is checked here against the access rules in [Service]. Thread-safe.
+/// The registry of the remote procedures that this node currently serves to the other nodes of its
+/// cluster. Thread-safe.
+///
+/// Each procedure belongs to a [Service], which defines the port on which it is offered and the
+/// node roles that may call it. Every call is checked here against those rules, whether it arrives
+/// on the data port or as a message on the control port.
 public final class Procedures {
   /// Handles calls, each on its own thread. An exception is sent as an error response.
   @FunctionalInterface
@@ -31,6 +35,7 @@ public final class Procedures {
     A response(NodeId caller, Q request);
   }
 
+  /// A procedure with its handler. `Q` is the type of the request, and `A` that of the response.
   private record Served<Q, A>(Procedure<Q, A> procedure, Handler<Q, A> handler) {
     byte[] response(NodeId caller, byte[] request) {
       return procedure
@@ -71,13 +76,14 @@ public final class Procedures {
 
   /// Dispatches a call that arrived on a port.
   ///
-  /// @param path the procedure's [Procedure#path]
+  /// @param path the procedure's [Procedure#path], which has the form `service/name`
   /// @throws MillraceException whatever the handler threw; ACCESS_DENIED; NOT_LEADER or UNAVAILABLE
   ///   if this node doesn't currently serve the procedure
   public byte[] handle(NodeId caller, Service.Port port, String path, byte[] request) {
     Service service = admit(caller, port, path);
     Served<?, ?> entry = procedureHandlers.get(path);
     if (entry == null) {
+      // If only the leader offers this service, tell the caller that this node isn't the leader.
       throw notServed(service.atLeader() ? ErrorCode.NOT_LEADER : ErrorCode.UNAVAILABLE, path);
     }
     return entry.response(caller, request);

@@ -44,18 +44,22 @@ public final class RemoteCatalog implements Catalog {
   private static final Procedure<byte[], byte[]> CALL =
       new Procedure<>(Service.CATALOG, "call", RAW, RAW);
 
+  /// Like `CALL`, but for a balancer (job scheduler), which may only make the calls that jobs need.
   private static final Procedure<byte[], byte[]> BALANCER_CALL =
       new Procedure<>(Service.BALANCERS, "catalog", RAW, RAW);
 
-  /// The time limit for a query including all retries, and for one attempt of a command on its
-  /// master. It is short enough that a CLI command that makes one such call can report a failure
-  /// within 15 s.
+  /// The time limit for a query, including all retries. A master also applies it to each catalog
+  /// command (write) that it receives from another node. It is short enough that the CLI can report
+  /// the failure of one such call within 15 s.
   private static final Duration TIMEOUT = Duration.ofSeconds(12);
 
   private final ClusterView view;
   private final Peers peers;
   private final Procedure<byte[], byte[]> procedure;
+
+  /// Combines the commands that commit uploaded files into batches, to save remote calls.
   private final CallBatches uploadBatches;
+
   private final Masters masters;
   private final CommandSender sender;
   private final AtomicLong commandsServed = new AtomicLong();
@@ -64,6 +68,7 @@ public final class RemoteCatalog implements Catalog {
   @GuardedBy("this")
   private long lastReplica;
 
+  /// The master that runs on this node, or null if there is none. It is set by [#serve].
   private volatile @Nullable CatalogMaster localMaster;
 
   public RemoteCatalog(ClusterView view, Peers peers, IdSource ids) {
@@ -144,6 +149,7 @@ public final class RemoteCatalog implements Catalog {
 
   @Override
   public <R> R execute(CatalogCommand<R> command) {
+    // If the caller is a background task, a catalog call shows that the task isn't stuck.
     DutyRun.progressed();
     R result = sender.execute(command);
     if (command instanceof CatalogCommand.DeleteBucket
@@ -159,6 +165,7 @@ public final class RemoteCatalog implements Catalog {
   public <R> R query(CatalogQuery<R> query) {
     DutyRun.progressed();
     try {
+      // `ReadScope` supplies the read barrier of the request that this thread is serving.
       return ReadScope.query(barrier -> query(query, barrier));
     } catch (MillraceException e) {
       if (e.code() != ErrorCode.UNSUPPORTED) {
@@ -169,12 +176,14 @@ public final class RemoteCatalog implements Catalog {
       return (R)
           switch (query) {
             case CatalogQuery.GetRecord _ -> Optional.empty();
-            case CatalogQuery.ListRecords _ -> new Page<>(List.of(), true);
+            case CatalogQuery.ListRecords _ -> new Page<>(List.of(), /* last= */ true);
             default -> throw e;
           };
     }
   }
 
+  /// Runs a query on this node's own replica if this node is a follower that is keeping up with its
+  /// leader. Otherwise, it searches for a master that can serve the query.
   private <R> R query(CatalogQuery<R> query, ReadBarrier barrier) {
     try {
       return Optional.ofNullable(localMaster)
@@ -186,8 +195,9 @@ public final class RemoteCatalog implements Catalog {
   }
 
   /// Notes which replica answered a query. If it differs from the previous one, all threads must
-  /// pass a new read barrier before their next query. Otherwise, this result could be handed to a
-  /// thread that still reads from the other replica, and that thread could then see older data.
+  /// pass a new read barrier before their next query, because the replicas may not be equally up to
+  /// date. For example, this thread reads a new file from replica B and tells another thread about
+  /// it. Without a new barrier, that thread could keep reading replica A, and not find the file.
   private synchronized void noteResponseFrom(long replica) {
     if (replica != lastReplica) {
       lastReplica = replica;
@@ -242,7 +252,11 @@ public final class RemoteCatalog implements Catalog {
                   ? here.query(query, barrier)
                   : CallCodec.readResponse(
                       query,
-                      send(master, CallCodec.encodeCall(query, barrier), within, false),
+                      send(
+                          master,
+                          CallCodec.encodeCall(query, barrier),
+                          within,
+                          /* batched= */ false),
                       barrier);
             });
       } catch (MillraceException e) {

@@ -36,8 +36,8 @@ import org.jspecify.annotations.Nullable;
 /// the message, including the body's CRC. Only correctly signed responses are trusted, and any
 /// other response is reported as UNAVAILABLE.
 ///
-/// A *stream* is a write whose body is sent only after the node has accepted the request, and may
-/// still be arriving at the writer.
+/// A *stream* is a write of a chunk whose bytes may still be arriving at this process. Its body is
+/// sent only after the node has accepted the request.
 final class ChunkRequest {
   private static final int MAX_ERROR_BODY_BYTES = (int) (16 * ByteUnits.KIB);
 
@@ -56,18 +56,26 @@ final class ChunkRequest {
   private static final byte[] NOTHING = {};
 
   private final ChunkConnections connections;
+
+  /// The call's deadline and progress timer, and the epoch (version) of the chunk's volume.
   private final ChunkContext context;
+
   private final Operation operation;
   private final ChunkId id;
   private final String detail;
 
-  /// The bytes that precede the chunks in the request body: a single chunk's recovery header, or
-  /// the table of a batch.
+  /// The bytes that precede the chunks in the request body: the recovery header of a single chunk,
+  /// or the table that lists the chunks of a batch.
   private byte[] bodyPrefix = NOTHING;
 
   private List<EncryptedChunk> chunks = List.of();
+
+  /// The body if this request is a stream, and otherwise null.
   private @Nullable StreamBody stream;
+
+  /// The buffer that receives the body of a successful response.
   private byte[] target = NOTHING;
+
   private IntConsumer onBytesArrived = _ -> {};
 
   /// Whether an immediate retry can avoid the last failure.
@@ -130,15 +138,16 @@ final class ChunkRequest {
       Grant grant = connections.grants.grant(connections.node, operation, id, context.epoch());
       context.progress().restart(); // Don't count the wait for the grant against the node.
       try {
-        return exchange(grant, tries == 1);
+        return exchange(grant, /* reuse= */ tries == 1);
       } catch (IOException e) {
         timedOut |= context.timeLeft().isZero();
         if (!canRetry || tries == MAX_TRIES || timedOut || Thread.currentThread().isInterrupted()) {
           throw noResponseError(e);
         }
       } catch (MillraceException e) {
-        // The node is stopping, or its connections were replaced. This thread wasn't necessarily
-        // interrupted.
+        // INTERRUPTED doesn't always mean that this thread was interrupted. It is also thrown when
+        // the node is stopping or its connections were replaced. `noResponseError` checks the
+        // thread, and picks the right code.
         throw e.code() == ErrorCode.INTERRUPTED ? noResponseError(e) : e;
       }
     }
@@ -151,7 +160,7 @@ final class ChunkRequest {
   ///   on it before any response can be retried
   private SignedSummary.OfResponse exchange(Grant grant, boolean reuse) throws IOException {
     ConnectionPool pool = connections.current();
-    HttpConnection idle = reuse ? pool.takeIdle(true) : null;
+    HttpConnection idle = reuse ? pool.takeIdle(/* repeatable= */ true) : null;
     canRetry = idle != null;
     HttpConnection connection = idle != null ? idle : pool.connect(context.timeLeft());
     ConnectionTimeout limit = connection.startTimeout(context::timeLeft);
@@ -173,7 +182,8 @@ final class ChunkRequest {
       return responseSummary;
     } catch (IOException e) {
       // A node that rejects the token closes the connection without reading the body, so its
-      // response may be lost. If the body couldn't be sent, assume that this is what happened.
+      // response may be lost. Assume that this happened if the body couldn't be sent, unless there
+      // already is another reason to retry.
       if (!bodySent && !canRetry) {
         onTokenRejected();
       }
@@ -230,9 +240,11 @@ final class ChunkRequest {
     fields.put(ChunkHttp.CRC, HexFormat.of().toHexDigits(requestSummary.crc()));
     fields.put(ChunkHttp.NONCE, Text.hex(requestSummary.nonce()));
     fields.put(ChunkHttp.PROOF, requestSummary.proof(grant));
+    // Ask the node for interim responses that report the write's progress.
     if (operation == Operation.WRITE) {
       fields.put(ChunkHttp.PROGRESS, "1");
     }
+    // Mark background work, which no user is waiting for.
     if (context.forRepair()) {
       fields.put(ChunkHttp.REPAIR, "1");
     }
@@ -277,15 +289,19 @@ final class ChunkRequest {
     }
   }
 
+  /// Discards the rejected grant, so that the next try fetches a new one.
   private void onTokenRejected() {
     connections.grants.refused(connections.node, operation, id, context.epoch());
     tokenRejections++;
     canRetry = true;
   }
 
-  /// Reads the response body and checks the response's signature. An error from the node is passed
-  /// on only if it is signed. The exceptions are 401 (token rejected) and 426 (TLS required), which
-  /// only prepare a retry. Those two, and all unsigned responses, are thrown as an `IOException`.
+  /// Reads the response body and checks the response's signature.
+  ///
+  /// - For 401 (token rejected) and 426 (TLS required), it prepares a retry and throws an
+  ///   `IOException`, whether or not the response is signed.
+  /// - Any other error that is correctly signed is thrown as the node's own exception.
+  /// - Any response without a correct signature is thrown as an `IOException`.
   private SignedSummary.OfResponse verifyResponse(HttpReply response, long nonce, Grant grant)
       throws IOException {
     byte[] bytes = response.failed() ? new byte[MAX_ERROR_BODY_BYTES] : target;
@@ -298,8 +314,9 @@ final class ChunkRequest {
       }
     }
     String responseDetail = response.headers().getOrDefault(ChunkHttp.DETAIL, ChunkHttp.NO_DETAIL);
-    // A node that forwards a chunk signs its response before it has all the bytes, so it signs a
-    // CRC of 0. The bytes are verified later, against the CRC that the writer sends.
+    // A *forward* request fetches a chunk that may still be arriving at the node. The node signs
+    // its response before it has all the bytes, so it signs a CRC of 0. The bytes are verified
+    // later, against the CRC that the chunk's writer sends.
     boolean forwarded = !response.failed() && detail.startsWith(ChunkHttp.FORWARD);
     SignedSummary.OfResponse responseSummary =
         new SignedSummary.OfResponse(

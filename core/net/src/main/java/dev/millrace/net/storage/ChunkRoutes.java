@@ -41,19 +41,20 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// The HTTP handler for `/chunks/`, which serves this node's chunks to holders of a token from the
-/// leader. A chunk consists of encrypted blocks called *frames*. Thread-safe.
+/// The HTTP handler for `/chunks/`, through which other nodes read, write and delete this node's
+/// chunks. A chunk is a piece of a stored file, and consists of encrypted blocks called *frames*.
+/// Thread-safe.
 ///
-/// The request's *detail* header selects the variant of a read or write. A *batch* transfers
-/// several small chunks at once. A *stream* writes a large chunk that may still be arriving at the
-/// writer, and a *forward* request reads such a chunk for the next node in a replication chain.
+/// Each request carries a token from the cluster's leader, which says what operation it may do. Its
+/// *detail* header selects the variant of that operation, such as a batch of several small chunks.
+/// The request is signed with a secret key that was issued with the token.
 ///
 /// Each request has a random nonce, which is remembered so that the request can't be replayed. The
 /// nonces are lost when this node restarts, so tokens issued before the restart are rejected.
 ///
-/// A request gets memory only after its signature has been verified. From then on, every response
-/// is signed, including errors. A request whose disk hangs keeps its concurrency slot, its buffer
-/// and a platform thread.
+/// A request gets a buffer only after its signature has been verified. From then on, every response
+/// is signed too, including errors. If a disk hangs, each request to it keeps its concurrency slot,
+/// its buffer and a platform thread.
 public final class ChunkRoutes implements HttpHandler {
   /// Concurrent requests beyond this limit are rejected with BUSY.
   static final int MAX_REQUESTS = 256;
@@ -96,8 +97,10 @@ public final class ChunkRoutes implements HttpHandler {
   }
 
   /// @param chunks this node's chunks
-  /// @param others the nodes from which this node fetches chunks in a replication chain
-  /// @param tls whether callers must also present a member's certificate
+  /// @param others the nodes from which this node fetches chunks in a *replication chain*, in which
+  ///   each node gets a new chunk from the node before it
+  /// @param tls whether callers must also present a cluster member's certificate
+  /// @param admission limits the concurrent calls to each disk. Its permits come with a buffer
   public ChunkRoutes(
       ChunkService chunks,
       StorageNodes others,
@@ -117,7 +120,7 @@ public final class ChunkRoutes implements HttpHandler {
     this.streams = new ChunkStreams(this.chunks, others, peers, admission);
   }
 
-  /// The number of requests in progress, excluding repairs.
+  /// The number of requests in progress, excluding repairs (background work that no user awaits).
   public int activeRequestCount() {
     return Math.max(0, MAX_REQUESTS - requestSlots.availablePermits() - activeRepairs.get());
   }
@@ -126,13 +129,15 @@ public final class ChunkRoutes implements HttpHandler {
   public void handle(Exchange exchange) {
     Request request = admit(exchange);
     ChunkToken token = request.admitted.token();
+    // The verdict is FIRST for a new nonce, and REPEATED for a replay. It is RETIRED if this node
+    // doesn't know which nonces were used with the token, as after a restart.
     ReplayFilter.Verdict verdict =
         token.matchesNodeRun(view.generation())
             ? replayFilter.checkAndRemember(
                 token.untilMillis(),
                 Grants.lifetimeOf(token.access()),
                 request.requestSummary.nonce())
-            : ReplayFilter.Verdict.RETIRED; // The token predates this node's restart.
+            : ReplayFilter.Verdict.RETIRED;
     if (verdict != ReplayFilter.Verdict.FIRST) {
       request.refuse(
           ChunkHttp.UNAUTHORIZED,
@@ -172,6 +177,8 @@ public final class ChunkRoutes implements HttpHandler {
     }
   }
 
+  /// Verifies the request's token and its signature (the `PROOF` header). The signature covers the
+  /// values in `requestSummary`, which include the body's length and CRC.
   private Request admit(Exchange exchange) {
     Bytes token;
     SignedSummary.OfRequest requestSummary;
@@ -217,7 +224,10 @@ public final class ChunkRoutes implements HttpHandler {
     private final SignedSummary.OfRequest requestSummary;
     private final ChunkGuard.Admitted admitted;
     private final ChunkContext context;
+
+    /// Reads the body, and sends interim responses that tell the writer that it is progressing.
     private final ProgressReports reports;
+
     private boolean bodyConsumed;
     private boolean responded;
 
@@ -241,7 +251,7 @@ public final class ChunkRoutes implements HttpHandler {
           }
         }
         case DELETE -> {
-          try (DiskAdmission.Permit _ = acquirePermit(true, 0)) {
+          try (DiskAdmission.Permit _ = acquirePermit(/* write= */ true, /* frames= */ 0)) {
             chunks.delete(context, requestSummary.chunk());
           }
           respondOk();
@@ -261,7 +271,7 @@ public final class ChunkRoutes implements HttpHandler {
     }
 
     /// Stores one chunk. The body is the chunk's recovery header (metadata for `catalog rebuild`),
-    /// followed by its frames. The header's length is whatever the frames leave of the body.
+    /// followed by its frames. The header's length is the body's length minus that of the frames.
     private void put() {
       Matcher detail = PLAIN.matcher(requestSummary.detail());
       int plainBytes = detail.matches() ? Integer.parseInt(detail.group(1)) : 0;
@@ -293,8 +303,9 @@ public final class ChunkRoutes implements HttpHandler {
       respondOk();
     }
 
-    /// Stores a streamed chunk. An *early* stream, which its writer is still receiving, may hold a
-    /// buffer for a long time. It is therefore declined unless this node has memory to spare.
+    /// Stores a large chunk that is sent as a stream. The stream is *early* if the sender is itself
+    /// still receiving the data. That may tie up a buffer for a long time, so an early stream is
+    /// declined unless this node has memory to spare.
     private void stream(StreamDetail detail) {
       int frames = EncryptedChunk.frameCount(detail.plainBytes());
       ChunkGuard.checkLength(
@@ -317,24 +328,26 @@ public final class ChunkRoutes implements HttpHandler {
       respond(ChunkHttp.OK, stored ? ChunkHttp.NO_DETAIL : ChunkHttp.DECLINED, NOTHING);
     }
 
-    /// Forwards a chunk to the next node in its replication chain. The response's signature covers
-    /// no CRC, because the frames may not have arrived here yet. The next node instead gets the CRC
-    /// directly from the writer, in the trailer of the writer's own request.
+    /// Sends a streamed chunk to the next node in its replication chain, which has asked for it.
+    /// The frames may still be arriving here, so their CRC is unknown, and the response is signed
+    /// with a CRC of 0. The chunk's original writer sends the next node the real CRC directly.
     private void forward() {
       Matcher detail = FORWARD.matcher(requestSummary.detail());
       if (!detail.matches()) {
         throw failure(ErrorCode.INVALID_RANGE, "no such length: ask for that of the chunk");
       }
       int length = EncryptedChunk.encryptedLength(Integer.parseInt(detail.group(1)));
-      try (DiskAdmission.Permit permit = acquirePermit(false, 1)) {
+      try (DiskAdmission.Permit permit = acquirePermit(/* write= */ false, /* frames= */ 1)) {
         exchange.respond(
             ChunkHttp.OK,
-            signResponse(ChunkHttp.OK, ChunkHttp.NO_DETAIL, length, 0),
+            signResponse(ChunkHttp.OK, ChunkHttp.NO_DETAIL, length, /* crc= */ 0),
             OptionalLong.of(length),
             out -> streams.forward(requestSummary.chunk(), length, permit.buffer, out));
       }
     }
 
+    /// Stores a batch of small chunks. The body is a *table* of their ids, lengths and recovery
+    /// headers, followed by their frames.
     private void putAll(int count) {
       VolumeId volume = requestSummary.chunk().volume();
       try (DiskAdmission.Permit _ =
@@ -362,7 +375,7 @@ public final class ChunkRoutes implements HttpHandler {
       if (count == 0 || count > ChunkHttp.MAX_FRAMES) {
         throw failure(ErrorCode.INVALID_RANGE, "no such frames: ask for frames inside it");
       }
-      try (DiskAdmission.Permit permit = acquirePermit(false, count)) {
+      try (DiskAdmission.Permit permit = acquirePermit(/* write= */ false, count)) {
         byte[] buffer = permit.buffer;
         int length =
             chunks.read(
@@ -380,7 +393,8 @@ public final class ChunkRoutes implements HttpHandler {
               .map(local -> new ChunkId(volume, HexFormat.fromHexDigitsToLong(local)))
               .toList();
       try (DiskAdmission.Permit permit =
-          acquirePermit(false, ChunkBatch.MAX_BYTES / EncryptedChunk.ENCRYPTED_FRAME_BYTES)) {
+          acquirePermit(
+              /* write= */ false, ChunkBatch.MAX_BYTES / EncryptedChunk.ENCRYPTED_FRAME_BYTES)) {
         Optional<ChunkBatch> batch = chunks.readBatch(context, ids);
         List<EncryptedChunk> found = batch.map(ChunkBatch::chunks).orElse(List.of());
         ByteBuffer body =
@@ -400,7 +414,7 @@ public final class ChunkRoutes implements HttpHandler {
 
     /// Responds with a chunk's size and recovery header, or with an empty 200 if it doesn't exist.
     private void stat() {
-      try (DiskAdmission.Permit _ = acquirePermit(false, 0)) {
+      try (DiskAdmission.Permit _ = acquirePermit(/* write= */ false, /* frames= */ 0)) {
         chunks
             .stat(context, requestSummary.chunk())
             .ifPresentOrElse(
@@ -419,6 +433,7 @@ public final class ChunkRoutes implements HttpHandler {
           .orElseThrow(ChunkRoutes.this::tooBusy);
     }
 
+    /// Waits for permission to use the chunk's disk, with a buffer for this many frames.
     private DiskAdmission.Permit acquirePermit(boolean write, int frames) {
       return admission
           .admit(requestSummary.chunk().volume(), write, frames)

@@ -40,9 +40,11 @@ import org.slf4j.LoggerFactory;
 ///    └──── PUT from=B, trailer ──────────────────────────┘
 /// ```
 ///
-/// The writer sends a PUT to every member (node) of the volume, but only the PUT to A contains the
-/// chunk's encrypted frames. The other PUTs name a predecessor, from which the member fetches the
-/// frames as they arrive there. Every PUT ends with a *trailer* that carries the chunk's checksum.
+/// A chunk belongs to a *volume*, and is stored on each of the volume's *members* (nodes), here A,
+/// B and C. The writer sends a PUT to every member, but only the PUT to A contains the chunk's
+/// *frames* (encrypted blocks). The other PUTs name a predecessor, the *source*, from which the
+/// member fetches the frames as they arrive there. Every PUT ends with a *trailer* that carries the
+/// chunk's checksum.
 ///
 /// Each member responds directly to the writer, so no member acts or responds on behalf of another.
 final class ChunkStreams {
@@ -71,9 +73,12 @@ final class ChunkStreams {
     this.admission = admission;
   }
 
-  /// Receives and stores a chunk. Its frames (encrypted blocks) come from the writer or from the
-  /// preceding member of the chain, and its checksum comes in a trailer from the writer.
+  /// Receives and stores a chunk. Its frames come from the writer or from the preceding member of
+  /// the chain, and its checksum comes in a trailer from the writer.
   ///
+  /// @param admitted the request's verified authorization
+  /// @param detail the chunk's size, and the source unless this node is first in the chain
+  /// @param reports gives access to the request's body, and sends progress reports to the writer
   /// @param buffer must be large enough for all the chunk's frames
   /// @return false if the preceding member didn't deliver the chunk, which isn't this node's fault
   boolean receive(
@@ -103,9 +108,9 @@ final class ChunkStreams {
       CRC32C crc = new CRC32C();
       crc.update(buffer, 0, encryptedBytes);
       Optional<Bytes> recovery = StreamTrailer.read(reports.body(), crc, request, admitted.grant());
-      // `recovery` is the chunk's recovery header from the trailer, or empty if verification
-      // failed. Forwarded frames may have been damaged by the preceding member, so that case counts
-      // as a failed delivery rather than an error.
+      // The trailer also carries `recovery`, a header that is stored with the chunk. It is empty if
+      // the frames fail verification. If they came from the preceding member, that member may have
+      // damaged them, so this counts as a failed delivery rather than an error.
       if (recovery.isEmpty() && detail.source().isPresent()) {
         return false;
       }
@@ -136,8 +141,8 @@ final class ChunkStreams {
   }
 
   /// Fetches the frames from the preceding member on a separate thread. Meanwhile, the request's
-  /// thread reports progress to the writer, so that this node isn't blamed if the source or the
-  /// leader hangs.
+  /// thread reports progress to the writer. This node then isn't blamed for a delay if the source
+  /// hangs, or if the leader does when it is asked for the volume's members.
   private final class Fetch {
     private final ChunkContext context;
     private final Thread thread;
@@ -220,6 +225,7 @@ final class ChunkStreams {
     while (at < encryptedBytes) {
       // The disk is read in whole frames, but the loop above may have stopped in the middle of one.
       // Skip the bytes that it has sent. The epoch is 0 because it matters only for writes.
+      // Each round reads one frame.
       int skipped = at % frame.length;
       int count = chunks.read(ChunkContext.of(0), id, at / frame.length, 1, frame) - skipped;
       if (count <= 0) {

@@ -25,11 +25,15 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
 /// Provides access to a cluster's storage nodes: to this node by direct calls, and to the others
-/// over HTTP with grants (tokens and their signing keys) from the leader. Thread-safe.
+/// over HTTP. Those requests are authorized by *grants* (tokens and their signing keys), which the
+/// cluster's leader issues. Thread-safe.
 public final class ClusterStorageNodes implements StorageNodes, AutoCloseable {
-  /// The cache key for the connections to a node. When any component changes, the connections are
-  /// closed. `generation` changes when the node restarts. `tooSlow` changes when it becomes very
-  /// slow or hangs, so that the writes stuck on it move elsewhere.
+  /// Identifies one start (run) of a node, as the cache key for the connections to it. When any
+  /// component changes, the connections are closed.
+  ///
+  /// @param generation changes when the node restarts
+  /// @param tooSlow whether the node is very slow or hangs. Closing the connections when this
+  ///   changes makes the writes that are stuck on it move elsewhere
   private record Start(NodeId node, int generation, Endpoint address, boolean tooSlow) {}
 
   private final ClusterView view;
@@ -81,6 +85,7 @@ public final class ClusterStorageNodes implements StorageNodes, AutoCloseable {
     return local.isPresent() && node.equals(view.self());
   }
 
+  /// Returns a node's current cache key, or empty if it isn't a member or has no data port.
   private Optional<Start> connectionKey(NodeId node) {
     return view.map()
         .member(node)
@@ -89,12 +94,14 @@ public final class ClusterStorageNodes implements StorageNodes, AutoCloseable {
             new Start(node, member.generation(), member.addresses().data(), isTooSlow(node)));
   }
 
+  /// Whether a node hangs, or has a very slow network link while this node's own link is not slow.
   private boolean isTooSlow(NodeId node) {
     return view.partitions().holdsBack(node, view.self());
   }
 
   @Override
   public boolean reaches(NodeId from, NodeId to) {
+    // `partitions().of(from)` is the set of nodes that `from` is known to be unable to reach.
     return !view.partitions().of(from).contains(to);
   }
 
@@ -104,6 +111,7 @@ public final class ClusterStorageNodes implements StorageNodes, AutoCloseable {
       return Reachability.OWN_DISKS;
     }
     ClusterMap map = view.map();
+    // The node's machine, or empty unless the node is a member that the leader hears from (`OPEN`).
     Optional<String> machine =
         map.member(node).filter(member -> member.liveness() == Liveness.OPEN).map(Member::machine);
     if (machine.isEmpty() || view.unreachable().contains(node) || isTooSlow(node)) {

@@ -30,9 +30,9 @@ public final class DiskAdmission {
 
   private static final int MAX_CALLS_PER_DISK = ChunkRoutes.MAX_REQUESTS / 2;
 
-  /// The limit on *early* calls, which store a chunk that its writer is still receiving. It is half
-  /// of a disk's calls, because each early call causes a second call, in which the next node in the
-  /// replication chain fetches the chunk.
+  /// The limit on *early* calls. Such a call starts to store a chunk while the writer that sends it
+  /// is itself still receiving it. The limit is half of a disk's calls, because each early call
+  /// causes a second call, in which the next node in the replication chain fetches the chunk.
   private static final int MAX_EARLY_CALLS = MAX_CALLS_PER_DISK / 2;
 
   private static final long RECENT_ARRIVAL_NANOS = 2 * TIMEOUT.toNanos();
@@ -72,7 +72,10 @@ public final class DiskAdmission {
   private final int shareFrames;
 
   private final Map<DiskId, Semaphore> shares = new ConcurrentHashMap<>();
+
+  /// The number of puts that have already timed out once in `admitPut`, and are still waiting.
   private final AtomicInteger waitingPuts = new AtomicInteger();
+
   private final AtomicInteger earlyCalls = new AtomicInteger();
   private volatile long lastArrivalNanos = Clock.system().nanoTime() - RECENT_ARRIVAL_NANOS;
 
@@ -93,8 +96,9 @@ public final class DiskAdmission {
   Optional<Permit> admit(VolumeId volume, boolean write, int frames) {
     long endNanos = Clock.system().nanoTime() + TIMEOUT.toNanos();
     Size size = Size.of(frames);
-    // First take part of the disk's share, and then the buffer. If `diskFor` is empty, no share
-    // applies and there is nothing to release. `share` is empty only if the wait timed out.
+    // First take part of the disk's share, and then the buffer. A `Registration` gives back what
+    // was taken when it is closed. If `diskFor` is empty, no share applies, so a no-op is used.
+    // `share` is empty only if the wait timed out.
     Optional<Registration> share =
         layout
             .diskFor(volume, write)
@@ -115,18 +119,19 @@ public final class DiskAdmission {
         bytes -> new Permit(bytes, Registration.of(share.get(), () -> pool.release(bytes))));
   }
 
-  /// Admits a put. It keeps waiting as long as other chunks are arriving, because the memory is
-  /// then tied up by a saturated network link rather than by a hung disk.
+  /// Admits a put. Unlike [#admit], it waits beyond the timeout for as long as bytes of other
+  /// chunks keep arriving. The memory is then tied up by a saturated network link rather than by a
+  /// hung disk.
   ///
   /// @param reportProgress called every 1.5 s during such a wait
   Optional<Permit> admitPut(VolumeId volume, int frames, Runnable reportProgress) {
-    Optional<Permit> permit = admit(volume, true, frames);
+    Optional<Permit> permit = admit(volume, /* write= */ true, frames);
     while (permit.isEmpty()
         && Clock.system().nanoTime() - lastArrivalNanos < RECENT_ARRIVAL_NANOS) {
       reportProgress.run();
       waitingPuts.incrementAndGet();
       try {
-        permit = admit(volume, true, frames);
+        permit = admit(volume, /* write= */ true, frames);
       } finally {
         waitingPuts.decrementAndGet();
       }
@@ -155,12 +160,12 @@ public final class DiskAdmission {
         || waitingPuts.get() > 0
         || pool.lentBytes() + wantedBytes > pool.ceilingBytes(Size.LARGE)
         || layout
-            .diskFor(volume, true)
+            .diskFor(volume, /* write= */ true)
             .filter(disk -> share(disk).availablePermits() < wantedWeight)
             .isPresent()) {
       return Optional.empty();
     }
-    Optional<Permit> permit = admit(volume, true, frames);
+    Optional<Permit> permit = admit(volume, /* write= */ true, frames);
     permit.ifPresent(_ -> earlyCalls.incrementAndGet());
     return permit.map(
         it -> new Permit(it.buffer, Registration.of(it, earlyCalls::decrementAndGet)));
@@ -177,8 +182,9 @@ public final class DiskAdmission {
     return shares.computeIfAbsent(disk, _ -> new Semaphore(shareFrames));
   }
 
-  /// Returns how much of a disk's share a call uses. The minimum weight limits a disk to
-  /// `MAX_CALLS_PER_DISK` concurrent calls.
+  /// Returns how much of a disk's share a call uses, in frames. Even a call with a small buffer
+  /// uses at least `1 / MAX_CALLS_PER_DISK` of the share, so the one semaphore limits both the
+  /// disk's memory and its number of calls.
   private int weight(Size size) {
     return Math.max(size.frames(), Math.ceilDiv(shareFrames, MAX_CALLS_PER_DISK));
   }

@@ -27,8 +27,10 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
 
-/// The leader's service that issues volume leases, chunk tokens and the keys that verify those
-/// tokens. An instance lasts for one Raft term. Thread-safe.
+/// The leader's service that lets other nodes use storage. It issues *leases*, which assign a
+/// writer a volume (a group of chunks stored on the same nodes), and *tokens*, which storage nodes
+/// require for access to chunks. It also gives storage nodes the keys that verify the tokens. An
+/// instance lasts for one Raft term. Thread-safe.
 ///
 /// Every member may read encrypted chunks, because repair requires it. Only nodes that may get
 /// leases may write chunks, and only nodes that hold the master keys may delete them. A restore
@@ -73,8 +75,9 @@ public final class LeaseAndTokenService implements Registration {
             procedures.serve(TransferCalls.DEFAULT_POLICY, (_, _) -> leases.defaultPolicy()));
   }
 
-  /// Issues a token for each requested chunk access. It first checks that the caller may use the
-  /// service that stands for that kind of access, and fails with ACCESS_DENIED otherwise.
+  /// Issues a token for each requested chunk access, or fails with ACCESS_DENIED. Each kind of
+  /// access borrows the permission check of a service. For example, only a node that may call
+  /// `KEYS`, which hands out the master keys, may delete chunks.
   private List<Grant> grants(NodeId caller, List<ChunkUse> uses) {
     for (ChunkUse use : uses) {
       procedures.admit(
@@ -97,8 +100,8 @@ public final class LeaseAndTokenService implements Registration {
         .toList();
   }
 
-  /// Returns the number of a storage node's current start, or 0 if the node is unknown. Tokens
-  /// record it, so that the node can reject those that were issued before it restarted.
+  /// Returns a number that increases whenever a storage node starts, or 0 if the node is unknown.
+  /// Tokens record it, so that the node can reject those that were issued before it restarted.
   private int generation(NodeId node) {
     return view.map().member(node).map(Member::generation).orElse(0);
   }
@@ -116,8 +119,9 @@ public final class LeaseAndTokenService implements Registration {
     return current.issuer(lineage, clock).key(caller, name.number()).value();
   }
 
-  /// Leases a volume (a group of chunks stored on the same nodes) for the caller to write to. If no
-  /// volume is writable, the response has no volume and gives the reason.
+  /// Leases a volume for the caller to write to. The lease has a *shortfall* if the volume is on
+  /// fewer nodes than the policy requires. If no volume is writable, the response has no volume and
+  /// gives the reason.
   private LeaseResponse lease(NodeId caller, TransferCalls.LeaseRequest request) {
     try {
       VolumeLease lease = leases.openFor(caller, request.policy(), request.avoid());
@@ -133,7 +137,11 @@ public final class LeaseAndTokenService implements Registration {
       }
       // Throwing UNAVAILABLE would make the caller look for another leader.
       return new LeaseResponse(
-          Optional.empty(), Duration.ZERO, 0, String.valueOf(e.getMessage()), 0);
+          /* volume= */ Optional.empty(),
+          /* lifetime= */ Duration.ZERO,
+          /* target= */ 0,
+          /* reason= */ String.valueOf(e.getMessage()),
+          /* logMillis= */ 0);
     }
   }
 
@@ -145,7 +153,7 @@ public final class LeaseAndTokenService implements Registration {
         leases.shortfall(request.policy(), request.volumes()),
         losses.lostAmong(request.chunks()),
         // `anyMayBeLost` examines every volume, so call it only for a request that names no volumes
-        // or chunks. Other requests get `true`.
+        // or chunks. Other requests get the cautious answer that losses are possible.
         !request.volumes().isEmpty() || !request.chunks().isEmpty() || losses.anyMayBeLost());
   }
 
@@ -155,6 +163,7 @@ public final class LeaseAndTokenService implements Registration {
   }
 
   private Done report(TransferCalls.WriteFailure failure) {
+    // `reportFailure` takes a lease, so build an already expired one for the failed volume.
     leases.reportFailure(
         new VolumeLease(failure.volume(), clock.nanoTime(), Optional.empty(), OptionalLong.empty()),
         failure.member(),

@@ -24,9 +24,10 @@ import java.util.function.Supplier;
 /// Gives callers in this process access to this node's chunks. As with a remote node, a call ends
 /// at its deadline or on an interrupt, even if the disk hangs. Thread-safe.
 ///
-/// A disk call can't be cancelled. It therefore runs on another thread with its own buffer, and
-/// keeps both if its caller gives up. It can't use the caller's buffer, because the caller may have
-/// refilled that with plaintext by the time a delayed write happens.
+/// A disk call can't be cancelled. It therefore runs on another thread, and continues there if its
+/// caller gives up. It also needs its own buffer: by the time a delayed write happens, the caller
+/// may have refilled its buffer with plaintext. Each call first gets a *permit* from
+/// [DiskAdmission], which limits the number of concurrent calls and lends that buffer.
 public final class LocalChunks implements ChunkService {
   private static final long IDLE_SECONDS = 10;
 
@@ -83,7 +84,7 @@ public final class LocalChunks implements ChunkService {
 
   @Override
   public int read(ChunkContext context, ChunkId id, int firstFrame, int frameCount, byte[] target) {
-    DiskAdmission.Permit permit = acquirePermit(id, false, Math.max(1, frameCount));
+    DiskAdmission.Permit permit = acquirePermit(id, /* write= */ false, Math.max(1, frameCount));
     CompletableFuture<Integer> call =
         start(() -> disks.read(context, id, firstFrame, frameCount, permit.buffer));
     try {
@@ -97,14 +98,22 @@ public final class LocalChunks implements ChunkService {
 
   @Override
   public Optional<ChunkInfo> stat(ChunkContext context, ChunkId id) {
-    return call(context, acquirePermit(id, false, 0), () -> disks.stat(context, id));
+    return call(
+        context,
+        acquirePermit(id, /* write= */ false, /* frames= */ 0),
+        () -> disks.stat(context, id));
   }
 
   @Override
   public void delete(ChunkContext context, ChunkId id) {
-    run(context, acquirePermit(id, true, 0), () -> disks.delete(context, id));
+    run(
+        context,
+        acquirePermit(id, /* write= */ true, /* frames= */ 0),
+        () -> disks.delete(context, id));
   }
 
+  /// @param frames the size of the buffer to borrow, in frames (the blocks in which a chunk is
+  ///   encrypted), or 0 for no buffer
   private DiskAdmission.Permit acquirePermit(ChunkId id, boolean write, int frames) {
     return admission.admit(id.volume(), write, frames).orElseThrow(this::busyError);
   }
@@ -118,6 +127,7 @@ public final class LocalChunks implements ChunkService {
     }
   }
 
+  /// Releases the permit once the disk call has ended, which may be long after its caller gave up.
   private static void closeAfter(CompletableFuture<?> call, DiskAdmission.Permit permit) {
     var _ = call.whenComplete((_, _) -> permit.close());
   }

@@ -46,7 +46,8 @@ public final class RemoteChunks implements ChunkService, AutoCloseable {
   /// Whether the node accepts streams. Nodes of earlier releases reject them as malformed.
   private volatile boolean takesStreams = true;
 
-  /// @param tls the TLS context for this node, or empty if the caller isn't a member
+  /// @param grants supplies the access tokens that requests must carry
+  /// @param tls the TLS context for this node, or empty if the caller isn't a member of the cluster
   /// @param alwaysTls whether to use TLS even if the node doesn't require it
   public RemoteChunks(
       NodeId node, Endpoint address, Grants grants, Optional<SSLContext> tls, boolean alwaysTls) {
@@ -65,20 +66,28 @@ public final class RemoteChunks implements ChunkService, AutoCloseable {
         .send(chunk.recovery().toArray(), List.of(chunk));
   }
 
+  /// Stores a chunk by sending each frame as soon as `feed` has it. The outcome `DECLINED` means
+  /// that the chunk wasn't stored, through no fault of the storage node.
+  ///
+  /// @param source another storage node from which this one should fetch the frames, or empty to
+  ///   send them in the request
+  /// @param accepted called once the storage node can act as the source for others
   @Override
   public ChunkFeed.Outcome stream(
       ChunkContext context, ChunkFeed feed, Optional<NodeId> source, Runnable accepted) {
     if (!takesStreams) {
       return ChunkFeed.Outcome.UNSUPPORTED;
     }
-    var body = new StreamBody(feed, source.isEmpty(), context.progress(), accepted);
+    var body =
+        new StreamBody(feed, /* withFrames= */ source.isEmpty(), context.progress(), accepted);
     return queue.run(feed, () -> stream(context, feed, source, body));
   }
 
   private ChunkFeed.Outcome stream(
       ChunkContext context, ChunkFeed feed, Optional<NodeId> source, StreamBody body) {
     context.progress().restart(); // Time spent in the local queue isn't the storage node's fault.
-    String detail = new StreamDetail(feed.plainBytes(), !feed.isComplete(), source).text();
+    String detail =
+        new StreamDetail(feed.plainBytes(), /* early= */ !feed.isComplete(), source).text();
     try {
       SignedSummary.OfResponse response =
           request(context, Operation.WRITE, feed.id(), detail).send(body);
@@ -131,8 +140,8 @@ public final class RemoteChunks implements ChunkService, AutoCloseable {
     putEach(context, chunks);
   }
 
-  /// Puts the chunks with separate but concurrent calls, so that they still share a sync. Returns
-  /// only once no buffer is in use.
+  /// Puts the chunks with separate but concurrent calls, so that they can still share a disk sync.
+  /// It waits for all calls even if one fails, so that the caller can then reuse the buffers.
   private void putEach(ChunkContext context, List<EncryptedChunk> chunks) {
     List<Future<?>> puts = new ArrayList<>();
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
@@ -170,6 +179,8 @@ public final class RemoteChunks implements ChunkService, AutoCloseable {
 
   @Override
   public Optional<ChunkBatch> readBatch(ChunkContext context, List<ChunkId> ids) {
+    // The request's detail lists the chunks' ids within their volume (`local`), and the response's
+    // detail gives the number of chunks in the body.
     String detail =
         ids.stream()
             .map(id -> Text.hex(id.local()))

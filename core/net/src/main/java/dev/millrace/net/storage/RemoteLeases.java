@@ -59,13 +59,17 @@ public final class RemoteLeases implements VolumeLeases {
   /// The cache key: one of the [#CACHED_LEASES_PER_POLICY] positions in a policy's rotation.
   private record Slot(StoragePolicy policy, int number) {}
 
+  /// A lease, with the version (epoch) of the cluster map and the time when it was requested.
   private record CachedLease(VolumeLease lease, long mapEpoch, long askedNanos) {}
 
   private final ClusterView view;
   private final Peers peers;
   private final Clock clock;
   private final Map<Slot, CachedLease> cachedLeases = new ConcurrentHashMap<>();
+
+  /// The requests that `renewShared` has in progress, so that other callers can wait for them.
   private final Map<Slot, CompletableFuture<Done>> renewals = new ConcurrentHashMap<>();
+
   private final AtomicInteger rotationCounter = new AtomicInteger();
 
   /// Creates an empty cache, whose leases age according to `clock`.
@@ -81,8 +85,9 @@ public final class RemoteLeases implements VolumeLeases {
     return validCachedLease(slot, avoid).orElseGet(() -> renew(slot, avoid));
   }
 
-  /// Gives concurrent callers the same cached lease. If each asked the leader, they would get
-  /// different volumes and couldn't share requests or syncs.
+  /// Leases a volume for one small chunk, and gives concurrent callers the same lease. Their chunks
+  /// then go to the same nodes, and can share write requests and disk syncs. If each caller asked
+  /// the leader, they would get different volumes.
   @Override
   public VolumeLease openShared(StoragePolicy policy, Set<NodeId> avoid) {
     Slot slot = slot(policy, clock.nanoTime() / SHARED_FOR.toNanos());
@@ -93,6 +98,8 @@ public final class RemoteLeases implements VolumeLeases {
     return new Slot(policy, Math.floorMod(number, CACHED_LEASES_PER_POLICY));
   }
 
+  /// Returns the slot's lease if the cluster map hasn't changed, the lease is recent, and its
+  /// volume is on none of the nodes in `avoid`.
   private Optional<VolumeLease> validCachedLease(Slot slot, Set<NodeId> avoid) {
     return Optional.ofNullable(cachedLeases.get(slot))
         .filter(cached -> cached.mapEpoch() == view.map().epoch())
@@ -102,7 +109,8 @@ public final class RemoteLeases implements VolumeLeases {
         .filter(lease -> Collections.disjoint(avoid, lease.volume().members()));
   }
 
-  /// Renews a lease, or waits for a renewal that is already in progress, unless that renewal hangs.
+  /// Renews a slot's lease. If another thread is already renewing it, this waits up to a second for
+  /// that result, and asks the leader itself only if there is still no usable lease.
   private VolumeLease renewShared(Slot slot, Set<NodeId> avoid) {
     var thisRenewal = new CompletableFuture<Done>();
     CompletableFuture<Done> earlier = renewals.putIfAbsent(slot, thisRenewal);
@@ -167,7 +175,8 @@ public final class RemoteLeases implements VolumeLeases {
 
   /// Makes the one call that answers three questions: whether `volumes` have fewer copies than
   /// `policy` requires, which of `chunks` are lost, and whether any chunk at all may be lost.
-  /// Callers pass empty collections for the questions that they aren't asking.
+  /// Callers pass empty collections for the questions that they aren't asking. Without `volumes`,
+  /// the policy is only a placeholder.
   private TransferCalls.ShortfallResponse askForShortfall(
       StoragePolicy policy, Set<VolumeId> volumes, List<Extent> chunks) {
     return peers.callLeader(

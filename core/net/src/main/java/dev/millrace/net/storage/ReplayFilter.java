@@ -25,10 +25,9 @@ import java.util.function.LongSupplier;
 /// - If there are too many nonces, the expired tokens are retired. If that isn't enough, so is the
 ///   token with the most nonces.
 /// - If there are too many tokens, the one that expires first is retired.
-/// - A token that was issued before this process started is retired, because an earlier process may
-///   have seen its nonces. This rule has to compare clocks. It is needed for tokens from earlier
-///   releases, which don't record the start of the node (its generation) for which they were
-///   issued.
+/// - A token that was issued before this process started is retired, because the nonces seen before
+///   a restart are lost. A current token records which start of the node it is for, but a token
+///   from an earlier release doesn't, so its issue time must be compared with the start time.
 ///
 /// Tokens are identified by their expiry time, so tokens that expire in the same millisecond are
 /// retired together.
@@ -63,12 +62,13 @@ final class ReplayFilter {
   @GuardedBy("this")
   private int nonceCount;
 
-  /// Tokens that end at this time or earlier are retired.
+  /// Tokens that expire at this time or earlier are retired, and need no entry in `nonces`.
   @GuardedBy("this")
   private long retiredThroughMillis = Long.MIN_VALUE;
 
-  /// When this process started, on the leader's clock. The earliest estimate is kept, so that a
-  /// clock that was once ahead doesn't lock out new tokens.
+  /// When this process started, on the leader's clock. Each request yields an estimate: the
+  /// leader's time minus this process's uptime. The earliest is kept, because an estimate from a
+  /// clock that was ahead would make new tokens seem to predate the start.
   @GuardedBy("this")
   private long startMillis = Long.MAX_VALUE;
 
@@ -117,7 +117,7 @@ final class ReplayFilter {
       nonceCount -= nonces.pollFirstEntry().getValue().size();
     }
     if (nonceCount > maxNonces) {
-      for (long expired : nonces.headMap(nowMillis, true).keySet()) {
+      for (long expired : nonces.headMap(nowMillis, /* inclusive= */ true).keySet()) {
         retire(expired);
       }
     }

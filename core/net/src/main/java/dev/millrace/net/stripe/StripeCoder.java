@@ -23,8 +23,9 @@ import org.slf4j.LoggerFactory;
 /// zeros. Thread-safe. See decision 57.
 ///
 /// A shard has the same format as a chunk, so volumes store, verify and scrub it in the same way.
-/// An empty data shard is stored as one byte, so that every node of the volume has a record of
-/// every chunk.
+/// In place of the chunk's header (`recovery()`), it carries a `ShardHeader`, which wraps that
+/// header and adds the size and checksum of the whole chunk. An empty data shard is stored as one
+/// byte, so that every node of the volume has a record of every chunk.
 public final class StripeCoder {
   private static final Logger LOG = LoggerFactory.getLogger(StripeCoder.class);
   private static final Map<StoragePolicy.Erasure, ReedSolomon> CODES = new ConcurrentHashMap<>();
@@ -65,8 +66,8 @@ public final class StripeCoder {
   }
 
   /// Copies consecutive ranges of the chunk into the data shards, pads them with zeros to the
-  /// length of the first (the longest), and computes the parity shards. Each shard gets the same
-  /// header, which holds the size and checksum of the whole chunk.
+  /// length of the first (the longest), and computes the parity shards. All shards get the same
+  /// header.
   ///
   /// @param buffers one buffer per shard. The first must already start with the first shard
   private static List<EncryptedChunk> cutInto(
@@ -84,11 +85,13 @@ public final class StripeCoder {
         .encode(
             Arrays.copyOf(buffers, policy.data()),
             Arrays.copyOfRange(buffers, policy.data(), policy.members()),
-            0,
+            /* offset= */ 0,
             longest);
     Bytes header = ShardHeader.of(chunk).encode();
     List<EncryptedChunk> shards = new ArrayList<>();
     for (int index = 0; index < policy.members(); index++) {
+      // A shard's id is its chunk's id, moved to a volume id that encodes the policy and the
+      // shard's position in the stripe.
       ChunkId id = chunk.id().in(new Shard(chunk.id().volume(), policy, index).stored());
       int plainBytes = Math.max(1, stripe.shardBytes(index));
       shards.add(
@@ -112,8 +115,8 @@ public final class StripeCoder {
     code(policy).restore(sources, inputs, targetIndex, output, length);
   }
 
-  /// Reconstructs a chunk from k different shards. Returns empty if the result doesn't match the
-  /// checksum recorded when the chunk was split.
+  /// Reconstructs a chunk from k different shards. Returns empty if their headers are invalid or
+  /// differ, or if the result doesn't match the checksum recorded when the chunk was split.
   public static Optional<EncryptedChunk> join(List<EncryptedChunk> shards) {
     EncryptedChunk first = shards.getFirst();
     StoragePolicy.Erasure policy = position(first).policy();
@@ -145,6 +148,7 @@ public final class StripeCoder {
     return ShardHeader.of(chunk).equals(header) ? Optional.of(chunk) : Optional.empty();
   }
 
+  /// Decodes a shard's policy and position in the stripe from its id.
   private static Shard position(EncryptedChunk shard) {
     return Shard.in(shard.id().volume()).orElseThrow();
   }

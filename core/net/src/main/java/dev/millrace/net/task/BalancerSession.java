@@ -49,6 +49,8 @@ final class BalancerSession {
   private long hostProcessId;
 
   private long receivedEventCount;
+
+  /// The number of the latest batch. The first batch is number 1.
   private long batch;
 
   BalancerSession(long epoch, long session) {
@@ -75,7 +77,7 @@ final class BalancerSession {
         session,
         hostProcessId,
         receivedEventCount,
-        0,
+        /* batch= */ 0,
         isOpen() ? WorkerRequest.POLL_MILLIS : 0,
         List.of());
   }
@@ -85,7 +87,8 @@ final class BalancerSession {
   }
 
   /// Starts the next batch, which must be resent for as long as [#awaitsAcknowledgement] returns
-  /// true. All task orders in a batch must belong to one job, so it ends before another job's.
+  /// true. All *task orders* (directives to start a task) in a batch must belong to the same job,
+  /// so the batch ends before the first order for a different job.
   WorkerRequest nextBatch() {
     Check.that(hasBatch(), "no batch");
     JobProgram job = null;
@@ -99,7 +102,8 @@ final class BalancerSession {
       }
       unacknowledged.add(waiting.removeFirst());
     }
-    // Let the host wait for results only if this batch starts tasks and holds up no other batch.
+    // Let the host wait for results only if this batch starts tasks (`job` is set), and no further
+    // directives are queued that the wait would delay.
     int waitMillis = job != null && waiting.isEmpty() ? LINGER_MILLIS : 0;
     return new WorkerRequest(
         epoch, session, hostProcessId, receivedEventCount, ++batch, waitMillis, unacknowledged);
@@ -129,6 +133,8 @@ final class BalancerSession {
   /// @return the response's events that haven't been received before
   /// @throws MillraceException BAD_INPUT if the response is inconsistent with the session
   List<WorkerEvent> onResponse(WorkerStatus status) {
+    // Reject a response that would leave a gap in the events, acknowledges a batch that was never
+    // sent, or comes from a different process than the earlier responses.
     if (status.skipped() > receivedEventCount
         || status.taken() > batch
         || (isOpen() && status.process() != hostProcessId)) {
@@ -148,13 +154,13 @@ final class BalancerSession {
     return fresh;
   }
 
-  /// Whether no event newer than this response has been received.
+  /// Whether this response ends with the newest event received so far. A delayed one may not.
   boolean isLatest(WorkerStatus status) {
     return status.skipped() + status.events().size() == receivedEventCount;
   }
 
-  /// Starts a new session. Unacknowledged task orders are dropped. The other directives are
-  /// idempotent, so they are resent in the new session.
+  /// Starts a new session. All task orders that are queued or unacknowledged are dropped. The other
+  /// directives are idempotent, so they are sent in the new session, even if that repeats them.
   void restart(long nextSession) {
     unacknowledged.reversed().forEach(waiting::addFirst);
     unacknowledged.clear();

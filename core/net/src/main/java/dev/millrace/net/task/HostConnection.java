@@ -69,14 +69,19 @@ final class HostConnection implements Registration {
       Clock clock) {}
 
   private final Shared shared;
+
+  /// Queues the directives, and supplies the next batch to send and the next poll.
   private final BlockingSession blockingSession;
+
+  /// Tracks the host's workers, and passes their events on to the balancer.
   private final RemoteHost host;
+
   private final Semaphore verifications = new Semaphore(VERIFICATIONS);
   private final CountDownLatch workersKnown = new CountDownLatch(1);
 
   private volatile Member member;
 
-  /// Sends nothing before the first [#applyMapEntry].
+  /// Starts the two threads. They send nothing before the first [#applyMapEntry].
   HostConnection(Member member, Shared shared) {
     this.member = member;
     this.shared = shared;
@@ -146,9 +151,9 @@ final class HostConnection implements Registration {
     }
   }
 
-  /// Adds the encrypted keys to a batch's task orders, and sends the batch until it is
-  /// acknowledged. If the batch is rejected as invalid, all its task orders are reported as failed,
-  /// and it is sent again without them.
+  /// Adds to each task order the keys that the task needs, encrypted for this host. It then sends
+  /// the batch until it is acknowledged. If the batch is rejected as invalid, all its task orders
+  /// are reported as failed, and it is sent again without them.
   private void send(WorkerRequest unencrypted) {
     WorkerRequest batch =
         withOrders(
@@ -171,8 +176,8 @@ final class HostConnection implements Registration {
     }
   }
 
-  /// Applies `change` to each task order in a batch. If it throws, that attempt is reported as
-  /// failed and omitted from the batch.
+  /// Applies `change` to each task order in a batch. If `change` throws, the order is omitted from
+  /// the batch, and its *attempt* (one execution of the task) is reported as failed.
   private WorkerRequest withOrders(WorkerRequest batch, UnaryOperator<TaskOrder> change) {
     List<WorkerDirective> directives = new ArrayList<>();
     for (WorkerDirective directive : batch.directives()) {
@@ -189,6 +194,7 @@ final class HostConnection implements Registration {
     return batch.with(directives);
   }
 
+  /// Reports to the balancer that an attempt has failed, as if the worker had said so.
   private void failAttempt(NodeId worker, AttemptId attempt, MillraceException reason) {
     host.report(
         worker,
@@ -200,6 +206,8 @@ final class HostConnection implements Registration {
     Waits.pause("link to a worker", RETRY_AFTER);
   }
 
+  /// Sends a request and processes the response. Each result that still needs verifying gets its
+  /// own thread.
   private WorkerStatus exchange(WorkerRequest request, Duration timeout) {
     WorkerStatus status = shared.transport().exchange(member, request, timeout);
 
@@ -209,6 +217,8 @@ final class HostConnection implements Registration {
     return status;
   }
 
+  /// Verifies a task result. Passes it on to the balancer if it is valid, and otherwise fails its
+  /// attempt.
   private void deliver(RemoteHost.Unverified result) {
     AttemptId attempt = result.report().attempt();
     try {

@@ -20,9 +20,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/// The side of a session that runs on a host, which is a node with workers. It tracks the events,
-/// such as task results, that the host has sent to one balancer (job scheduler), and those that it
-/// still has to send. It does no I/O, and is not thread-safe.
+/// The host's side of a session between a *host* (a node with workers) and one balancer (job
+/// scheduler). It tracks the events, such as task results, that the host has sent to the balancer,
+/// and those that it still has to send. It does no I/O, and is not thread-safe.
 ///
 /// The balancer sends *requests*, each either a poll or a numbered *batch* of commands, such as to
 /// start an *attempt* (one execution of a task). Each response carries the queued events. An event
@@ -92,8 +92,8 @@ final class HostSession {
   void offer(WorkerOffer offer, Supplier<List<HeldAttempt>> inventory) {
     WorkerOffer before = offers.put(offer.node(), offer);
     if (before == null) {
-      // Report only the attempts of earlier balancers. This balancer has dealt with its own
-      // attempts from earlier sessions: it has their results, or it has discarded them.
+      // Report only the attempts that earlier balancers started. The current balancer has dealt
+      // with its own from earlier sessions: it has their results, or it has discarded them.
       inventory.get().stream()
           .filter(held -> held.attempt().epoch() != epoch)
           .forEach(held -> hold(offer.node(), held));
@@ -103,6 +103,8 @@ final class HostSession {
     }
   }
 
+  /// Tells the balancer about an attempt that a worker still holds from an earlier balancer. If it
+  /// has no result yet, it is still running, and its report will be passed on too.
   private void hold(NodeId worker, HeldAttempt held) {
     unacknowledgedEvents.add(new WorkerEvent.Held(worker, held));
     if (held.result().isEmpty()) {
@@ -110,6 +112,7 @@ final class HostSession {
     }
   }
 
+  /// Tells the balancer that a worker is gone, and stops waiting for that worker's attempts.
   void withdraw(NodeId worker) {
     if (offers.remove(worker) != null) {
       inFlight.values().removeIf(worker::equals);
@@ -117,9 +120,9 @@ final class HostSession {
     }
   }
 
-  /// Records that a task was ordered.
+  /// Records that the balancer has told a worker to start an attempt.
   ///
-  /// @return false if the attempt is already running, or the worker isn't offered
+  /// @return false if the attempt is already running, or the worker has no offer in this session
   boolean begin(NodeId worker, AttemptId attempt) {
     return offers.containsKey(worker) && inFlight.putIfAbsent(attempt, worker) == null;
   }
@@ -160,8 +163,8 @@ final class HostSession {
     boolean more = events.size() < unacknowledgedEvents.size();
     return new WorkerStatus(
         process,
-        lastExecutedBatch,
-        acknowledgedCount,
+        /* taken= */ lastExecutedBatch,
+        /* skipped= */ acknowledgedCount,
         events,
         more,
         more
@@ -169,6 +172,7 @@ final class HostSession {
             : progress.stream().filter(status -> inFlight.containsKey(status.attempt())).toList());
   }
 
+  /// Estimates the bytes that an event's variable part adds to a response, beyond `EVENT_BYTES`.
   private static long weight(WorkerEvent event) {
     return switch (event) {
       case WorkerEvent.Held(_, HeldAttempt held) ->

@@ -50,13 +50,18 @@ final class RemoteHost {
   /// The maximum number of workers per host.
   static final int MAX_WORKERS = 1024;
 
-  /// The maximum number of attempts adopted from one worker.
+  /// The maximum number of attempts that this balancer *adopts* from one worker. These are attempts
+  /// that a previous balancer started, and that the worker still holds.
   private static final int MAX_ADOPTED_ATTEMPTS = 1 << 16;
 
   private static final Logger LOG = LoggerFactory.getLogger(RemoteHost.class);
 
   private final NodeId id;
+
+  /// The sequence of requests to the host and its responses. Responses from an earlier session are
+  /// ignored.
   private final BlockingSession blockingSession;
+
   private final HostConnection.Shared shared;
   private final WorkerListeners listeners;
 
@@ -74,9 +79,11 @@ final class RemoteHost {
   @GuardedBy("this")
   private boolean draining;
 
+  /// When polls began to fail, or empty if the host has responded since.
   @GuardedBy("this")
   private OptionalLong failingSinceNanos = OptionalLong.empty();
 
+  /// Whether polls have been failing for at least `SUSPECT_AFTER`.
   @GuardedBy("this")
   private boolean unreachable;
 
@@ -135,6 +142,7 @@ final class RemoteHost {
         case WorkerEvent.Gone(NodeId worker) -> leave(worker);
       }
     }
+    // Ignore the progress in a delayed response, because later events may have made it obsolete.
     if (blockingSession.isLatest(status)) {
       for (TaskStatus progress : status.progress()) {
         if (workers.values().stream().noneMatch(worker -> worker.updateProgress(progress))) {
@@ -148,6 +156,7 @@ final class RemoteHost {
     return unverified;
   }
 
+  /// A task result that is held back until its chunks have been verified.
   record Unverified(NodeId worker, JobId job, TaskReport.Finished report) {}
 
   private static boolean hasChunks(TaskResult result) {
@@ -172,6 +181,8 @@ final class RemoteHost {
     return taken;
   }
 
+  /// Returns the event's result if it must be held back, which is the case if it finishes a known
+  /// attempt and refers to chunks.
   @GuardedBy("this")
   private Optional<Unverified> unverified(WorkerEvent.Reported event) {
     RemoteWorker worker = workers.get(event.worker());
@@ -185,6 +196,8 @@ final class RemoteHost {
     return Optional.empty();
   }
 
+  /// Adds or updates a worker, and announces it to the balancer. An offer that the host may not
+  /// make is counted as an invalid message.
   @GuardedBy("this")
   private void offered(WorkerOffer offer, List<HeldAttempt> held) {
     RemoteWorker existing = workers.get(offer.node());
@@ -201,6 +214,7 @@ final class RemoteHost {
       worker.updateOffer(offer);
       worker.drain(draining);
       workers.put(offer.node(), worker);
+      // This returns false if a different worker already has the same id.
       if (listeners.offer(worker)) {
         return;
       }
@@ -257,20 +271,22 @@ final class RemoteHost {
 
   /// Handles a worker's departure.
   ///
-  /// A node's own worker leaves only when the node shuts down cleanly. Its attempts are therefore
-  /// reported as failed before it is reported as lost, so that the balancer doesn't blame their
-  /// programs. This doesn't apply to a *foreign* worker, which is outside the cluster and connects
-  /// through a gateway.
+  /// When a worker is lost, the balancer may blame the programs that it was running. A node's own
+  /// worker leaves only when the node shuts down cleanly, so to avoid that blame, its attempts are
+  /// first reported as failed with UNAVAILABLE. A *foreign* worker, which is outside the cluster
+  /// and connects through a gateway, is simply reported as lost.
   @GuardedBy("this")
   private void leave(NodeId node) {
     RemoteWorker worker = workers.get(node);
     if (worker != null && !worker.offer().foreign()) {
+      // Announce first that the worker takes no new tasks.
       worker.drain(true);
       listeners.offer(worker);
       String message = "node " + node.brief() + ": it was stopped: use another one";
       for (TaskStatus inFlight : worker.status()) {
         worker.report(
-            new TaskReport.Failed(inFlight.attempt(), ErrorCode.UNAVAILABLE, message, ""));
+            new TaskReport.Failed(
+                inFlight.attempt(), ErrorCode.UNAVAILABLE, message, /* log= */ ""));
       }
     }
     lose(node, "it has left");

@@ -31,12 +31,17 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /// The balancer's (job scheduler's) proxy for a worker in another process. It exists from when the
-/// worker first offers to run tasks until it is lost. It translates calls into directives for the
-/// worker's node, and tracks the worker's task attempts from that node's events. Thread-safe.
+/// worker first offers to run tasks until it is lost. Thread-safe.
+///
+/// Calls such as `start` and `cancel` queue a message (a *directive*) for the worker's node. Events
+/// from that node arrive through `updateProgress` and `report`. From both, this class tracks the
+/// worker's *attempts*, each of which is one execution of a task.
 final class RemoteWorker implements Worker {
   /// An attempt that is running or waiting on the worker. Guarded by the [RemoteWorker].
   private static final class InFlight {
+    /// Identifies the attempt, its job and its input.
     private final HeldAttempt held;
+
     private TaskStatus status;
 
     /// Whether the attempt has reported that it has finished computing, so that another task can
@@ -47,7 +52,9 @@ final class RemoteWorker implements Worker {
 
     InFlight(HeldAttempt held) {
       this.held = held;
-      this.status = new TaskStatus(held.attempt(), 0, 0, false);
+      this.status =
+          new TaskStatus(
+              held.attempt(), /* bytesRead= */ 0, /* slot= */ 0, /* waitsForRoom= */ false);
     }
   }
 
@@ -94,6 +101,8 @@ final class RemoteWorker implements Worker {
     }
   }
 
+  /// Returns the worker's capacity and capabilities. A draining worker offers no *places*, which
+  /// means that it accepts no new tasks.
   @Override
   public WorkerOffer offer() {
     return draining ? offer.withoutPlaces() : offer;
@@ -236,7 +245,7 @@ final class RemoteWorker implements Worker {
         || status.slot() > offer.slots()) {
       return false;
     }
-    // Responses can arrive out of order.
+    // Updates can arrive out of order, so ignore one that shows less progress.
     if (status.bytesRead() >= found.status.bytesRead()) {
       found.status = status;
     }

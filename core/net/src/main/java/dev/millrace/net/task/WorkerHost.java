@@ -41,13 +41,13 @@ import org.slf4j.LoggerFactory;
 
 /// Serves this process's workers to the primary balancer (the active job scheduler). The balancer
 /// sends *batches* of directives, such as starting or cancelling a task attempt, and *polls* for
-/// events, such as results. Each new primary has a higher epoch, and this class obeys only the
-/// highest epoch that it has seen. It only responds to requests, so it needs no thread and doesn't
+/// events, such as results. This class only responds to requests, so it needs no thread and doesn't
 /// have to know where the primary is. Thread-safe.
 ///
-/// Besides results, the events carry each worker's *offer*, which describes its capacity and
-/// programs. The `HostSession` of the current balancer holds the attempts in flight, and the events
-/// that the balancer hasn't acknowledged yet.
+/// Each new primary has a higher *epoch*, and numbers the *sessions* that it opens with this host.
+/// Only the latest session of the highest epoch is served. Its `HostSession` holds the attempts in
+/// flight, and the events that the balancer hasn't acknowledged yet. Besides results, the events
+/// carry each worker's *offer*, which describes its capacity and programs.
 public final class WorkerHost implements Registration {
   private static final Logger LOG = LoggerFactory.getLogger(WorkerHost.class);
 
@@ -71,15 +71,16 @@ public final class WorkerHost implements Registration {
   private final Registration served;
 
   @GuardedBy("lock")
-  private HostSession session = new HostSession(0, 0);
+  private HostSession session = new HostSession(/* epoch= */ 0, /* number= */ 0);
 
   /// The number of batch requests that are waiting on [#allAttemptsFinished]. While there are any,
   /// polls aren't woken, because the batch's response will carry the new events.
   @GuardedBy("lock")
   private int waitingBatches;
 
-  /// The epoch of the first balancer that this process served, or 0. Offers carry it, so that a
-  /// later balancer can tell that this process survived the attempts of that epoch and later ones.
+  /// The epoch of the first balancer that this process served, or 0. Offers carry it. If it is 5,
+  /// for example, a later balancer knows that this process has not crashed since epoch 5, and so
+  /// that no attempt of epoch 5 or later brought it down.
   @GuardedBy("lock")
   private long firstEpoch;
 
@@ -103,7 +104,7 @@ public final class WorkerHost implements Registration {
   }
 
   /// Offers a worker until the registration is closed, after which the balancer considers it lost.
-  /// Close the worker only after that, so that its attempts don't count as cancelled.
+  /// Close the registration before the worker, so that its attempts count as lost, not cancelled.
   public Registration add(Worker worker) {
     NodeId node = worker.offer().node();
     worker.reportTo(report -> updateSession(current -> current.report(node, report)));
@@ -144,6 +145,7 @@ public final class WorkerHost implements Registration {
     return worker;
   }
 
+  /// Handles a request that arrived on the control port, where the size of a response is limited.
   private Message handleMessage(NodeId caller, Message message) {
     WorkerRequest request = parseOrRefuse(caller, () -> TaskEnvelope.request(message));
     Bytes body = TaskEnvelope.body(exchange(caller, request), Encoding.of(message.body()));
@@ -155,6 +157,7 @@ public final class WorkerHost implements Registration {
     return new Message(TaskEnvelope.responseHeader(request), body);
   }
 
+  /// Handles the same kind of request on the data port, which allows larger messages.
   private Bytes handleCall(NodeId caller, Bytes body) {
     WorkerRequest request = parseOrRefuse(caller, () -> TaskEnvelope.request(body));
     return TaskEnvelope.body(exchange(caller, request), Encoding.of(body));
@@ -180,6 +183,8 @@ public final class WorkerHost implements Registration {
     return reason;
   }
 
+  /// Executes a batch or a poll, and returns the pending events. Before responding, it waits up to
+  /// the time that the request allows: a poll for new events, and a batch for all attempts to end.
   private WorkerStatus exchange(NodeId caller, WorkerRequest request) {
     lock.lock();
     try {
@@ -250,7 +255,8 @@ public final class WorkerHost implements Registration {
   }
 
   /// Starts an attempt, unless the session already has it in flight. The attempt is reported as
-  /// failed if the session has too many in flight (more than `PLACES`), or the worker refuses it.
+  /// failed if the worker refuses it, or if the session has more than `WorkerOffer.PLACES` (16,384)
+  /// in flight.
   private static void start(HostSession current, Worker worker, WorkerDirective.Start start) {
     AttemptId attempt = start.order().attempt();
     if (current.begin(start.worker(), attempt)
@@ -263,6 +269,8 @@ public final class WorkerHost implements Registration {
     }
   }
 
+  /// Makes the worker forget an attempt. The worker's `discard` also frees the result's chunks,
+  /// whereas its `release` keeps them.
   private static void discard(HostSession current, Worker worker, AttemptId attempt) {
     if (attempt.epoch() == current.epoch()) {
       worker.discard(List.of(attempt));
@@ -274,6 +282,8 @@ public final class WorkerHost implements Registration {
     }
   }
 
+  /// Waits until there are events to send and no waiting batch is going to carry them, or until the
+  /// time is up. After each wakeup without events, it checks whether an offer has changed.
   @GuardedBy("lock")
   private void awaitEvents(HostSession current, long nanos) throws InterruptedException {
     long left = nanos;

@@ -36,15 +36,15 @@ import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 ///   └────► masters ──► certificates of masters
 /// ```
 ///
-/// Connections that are reserved for masters trust only the masters' authority, and so reject
-/// ordinary node certificates. Thread-safe.
+/// Masters are the nodes that replicate the catalog. Connections that are reserved for them trust
+/// only the masters' authority, and so reject ordinary node certificates. Thread-safe.
 public final class CertificateAuthority {
   /// The validity period of a node's certificate.
   public static final Duration NODE_LIFETIME = Duration.ofHours(24);
 
-  /// An authority never expires, because the clock may be wrong when the cluster is founded, and
-  /// replacing an authority requires all nodes to rejoin. The end date is the one from RFC 5280,
-  /// section 4.1.2.5.
+  /// An authority is valid at all times, because the clock may be wrong when the cluster is
+  /// created, and replacing an authority requires all nodes to rejoin. RFC 5280, section 4.1.2.5,
+  /// defines this end date to mean "no expiry".
   private static final Validity UNLIMITED_VALIDITY =
       new Validity(Instant.EPOCH, Instant.parse("9999-12-31T23:59:59Z"));
 
@@ -77,10 +77,10 @@ public final class CertificateAuthority {
     X500Name name = Identity.name(cluster, "root");
     X509Certificate certificate =
         new CertificateDraft(name, name, pair.getPublic(), UNLIMITED_VALIDITY)
-            .authority(1)
+            .authority(/* maxPathLength= */ 1)
             .sign(pair.getPrivate(), random);
     return new CertificateAuthority(
-        new Credential(pair.getPrivate(), List.of(certificate)), true, clock, random);
+        new Credential(pair.getPrivate(), List.of(certificate)), /* isRoot= */ true, clock, random);
   }
 
   /// Restores an authority from its saved key and certificate.
@@ -96,10 +96,13 @@ public final class CertificateAuthority {
     KeyPair pair = newKeyPair(random);
     X509Certificate certificate =
         draft(Identity.name(cluster, "masters"), pair.getPublic(), UNLIMITED_VALIDITY)
-            .authority(0)
+            .authority(/* maxPathLength= */ 0)
             .sign(credential.key(), random);
     return new CertificateAuthority(
-        new Credential(pair.getPrivate(), List.of(certificate)), false, clock, random);
+        new Credential(pair.getPrivate(), List.of(certificate)),
+        /* isRoot= */ false,
+        clock,
+        random);
   }
 
   /// Returns the authority's private key and its certificate.
@@ -148,7 +151,8 @@ public final class CertificateAuthority {
     }
   }
 
-  /// A certificate that is being written.
+  /// A builder for a certificate. Call `authority` or `node`, and then `sign`. The boolean that
+  /// follows each extension's id says whether the extension is critical.
   private static final class CertificateDraft {
     private final X500Name issuer;
     private final X500Name subject;
@@ -163,6 +167,8 @@ public final class CertificateAuthority {
       this.validity = validity;
     }
 
+    /// Adds the extensions that let the subject sign other certificates.
+    ///
     /// @param maxPathLength how many intermediate authorities may follow this one in a chain
     CertificateDraft authority(int maxPathLength) {
       try {
@@ -177,6 +183,8 @@ public final class CertificateAuthority {
       }
     }
 
+    /// Adds the extensions for a node, which isn't an authority and may act as a TLS server and
+    /// client. A custom extension holds the node's CURVE key, which identifies it over ZeroMQ.
     CertificateDraft node(Identity identity) {
       try {
         extensions.add(
@@ -199,6 +207,7 @@ public final class CertificateAuthority {
     }
 
     X509Certificate sign(PrivateKey issuerKey, SecureRandom random) {
+      // The serial number is random. Its extra top bit keeps it positive and of a fixed length.
       JcaX509v3CertificateBuilder builder =
           new JcaX509v3CertificateBuilder(
               issuer,

@@ -34,11 +34,13 @@ import javax.net.ssl.X509ExtendedTrustManager;
 public final class PeerTrust extends X509ExtendedTrustManager {
   private final X509Certificate authority;
 
-  /// The date as of which a certificate is validated. Returning the certificate's own expiry date
-  /// makes it acceptable whatever the current time is.
+  /// Supplies the date on which a certificate must be valid, which is normally the current time. To
+  /// accept an expired certificate, it returns the certificate's own expiry date instead.
   private final Function<X509Certificate, Date> validationDate;
 
   private final Predicate<Identity> admitted;
+
+  /// Whether a node may use a public key. Any key is accepted, except after [#pinnedBy].
   private final BiPredicate<NodeId, Bytes> keyMatches;
 
   /// @param authority the trusted authority, which may have issued a certificate directly or
@@ -75,15 +77,16 @@ public final class PeerTrust extends X509ExtendedTrustManager {
     return admitted.test(identity);
   }
 
-  /// Returns a trust manager that also requires a certificate's key to match the node's *pinned*
-  /// key, which is the one in the cluster map, if the map has one. Someone who steals a master, and
-  /// with it the authorities' keys, then can't impersonate another member.
+  /// Returns a trust manager that also checks each node against the cluster map (the list of
+  /// members). The node must be in the map. If the map has a public key for it (a *pinned* key),
+  /// its certificate must have that key. Someone who steals a master node, and with it the
+  /// certificate authorities' keys, then can't impersonate another member.
   ///
   /// A certificate with a pinned key is accepted regardless of its dates, because the map can
-  /// revoke it. To do this, it is validated as of its own expiry date. A wrong clock therefore
-  /// doesn't disconnect a node.
+  /// revoke it. A wrong clock therefore doesn't disconnect a node.
   public PeerTrust pinnedBy(Supplier<ClusterMap> map) {
-    // An empty `tlsKey` means that the map has no pinned key for that member.
+    // The first lambda is the `validationDate`, and the second is `keyMatches`. An empty `tlsKey`
+    // means that the map has no pinned key for that member.
     return new PeerTrust(
         authority,
         certificate ->
@@ -102,6 +105,7 @@ public final class PeerTrust extends X509ExtendedTrustManager {
                 .isPresent());
   }
 
+  /// Verifies a peer's certificate chain, in which the peer's own certificate comes first.
   private void check(X509Certificate[] chain) throws CertificateException {
     try {
       // Ignore the trusted authority's own certificate and everything above it.

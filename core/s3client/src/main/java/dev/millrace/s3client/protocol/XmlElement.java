@@ -43,7 +43,8 @@ public record XmlElement(String name, String text, List<XmlElement> children) {
     factory.setProperty(XMLInputFactory.IS_SUPPORTING_EXTERNAL_ENTITIES, false);
     XmlElement element;
     try {
-      // Decode here, because the parser prints its own decoding errors to standard error.
+      // Decode here, because the parser prints its own decoding errors to standard error. A leading
+      // byte order mark and white space are dropped before parsing.
       String text = UTF_8.newDecoder().decode(ByteBuffer.wrap(document)).toString();
       element =
           read(
@@ -138,8 +139,9 @@ public record XmlElement(String name, String text, List<XmlElement> children) {
     return this;
   }
 
-  /// Handles children that stand for unsupported features. Throws NotImplemented if a child with
-  /// one of these names requests its feature, and drops those that are empty or `false`.
+  /// Returns this element without the children that have these names, which stand for unsupported
+  /// features. Such a child must be empty or `false`. Otherwise it asks for its feature, and this
+  /// method throws S3's NotImplemented error.
   public XmlElement rejectUnsupported(String... names) {
     List<XmlElement> rest = new ArrayList<>();
     for (XmlElement child : children) {

@@ -24,6 +24,7 @@ public final class LifecycleXml {
       throw S3Error.NOT_IMPLEMENTED.exception(
           "Transitions are not implemented: there is one storage class");
     }
+    // First reject the elements that Millrace doesn't support, and any that S3 doesn't define.
     String status =
         xml.rejectUnsupported("DelMarkerExpiration", "AllVersionsExpiration")
             .allowOnly(
@@ -53,6 +54,8 @@ public final class LifecycleXml {
     if (rule.expiration().isEmpty() && rule.noncurrent().isEmpty() && rule.uploadDays().isEmpty()) {
       throw S3Error.INVALID_REQUEST.exception("A rule needs at least one action");
     }
+    // Unfinished uploads and delete markers can't be selected by tags or size. `markers` is the
+    // value of `ExpiredObjectDeleteMarker`.
     if (!rule.filter().byPrefixAlone()
         && (rule.uploadDays().isPresent()
             || rule.expiration().flatMap(LifecycleRule.Expiration::markers).orElse(false))) {
@@ -62,8 +65,8 @@ public final class LifecycleXml {
     return rule;
   }
 
-  /// Parses the expiration of noncurrent versions. Like MinIO, it accepts a number of versions
-  /// without a number of days.
+  /// Parses the expiration of noncurrent (replaced) versions. Like MinIO, it accepts a number of
+  /// versions to keep without a number of days, in which case the days are 0.
   private static LifecycleRule.Noncurrent noncurrent(XmlElement xml) {
     Optional<Long> versionsToKeep =
         xml.allowOnly("NoncurrentDays", "NewerNoncurrentVersions")
@@ -105,18 +108,22 @@ public final class LifecycleXml {
   /// it.
   private static LifecycleRule.Filter filter(XmlElement rule) {
     Optional<XmlElement> filter = rule.optional("Filter");
-    // S3's older form has a `Prefix` directly in the rule, and no `Filter`. The last argument of
-    // `LifecycleRule.Filter` records whether that form was used.
+    // S3's older form has a `Prefix` directly in the rule, and no `Filter`. `plain` records whether
+    // that form was used.
     if (filter.isEmpty()) {
       return new LifecycleRule.Filter(
-          rule.text("Prefix"), List.of(), Optional.empty(), Optional.empty(), true);
+          rule.text("Prefix"),
+          /* tags= */ List.of(),
+          /* largerThan= */ Optional.empty(),
+          /* smallerThan= */ Optional.empty(),
+          /* plain= */ true);
     }
     // Collect all conditions in one flat element: the rule's own `Prefix`, the children of
     // `Filter`, and the children of any `And`.
     var conditions =
         new XmlElement(
                 "Filter",
-                "",
+                /* text= */ "",
                 Stream.concat(
                         rule.all("Prefix").stream(),
                         filter.get().children().stream()
@@ -137,6 +144,6 @@ public final class LifecycleXml {
         TagXml.read(conditions),
         conditions.optional("ObjectSizeGreaterThan").map(XmlElement::number),
         conditions.optional("ObjectSizeLessThan").map(XmlElement::number),
-        false);
+        /* plain= */ false);
   }
 }

@@ -32,11 +32,14 @@ import java.util.stream.IntStream;
 /// volume's *members*. A writer first asks the leader for a *lease*, which assigns it a volume for
 /// a limited time. Requests to a storage node also need a *grant*, which holds an access token. A
 /// *shortfall* reports that data has fewer copies than its storage policy requires.
+///
+/// Each [Procedure] below lists its service, its name, and the codecs of its request and response.
 public final class TransferCalls {
-  /// Identifies one of the keys with which a storage node verifies chunk tokens.
+  /// Identifies one of the keys with which a storage node verifies access tokens.
   ///
-  /// @param lineage a counter that increases whenever the catalog is restored or recovered
-  /// @param masterKey the master key number, as in the cluster map
+  /// @param lineage a counter that increases whenever the catalog (the metadata database) is
+  ///   restored or recovered
+  /// @param masterKey which of the cluster's numbered master keys this key belongs to
   /// @param number the hour in which the key is used, counted since 1970
   public record KeyName(long lineage, int masterKey, int number) {}
 
@@ -49,9 +52,11 @@ public final class TransferCalls {
   /// The response to a lease request.
   ///
   /// @param volume the volume to write to, or absent if none currently accepts writes
+  /// @param lifetime how long the lease is valid
   /// @param target the number of copies that the policy requires
   /// @param reason why the volume has fewer members than `target`, or why there is no volume
-  /// @param logMillis the time of the last log entry that the leader has applied
+  /// @param logMillis the timestamp of the last entry in the catalog's replicated log that the
+  ///   leader has applied
   public record LeaseResponse(
       Optional<Volume> volume, Duration lifetime, int target, String reason, long logMillis) {
     public Optional<Shortfall> shortfall() {
@@ -76,8 +81,9 @@ public final class TransferCalls {
   /// Reports that a volume member failed to store a chunk.
   public record WriteFailure(Volume volume, NodeId member, ErrorCode reason) {}
 
-  /// Requests a grant (a token and its signing key) for each access to a storage node. The leader
-  /// checks the accesses against the caller's roles.
+  /// Requests a grant for each access to a storage node. A grant consists of a token and the key
+  /// (`proof`) that signs requests made with it. The leader checks the accesses against the calling
+  /// node's roles.
   public static final Procedure<List<ChunkUse>, List<Grant>> GRANTS =
       new Procedure<>(
           Service.MEMBERS,
@@ -138,7 +144,7 @@ public final class TransferCalls {
           Codec.NOTHING,
           Codec.of(Policy.parser(), ValueCodec::write, ValueCodec::read));
 
-  /// Fails unless a bucket may get this policy.
+  /// Checks that the cluster can provide a storage policy for a bucket, and fails if it can't.
   public static final Procedure<StoragePolicy, Done> ADMIT_POLICY =
       new Procedure<>(
           Service.LEASES,
@@ -159,6 +165,8 @@ public final class TransferCalls {
               TransferCalls::write,
               TransferCalls::read));
 
+  /// A chunk id consists of a volume number and a `local` number within that volume. This codec
+  /// sends them as two parallel lists.
   private static final Codec<List<ChunkId>> CHUNKS =
       Codec.of(
           TransferMessages.Chunks.parser(),
@@ -172,8 +180,8 @@ public final class TransferCalls {
                   .mapToObj(i -> new ChunkId(message.getVolume(i), message.getLocal(i)))
                   .toList());
 
-  /// Asks a gateway or worker which of these chunks its readers still need. Available from feature
-  /// format 9.
+  /// Asks a node that serves clients or runs tasks which of these chunks its readers still need.
+  /// Available once the cluster has been upgraded to version 9 of the data format.
   public static final Procedure<List<ChunkId>, List<ChunkId>> BEING_READ =
       new Procedure<>(Service.BULK_ORDERS, "being-read", CHUNKS, CHUNKS);
 
@@ -203,6 +211,9 @@ public final class TransferCalls {
     return Id.newBuilder().setHigh(chunk.volumeNumber()).setLow(chunk.local()).build();
   }
 
+  /// Encodes one requested access to a storage node. `epoch` is the version of the volume's
+  /// metadata, and `mostBytes` limits the size of the request body. `only` restricts the access to
+  /// a single chunk. Without it, the access covers the whole volume.
   private static TransferMessages.Use write(ChunkUse use) {
     Access access = use.access();
     TransferMessages.Use.Builder message =

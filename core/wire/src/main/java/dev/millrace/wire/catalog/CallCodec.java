@@ -23,7 +23,8 @@ import java.nio.ByteOrder;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/// Converts catalog calls and their responses to and from bytes.
+/// Converts calls to the catalog (the metadata database) and their responses to and from bytes. A
+/// call is either a command, which changes the catalog, or a query.
 ///
 /// ```
 /// 0        4
@@ -42,9 +43,9 @@ public final class CallCodec {
   /// The largest size of a call: the largest command and the fields around it.
   public static final int CALL_BYTES = (int) (16 * ByteUnits.MIB + 64 * ByteUnits.KIB);
 
-  /// The maximum size of a response. The largest responses contain a single entry. A job with its
-  /// inputs was stored by one command, so it is about as large as a call. A job's result with its
-  /// parts was stored by two commands, so the limit is twice the size of a call.
+  /// The maximum size of a response, which must fit the largest single item in the catalog. That is
+  /// a job's result together with its parts. Two commands store those, so it can be twice as large
+  /// as a call. A job with its inputs is stored by just one command.
   public static final int RESPONSE_BYTES = 2 * CALL_BYTES;
 
   static final int CRC_BYTES = Integer.BYTES;
@@ -53,7 +54,7 @@ public final class CallCodec {
 
   /// A request to the catalog.
   public sealed interface Call {
-    /// A command to execute once for its id.
+    /// A command, with an id that ensures that it is executed only once even if it is sent again.
     record Execution(CommandId id, CatalogCommand<?> command) implements Call {}
 
     /// A read-only query.
@@ -81,11 +82,13 @@ public final class CallCodec {
 
   /// Encodes a query, together with the outcome of an earlier read barrier, if `barrier` holds one.
   ///
-  /// A *read barrier* is the wait with which a master prevents stale reads: it learns from a quorum
-  /// which log entry it must have applied, and waits for that entry. A `ReadBarrier` is a mutable
-  /// holder for the outcome. The response to a query contains the outcome, and the client sends it
-  /// with its next query, so that the same replica can skip the wait. The overloads without this
-  /// parameter use an empty holder.
+  /// Before a replica of the catalog serves a query, it asks a quorum which log entry it must have
+  /// applied, and waits for that entry. This *read barrier* prevents stale reads. Its *outcome* is
+  /// the replica's id and that entry's index. The response contains the outcome, and the client
+  /// sends it with its next query, so that the same replica can skip the wait.
+  ///
+  /// A `ReadBarrier` is a mutable holder for an outcome. The overloads without one use an empty
+  /// holder.
   public static byte[] encodeCall(CatalogQuery<?> query, ReadBarrier barrier) {
     CatalogCall.Builder call = CatalogCall.newBuilder().setQuery(QueryCodec.write(query));
     write(barrier).ifPresent(call::setBarrier);
@@ -248,10 +251,9 @@ public final class CallCodec {
 
   /// Runs `reader`, and reports any failure with `code`.
   ///
-  /// HOME_VERSION, which means that a newer release wrote the bytes, is normally passed through.
-  /// But the response to a command is decoded with the code TIMEOUT, and then every failure becomes
-  /// TIMEOUT. That tells the caller that the command may have been executed, even though its
-  /// response can't be read.
+  /// The exception is HOME_VERSION (a newer release wrote the bytes), which is passed through
+  /// unless `code` is TIMEOUT. TIMEOUT is used for the response to a command, where the caller must
+  /// always learn that the command may have been executed.
   private static <T> T decodeOrFail(String what, ErrorCode code, Supplier<T> reader) {
     try {
       return reader.get();

@@ -18,13 +18,22 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Converts catalog commands to and from Protocol Buffers messages. Reading a command that only a
-/// newer release knows throws an error with the code HOME_VERSION.
+/// Converts catalog commands to and from Protocol Buffers messages. A [CatalogCommand] is a change
+/// to the catalog (the store's metadata), and a [Command] is its message. The `message` overloads
+/// encode one type of command each.
+///
+/// Reading a command that only a newer release knows throws an error with the code HOME_VERSION,
+/// which means that the data was written by a newer release.
 public final class CommandCodec {
   private CommandCodec() {}
 
-  /// Encodes a command together with its id. The 128-bit session id is stored as two fields:
-  /// `sessions`, the number of sessions that had been opened before it, and a `random` half.
+  /// Encodes a command together with its id, which lets the catalog execute a resent command only
+  /// once. The id's fields are:
+  ///
+  /// - `sessions` and `random`: the two halves of the sending process's 128-bit session id. The
+  ///   first half is the number of sessions that had been opened before this one.
+  /// - `number`: the command's sequence number in its session.
+  /// - `unanswered`: the lowest sequence number that the process may still resend.
   public static Command write(CommandId id, CatalogCommand<?> command) {
     return builder(command)
         .setId(
@@ -214,6 +223,7 @@ public final class CommandCodec {
     return message.build();
   }
 
+  /// Stores the chunk ids as two parallel lists, as described at [#chunks].
   private static Command.ForgetChunks message(CatalogCommand.ForgetChunks forget) {
     Command.ForgetChunks.Builder message = Command.ForgetChunks.newBuilder();
     for (ChunkId chunk : forget.chunks()) {
@@ -278,8 +288,8 @@ public final class CommandCodec {
     return message.build();
   }
 
-  /// Decodes the command in a message. If the message has a balancer's epoch (0 means none), the
-  /// command is wrapped in `Fenced`.
+  /// Decodes the command in a message. If the message has the epoch of a balancer (job scheduler),
+  /// the command is wrapped in `Fenced`. An epoch of 0 means that there is none.
   ///
   /// @throws dev.millrace.base.MillraceException HOME_VERSION
   public static CatalogCommand<?> read(Command message) {
@@ -430,6 +440,8 @@ public final class CommandCodec {
         accept.hasTakeOver() ? Optional.of(takeOver(accept.getTakeOver())) : Optional.empty());
   }
 
+  /// Encodes the task results that a job inherits from an earlier job. `answer` refers to the
+  /// earlier job's output, which holds the chunks of those results.
   private static Command.TakeOver message(CatalogCommand.TakeOver taken) {
     Command.TakeOver.Builder message =
         Command.TakeOver.newBuilder().setAnswer(ValueCodec.write(taken.answer()));
@@ -472,6 +484,8 @@ public final class CommandCodec {
         precondition);
   }
 
+  /// Decodes chunk ids, which a message stores as two parallel lists: each chunk's volume, and its
+  /// *local* number within that volume.
   private static List<ChunkId> chunks(List<Long> volumeNumbers, List<Long> locals) {
     List<ChunkId> chunks = new ArrayList<>(locals.size());
     for (int i = 0; i < locals.size(); i++) {

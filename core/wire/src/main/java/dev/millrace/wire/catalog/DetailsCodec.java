@@ -13,11 +13,11 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /// Converts the S3 details of versions (headers, tags, checksums, encryption and locks) and the
-/// settings of buckets to and from Protocol Buffers messages.
+/// settings of buckets to and from Protocol Buffers messages. The message types are named `…Row`.
 final class DetailsCodec {
   private DetailsCodec() {}
 
-  /// Returns the row, or nothing when there are no details.
+  /// Returns the message for a version's details, or empty if the version has none.
   static Optional<DetailsRow> write(ObjectDetails details) {
     if (details.equals(ObjectDetails.NONE)) {
       return Optional.empty();
@@ -72,12 +72,14 @@ final class DetailsCodec {
   }
 
   static BucketSettingsRow write(BucketSettings settings) {
+    // `suspended` and `off` form a `oneof`. Setting neither means that versioning is enabled.
     BucketSettingsRow.Builder row =
         switch (settings.versioning()) {
           case ENABLED -> BucketSettingsRow.newBuilder();
           case SUSPENDED -> BucketSettingsRow.newBuilder().setSuspended(true);
           case OFF -> BucketSettingsRow.newBuilder().setOff(true);
         };
+    // The default retention is `count` years if `years` is true, and otherwise `count` days.
     settings
         .defaultRetention()
         .ifPresent(it ->
@@ -108,6 +110,7 @@ final class DetailsCodec {
         read(row.getEncryption()));
   }
 
+  /// In S3's terms, `MANAGED` is SSE-S3, `NAMED` is SSE-KMS, and `CUSTOMER` is SSE-C.
   private static EncryptionRow write(Encryption encryption) {
     return switch (encryption.kind()) {
       case NONE -> EncryptionRow.getDefaultInstance();

@@ -22,19 +22,21 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// Encodes a job's history, which lists its task attempts and the work that each node did. The same
-/// form is used in the Raft log, the catalog's tables and responses. It avoids protobuf because
-/// every job writes a history, and a CLI command would have to load more protobuf descriptors.
+/// binary form is used in the Raft log, the catalog's tables and responses. It isn't protobuf,
+/// because every job writes a history, so every CLI command that runs a job would have to load
+/// additional protobuf descriptors. See [TaskAttempt] and [NodeWork] for the fields' meanings.
 ///
 /// ```
-/// history  | count 4 | attempts ... | count 4 | nodes ... |      no bytes when both counts are 0
+/// history  | count 4 | attempt ... | count 4 | node ... | usage |
 /// attempt  | index 4 | epoch 8 | number 8 | stage 4 | task 4 | offset 8 | bytes 8 | node 16 |
 ///          | slot 4 | local 1 | started 8 | elapsed 8 | cause | outcome | detail |
 /// node     | id 16 | attempts 4 | running 4 | finished 4 | bytes 8 | local bytes 8 | busy 8 |
-/// usage    | CPU microseconds 8 | peak memory 8 |      optional, after the nodes; since format 12
+/// usage    | CPU microseconds 8 | peak memory 8 |
 /// ```
 ///
 /// Sizes are in bytes, and numbers are big-endian. Cause, outcome and detail are strings, as
-/// written by [DataOutput#writeUTF].
+/// written by [DataOutput#writeUTF]. An empty history is encoded as no bytes at all. The usage is
+/// omitted if it is unknown, and exists only from version 12 of the data format on.
 public final class HistoryCodec {
   private HistoryCodec() {}
 
@@ -112,12 +114,12 @@ public final class HistoryCodec {
         nodes.add(
             new NodeWork(
                 node(in),
-                in.readInt(),
-                in.readInt(),
-                in.readInt(),
-                in.readLong(),
-                in.readLong(),
-                in.readLong()));
+                /* attempts= */ in.readInt(),
+                /* running= */ in.readInt(),
+                /* finished= */ in.readInt(),
+                /* inputBytes= */ in.readLong(),
+                /* localBytes= */ in.readLong(),
+                /* busyMillis= */ in.readLong()));
       }
       return new JobHistory(
           attempts,
@@ -136,29 +138,31 @@ public final class HistoryCodec {
 
   private static TaskAttempt attempt(DataInput in) throws IOException {
     return new TaskAttempt(
-        in.readInt(),
-        new AttemptId(in.readLong(), in.readLong()),
-        new TaskId(in.readInt(), in.readInt()),
-        in.readLong(),
-        in.readLong(),
+        /* index= */ in.readInt(),
+        new AttemptId(/* epoch= */ in.readLong(), /* number= */ in.readLong()),
+        new TaskId(/* stage= */ in.readInt(), /* task= */ in.readInt()),
+        /* inputOffset= */ in.readLong(),
+        /* inputBytes= */ in.readLong(),
         node(in),
-        in.readInt(),
-        in.readBoolean(),
-        in.readLong(),
-        in.readLong(),
+        /* slot= */ in.readInt(),
+        /* local= */ in.readBoolean(),
+        /* startedMillis= */ in.readLong(),
+        /* elapsedMillis= */ in.readLong(),
         TaskAttempt.Cause.valueOf(in.readUTF()),
         TaskAttempt.Outcome.valueOf(in.readUTF()),
-        in.readUTF());
+        /* detail= */ in.readUTF());
   }
 
   private static NodeId node(DataInput in) throws IOException {
     return new NodeId(new Id128(in.readLong(), in.readLong()));
   }
 
+  /// Encodes a history as the value of a protobuf `bytes` field.
   static ByteString field(JobHistory history) {
     return ByteString.copyFrom(write(history));
   }
 
+  /// Returns the functions that put a history into a catalog response (`Answer`) and read it back.
   static ResultEncoding<JobHistory> encoding() {
     return new ResultEncoding<>(
         Answer.KindCase.HISTORY,

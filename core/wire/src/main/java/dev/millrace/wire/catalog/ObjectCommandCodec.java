@@ -13,6 +13,8 @@ import java.util.TreeMap;
 /// Converts the catalog commands for S3 features ([ObjectCommand]) and their results to and from
 /// Protocol Buffers messages, on behalf of [CommandCodec] and [ResultCodec].
 final class ObjectCommandCodec {
+  /// Encodes the outcome of a `Delete`, which is an enum. The protobuf message for results
+  /// (`Answer`) carries the constant's number in its general-purpose `count` field.
   private static final ResultEncoding<ObjectCommand.Deletion> DELETION =
       new ResultEncoding<>(
           Answer.KindCase.COUNT,
@@ -21,6 +23,8 @@ final class ObjectCommandCodec {
 
   private ObjectCommandCodec() {}
 
+  /// Returns the encoding of the command's result: a bucket, a stored version, nothing (`DONE`), or
+  /// the outcome of a deletion.
   static ResultEncoding<?> encoding(ObjectCommand<?> command) {
     return switch (command) {
       case ObjectCommand.MakeBucket _, ObjectCommand.Configure _ -> ResultEncoding.BUCKET;
@@ -87,6 +91,7 @@ final class ObjectCommandCodec {
     return row;
   }
 
+  /// Encodes a change to an existing version's tags, ACL or object lock.
   private static ObjectCommandRow.Amend.Builder write(Amendment amendment) {
     ObjectCommandRow.Amend.Builder row = ObjectCommandRow.Amend.newBuilder();
     return switch (amendment) {
@@ -105,6 +110,8 @@ final class ObjectCommandCodec {
     };
   }
 
+  /// Decodes a command. Protobuf reports a kind of command that it doesn't know as `KIND_NOT_SET`,
+  /// which therefore means that a newer release wrote the message.
   static ObjectCommand<?> read(ObjectCommandRow row) {
     return switch (row.getKindCase()) {
       case MAKE_BUCKET ->

@@ -30,18 +30,20 @@ import dev.millrace.wire.proto.ProgramRow;
 import java.util.Optional;
 
 /// Converts a job's program, options, limits and failures to and from Protocol Buffers messages.
-/// Reading throws the same failures as [ValueCodec].
+/// The generated message classes have names that end in `Row`. Reading throws the same exceptions
+/// as [ValueCodec], for example if a message has a value that only a newer release understands.
 public final class ProgramCodec {
   private ProgramCodec() {}
 
   public static ProgramRow write(Program program) {
     ProgramRow plain = plain(program);
-    // A program has two encodings. Older releases can read the plain one, and reject the extended
-    // one. The extended one is used for a program with settings or a newer way of splitting its
-    // input (its cut), so that an older release can't run it while ignoring those.
+    // A program has two encodings: a plain one that all releases can read, and an extended one that
+    // older releases reject. The extended encoding is used if the program has settings, or a newer
+    // way of splitting its input (its cut). Otherwise, an older release would ignore those features
+    // and run the program wrongly.
     //
-    // Release 0.1 doesn't support folders that are shipped with the program either. They can use
-    // the plain encoding, because their names contain a slash, which that release rejects anyway.
+    // A program that ships a whole folder also uses a newer feature, but can stay plain: the names
+    // of its files contain a slash, so release 0.1 rejects it anyway.
     boolean needsExtendedCut =
         program instanceof Program.Executable executable && executable.cut().extended();
     if (!needsExtendedCut && program.settings().equals(ProgramSettings.NONE)) {
@@ -81,6 +83,7 @@ public final class ProgramCodec {
   }
 
   private static ProgramSettings fromProto(ProgramRow.Settings row) {
+    // Settings affect the result, so one from a newer release must not be ignored.
     if (!row.getUnknownFields().asMap().isEmpty()) {
       throw ValueCodec.newerReleaseError("an option of a job's program");
     }
@@ -248,6 +251,8 @@ public final class ProgramCodec {
           case PRIORITY_HIGH -> Priority.HIGH;
           case UNRECOGNIZED -> throw ValueCodec.newerReleaseError("a job's priority");
         };
+    // `VolunteerUse` is stored as two flags: whether volunteers (PCs outside the cluster) may run
+    // the job's tasks, and whether all of their results are verified or only a sample.
     VolunteerUse verification = row.getVerifyAll() ? VolunteerUse.ALL : VolunteerUse.SAMPLE;
     return new JobOptions(
         fromProto(row.getLimits()),

@@ -25,19 +25,20 @@ import java.util.TreeMap;
 
 /// Converts three kinds of data to and from protobuf messages: a job's provenance (how its result
 /// was produced), the results that the catalog records for reuse, and the reusable parts of a
-/// result (`AnswerParts`). Decoding throws CORRUPT_CATALOG for invalid data.
-///
-/// Some field names need explaining:
-///
-/// - `kin` is a key that is equal for all jobs with the same program and arguments.
-/// - `reusedFrom` is the job whose whole result was reused. `tookFrom` is a job from which only the
-///   outputs for unchanged inputs were reused.
-/// - `apart` is the version that stores the reusable parts, if they aren't the job's result itself.
+/// result (`AnswerParts`). "Answer" in a name means a job's result. Decoding throws CORRUPT_CATALOG
+/// for invalid data.
 public final class ProvenanceCodec {
   private static final int ID_BYTES = 16;
 
   private ProvenanceCodec() {}
 
+  /// Encodes a job's provenance. Its less obvious fields are:
+  ///
+  /// - `result`: the key under which the result is recorded for reuse, if it is.
+  /// - `reusedFrom`: the job whose whole result was reused.
+  /// - `tookFrom`: a job from which only the outputs for unchanged inputs were reused.
+  /// - `volunteers`: how much of the result was computed by volunteer PCs.
+  /// - `notLimited`: the resources whose limits the job's machine couldn't enforce.
   public static ProvenanceRow message(Provenance provenance) {
     ProvenanceRow.Builder row =
         ProvenanceRow.newBuilder().setProgram(ValueCodec.write(provenance.program().value()));
@@ -97,6 +98,7 @@ public final class ProvenanceCodec {
             .setProgram(ProgramCodec.write(result.program()))
             .setProgramDigest(ValueCodec.write(result.programDigest().value()))
             .addAllNodes(nodes(result.nodes()));
+    // The result is either a single object, or several files under a common prefix.
     switch (result.location()) {
       case RecordedResult.One one -> row.setAnswer(ValueCodec.write(one.version()));
       case RecordedResult.Many many ->
@@ -108,6 +110,7 @@ public final class ProvenanceCodec {
     return row.build();
   }
 
+  /// Concatenates version ids, with 16 bytes for each.
   private static ByteString packed(List<VersionId> versions) {
     ByteBuffer bytes = ByteBuffer.allocate(versions.size() * ID_BYTES);
     for (VersionId version : versions) {
@@ -119,7 +122,7 @@ public final class ProvenanceCodec {
   private static List<VersionId> unpacked(ByteString bytes) {
     if (bytes.isEmpty() || bytes.size() % ID_BYTES != 0) {
       throw ValueCodec.corrupt(
-          "the versions of recorded files have " + bytes.size() + " bytes", null);
+          "the versions of recorded files have " + bytes.size() + " bytes", /* cause= */ null);
     }
     ByteBuffer from = bytes.asReadOnlyByteBuffer();
     List<VersionId> versions = new ArrayList<>(bytes.size() / ID_BYTES);
@@ -129,6 +132,7 @@ public final class ProvenanceCodec {
     return versions;
   }
 
+  /// Decodes a row of the `results` table.
   public static RecordedResult result(byte[] bytes) {
     return fromProto(
         ValueCodec.parse(ResultRow.parser(), bytes, "the row of a recorded result can't be read"));
@@ -150,6 +154,14 @@ public final class ProvenanceCodec {
         : new RecordedResult.One(ValueCodec.read(row.getAnswer()));
   }
 
+  /// Encodes the reusable parts of a result. A *piece* is the portion of the input that one task
+  /// processed, and a *group* is a run of pieces that covers whole inputs. The less obvious fields
+  /// are:
+  ///
+  /// - `kin`: a key that is equal for all jobs with the same program and arguments.
+  /// - `extents`: the number of chunks in a piece's output.
+  /// - `state`: what the step that combines the outputs needs from a piece.
+  /// - `apart`: the version that stores the pieces' output, if that isn't the job's result itself.
   public static PartsRow message(AnswerParts parts) {
     PartsRow.Builder row = PartsRow.newBuilder().setKin(ValueCodec.write(parts.kin().value()));
     for (AnswerParts.Group group : parts.groups()) {
@@ -195,6 +207,7 @@ public final class ProvenanceCodec {
     return message(parts).toByteArray();
   }
 
+  /// Decodes a row of the `parts` table.
   public static AnswerParts parts(byte[] bytes) {
     return fromProto(
         ValueCodec.parse(PartsRow.parser(), bytes, "the row of a result's parts can't be read"));
@@ -202,7 +215,7 @@ public final class ProvenanceCodec {
 
   public static Sha256 digest(ByteString bytes) {
     if (bytes.size() != Sha256.BYTES) {
-      throw ValueCodec.corrupt("a digest has " + bytes.size() + " bytes", null);
+      throw ValueCodec.corrupt("a digest has " + bytes.size() + " bytes", /* cause= */ null);
     }
     return new Sha256(Bytes.copyOf(bytes.toByteArray()));
   }

@@ -14,9 +14,16 @@ import dev.millrace.wire.proto.TaskPlace;
 import java.util.List;
 import java.util.Optional;
 
-/// Converts catalog queries to and from Protocol Buffers messages. Reading throws the same failures
-/// as [ValueCodec], and an error with the code HOME_VERSION for a query that only a newer release
-/// knows.
+/// Converts queries of the catalog (the store's metadata) to and from Protocol Buffers messages.
+/// Reading throws CORRUPT_CATALOG for invalid data, or HOME_VERSION for a query that only a newer
+/// release knows.
+///
+/// Most queries have a message of the same name. There are three exceptions:
+///
+/// - `LocateVersion` is sent as `GetVersion`, with a flag that also asks for the version's volumes.
+/// - `FindJobs`, `FindUnusedJobs` and `CountJobs` are sent as `ListJobs` (see [JobListCodec]).
+/// - `FindReusableJobs` is sent as `FindKin`. A *kin* is a key that is equal for all jobs with the
+///   same program and arguments.
 public final class QueryCodec {
   private QueryCodec() {}
 
@@ -123,6 +130,8 @@ public final class QueryCodec {
     return message.build();
   }
 
+  /// Encodes a listing. `asOf` asks for the versions that were current at an earlier position in
+  /// the commit order.
   static Query.ListObjects message(CatalogQuery.ListObjects list) {
     ListRequest request = list.request();
     Query.ListObjects.Builder message =
@@ -227,13 +236,15 @@ public final class QueryCodec {
     };
   }
 
+  /// Decodes the query for a page of *garbage*, the chunks whose bytes can be freed. The chunk
+  /// after which the page begins is encoded as a list with exactly one element.
   private static CatalogQuery.ListGarbage garbage(Query.ListGarbage message) {
     Optional<ChunkId> after = Optional.empty();
     if (message.hasAfter()) {
       List<ChunkId> chunks = CallValueCodec.chunks(message.getAfter());
       if (chunks.size() != 1) {
         throw ValueCodec.corrupt(
-            "a page of garbage begins after " + chunks.size() + " chunks", null);
+            "a page of garbage begins after " + chunks.size() + " chunks", /* cause= */ null);
       }
       after = Optional.of(chunks.getFirst());
     }

@@ -52,7 +52,9 @@ public final class ResultCodec {
         .withDetails(failure.getDetailsMap());
   }
 
-  @SuppressWarnings("unchecked") // each case returns the form for the result type of its command
+  /// Returns the encoding for a command's result type. A command that wraps another one has the
+  /// result of the wrapped command. `DONE` is for commands that only report success.
+  @SuppressWarnings("unchecked") // each case returns the encoding for its command's result type
   private static <R> ResultEncoding<R> encoding(CatalogCommand<R> command) {
     return (ResultEncoding<R>)
         switch (command) {
@@ -101,7 +103,7 @@ public final class ResultCodec {
         };
   }
 
-  @SuppressWarnings("unchecked") // each case returns the form for the result type of its query
+  @SuppressWarnings("unchecked") // each case returns the encoding for its query's result type
   private static <R> ResultEncoding<R> encoding(CatalogQuery<R> query) {
     return (ResultEncoding<R>)
         switch (query) {

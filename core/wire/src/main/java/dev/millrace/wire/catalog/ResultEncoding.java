@@ -28,7 +28,8 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/// Encodes and decodes one type of catalog result as a protobuf `Answer`. Sets are written in
+/// Converts one type of result of a catalog command or query to and from `Answer`, the protobuf
+/// message that carries all such results. There is a constant for each type. Sets are written in
 /// sorted order, so equal results always have identical bytes.
 ///
 /// @param kind the message's `oneof` case for this type
@@ -61,6 +62,7 @@ record ResultEncoding<R>(
           (answer, version) -> answer.setVersion(CallValueCodec.write(version)),
           answer -> CallValueCodec.read(answer.getVersion()));
 
+  /// A version, together with the catalog rows of the volumes that hold its chunks.
   static final ResultEncoding<LocatedVersion> LOCATED =
       new ResultEncoding<>(
           Answer.KindCase.VERSION,
@@ -204,7 +206,8 @@ record ResultEncoding<R>(
                   answer.getVersions().getLast()));
 
   /// Earlier jobs whose results may be partly reused. The protocol calls them *kin*, meaning jobs
-  /// with the same program and arguments. A job's `answer` is the version that holds its output.
+  /// with the same program and arguments. `reusable.answer()` is unrelated to the `Answer` message:
+  /// it is the file version that holds the job's output.
   static final ResultEncoding<Page<CatalogQuery.ReusableJob>> REUSABLE_JOBS =
       new ResultEncoding<>(
           Answer.KindCase.KIN,
@@ -244,6 +247,7 @@ record ResultEncoding<R>(
                 : Optional.of(read(answer)));
   }
 
+  /// Returns an encoding like `VERSION` that accepts only one subtype of version when it reads.
   private static <V extends ObjectVersion> ResultEncoding<V> narrowed(Class<V> type) {
     return new ResultEncoding<>(
         VERSION.kind(),
@@ -276,13 +280,15 @@ record ResultEncoding<R>(
     if (actualKind == Answer.KindCase.KIND_NOT_SET) {
       throw ValueCodec.newerReleaseError("an answer");
     }
+    // `ABSENT` is let through for the reader that `optional` creates.
     if (actualKind != kind && actualKind != Answer.KindCase.ABSENT) {
       throw ValueCodec.corrupt("an answer is " + actualKind + " instead of " + kind, null);
     }
     return reader.apply(answer);
   }
 
-  /// Writes the version, and as many of its volume rows as fit in the response.
+  /// Writes the version, and as many of its volume rows as fit in the response. The client fetches
+  /// any missing rows separately.
   private static void writeLocated(Answer.Builder answer, LocatedVersion located) {
     answer.setVersion(CallValueCodec.write(located.version()));
     int remainingBytes =

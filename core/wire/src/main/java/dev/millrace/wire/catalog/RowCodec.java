@@ -46,6 +46,10 @@ import java.util.TreeMap;
 /// Converts values to and from the bytes of catalog rows. Equal values always have identical bytes,
 /// because maps are written in key order. Decoding throws CORRUPT_CATALOG for invalid data, or
 /// HOME_VERSION for data that only a newer release can read.
+///
+/// Each row is a protobuf message. For each type of value, `message` and `fromProto` convert to and
+/// from that message. `write` produces the bytes, and a method named after the type, such as
+/// `bucket` or `job`, reads them.
 public final class RowCodec {
   private RowCodec() {}
 
@@ -89,6 +93,7 @@ public final class RowCodec {
     VersionRow.Builder row = listing(version);
     if (version instanceof StoredVersion stored) {
       Stored content = stored.stored();
+      // This is the content's encryption key. The object's bucket and key aren't part of the row.
       row.setKey(ValueCodec.write(content.key()));
       row.putAllMetadata(new TreeMap<>(content.metadata()));
       DetailsCodec.write(content.details()).ifPresent(row::setDetails);
@@ -169,7 +174,7 @@ public final class RowCodec {
         origin);
   }
 
-  /// Encodes the details of a version that is not committed yet.
+  /// Encodes the details (such as tags and object lock) of a version that is not committed yet.
   public static byte[] write(ObjectDetails details) {
     return DetailsCodec.write(details).map(DetailsRow::toByteArray).orElse(new byte[0]);
   }
@@ -382,6 +387,8 @@ public final class RowCodec {
     return row.build().toByteArray();
   }
 
+  /// Decodes the result of [#writeHeld]. The row has two parallel lists: each chunk's volume
+  /// number, and its local number within that volume.
   public static List<ChunkId> held(byte[] bytes) {
     try {
       HeldRow row = HeldRow.parseFrom(bytes);

@@ -22,8 +22,12 @@ import java.util.stream.Collectors;
 
 /// Converts workflow steps, their reports and their results to and from protobuf messages. A step
 /// is one command of a workflow, and its *binds* are the stored files and folders mounted in its
-/// sandbox. Its report lists the files that it changed. Decoding throws the same errors as
-/// [ValueCodec].
+/// sandbox. Its report lists the files that it changed. Decoding throws CORRUPT_CATALOG for invalid
+/// data, or HOME_VERSION for data that only a newer release can read.
+///
+/// A report's *manifest* lists the chunks (*extents*) of all files that the step wrote, one file
+/// after another. It is encoded separately from the report, in which each file has only a chunk
+/// count. A small file may instead have its content *inline* in the report.
 public final class StepCodec {
   private StepCodec() {}
 
@@ -44,6 +48,8 @@ public final class StepCodec {
     return CallValueCodec.read(message);
   }
 
+  /// Encodes a step. Protobuf can't tell an absent list from an empty one, so a separate flag says
+  /// whether the step replaces the image's entry point. Variables are stored as `NAME=VALUE`.
   static StepRow write(Step step) {
     StepRow.Builder row =
         StepRow.newBuilder()
@@ -68,6 +74,7 @@ public final class StepCodec {
   }
 
   static Step read(StepRow row) {
+    // An unknown field is an option from a newer release, and the step must not run without it.
     if (!row.getUnknownFields().asMap().isEmpty()) {
       throw ValueCodec.newerReleaseError("an option of a step");
     }
@@ -107,6 +114,8 @@ public final class StepCodec {
         row.getExitStatus(), row.getStdoutBytes(), row.getStderrBytes(), row.getChangedList());
   }
 
+  /// Encodes the catalog command that finishes a step and publishes its files. `firstId` is the
+  /// first of the consecutive version ids for its copies and delete markers.
   static Command.PublishStep write(PublishStep publish) {
     return Command.PublishStep.newBuilder()
         .setId(ValueCodec.write(publish.id().value()))
@@ -129,7 +138,8 @@ public final class StepCodec {
         message.getNotesList());
   }
 
-  /// Encodes a report without its [StepReport#manifest].
+  /// Encodes a report without its [StepReport#manifest]. `copied` lists the files that reuse the
+  /// bytes of a stored version, as after a rename. `opened` lists the versions that the step read.
   public static StepReportRow write(StepReport report) {
     StepReportRow.Builder row = StepReportRow.newBuilder().setExitStatus(report.exitStatus());
     report.stdout().map(StepCodec::write).ifPresent(row::setStdout);
@@ -180,7 +190,8 @@ public final class StepCodec {
             row.getRemovedList().stream().map(ObjectKey::new).toList(),
             row.getOpenedList().stream().map(ValueCodec::versionId).toList());
     if (files.position != manifest.extents().size()) {
-      throw ValueCodec.corrupt("a step's report has chunks that belong to no file", null);
+      throw ValueCodec.corrupt(
+          "a step's report has chunks that belong to no file", /* cause= */ null);
     }
     return report;
   }
@@ -189,6 +200,8 @@ public final class StepCodec {
   /// file takes the next `extents` chunks.
   private static final class WrittenFiles {
     private final Manifest manifest;
+
+    /// The index in the manifest of the first chunk that no file has taken yet.
     private int position;
 
     WrittenFiles(Manifest manifest) {
@@ -210,7 +223,7 @@ public final class StepCodec {
       if (count < 0
           || count > manifest.extents().size() - position
           || manifest.part(position, count).sizeBytes() != row.getSizeBytes()) {
-        throw ValueCodec.corrupt("a file of a step doesn't match its chunks", null);
+        throw ValueCodec.corrupt("a file of a step doesn't match its chunks", /* cause= */ null);
       }
       position += count;
       return new Content.Chunked(

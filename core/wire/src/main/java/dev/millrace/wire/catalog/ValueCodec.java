@@ -39,12 +39,9 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Converts the values that occur in both rows and commands to and from protobuf messages. Decoding
-/// throws CORRUPT_CATALOG for invalid data, or HOME_VERSION for data that only a newer release can
-/// read.
-///
-/// The content of a small file is stored *inline* in the catalog. Its `sealed` field holds the
-/// encrypted bytes, and `sealedAs` is the chunk id under which they were encrypted.
+/// Converts values to and from protobuf messages, for the types that occur both in the catalog's
+/// table rows and in its commands. `write` encodes and `read` decodes. Decoding throws
+/// CORRUPT_CATALOG for invalid data, or HOME_VERSION for data that only a newer release can read.
 public final class ValueCodec {
   private ValueCodec() {}
 
@@ -112,6 +109,8 @@ public final class ValueCodec {
     return Bytes.copyOf(bytes.toByteArray());
   }
 
+  /// Encodes a manifest, the list of a file's chunks (*extents*). They are stored as three parallel
+  /// lists: the volume numbers, the chunks' numbers within their volumes (`local`), and the sizes.
   public static ManifestRow write(Manifest manifest) {
     ManifestRow.Builder row = ManifestRow.newBuilder();
     for (Extent extent : manifest.extents()) {
@@ -128,6 +127,7 @@ public final class ValueCodec {
     return row.build();
   }
 
+  /// Encodes a shortfall, which records that data was written with fewer copies than required.
   public static ShortfallRow write(Shortfall shortfall) {
     return ShortfallRow.newBuilder()
         .setCopies(shortfall.copies())
@@ -157,6 +157,8 @@ public final class ValueCodec {
         row.hasLeasedMillis() ? OptionalLong.of(row.getLeasedMillis()) : OptionalLong.empty());
   }
 
+  /// Encodes the content of a small file, which is stored *inline* in the catalog. `sealed` holds
+  /// the encrypted bytes, and `sealedAs` is the chunk id under which they were encrypted.
   static InlineRow write(Content.Inline inline) {
     return InlineRow.newBuilder()
         .setSealedAs(write(new Id128(inline.sealedAs().volumeNumber(), inline.sealedAs().local())))
@@ -170,6 +172,8 @@ public final class ValueCodec {
         read(row.getSealed()));
   }
 
+  /// Encodes a version's content and attributes. Here, `key` is its encrypted data key rather than
+  /// its name, and `producer` is the job that created it.
   public static StoredRow write(Stored stored) {
     StoredRow.Builder row =
         StoredRow.newBuilder()

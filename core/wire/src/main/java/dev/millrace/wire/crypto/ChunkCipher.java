@@ -29,10 +29,13 @@ import javax.crypto.spec.SecretKeySpec;
 /// frame  ciphertext, as long as the plaintext ‖ tag (16 bytes)
 /// ```
 ///
-/// The chunk id is the volume number and the local number, 8 bytes each. All numbers are
-/// big-endian. Each chunk has its own key, so a nonce is never repeated under a key, provided that
-/// no chunk id is used for two plaintexts with the same data key. This is why a chunk that is
-/// rewritten to another volume after a failure gets a new id.
+/// Here `‖` is concatenation, `ikm` is the input key material, and `aad` is the additional
+/// authenticated data. The chunk id is the number of the chunk's volume (a group of chunks) and the
+/// chunk's local number within that volume, 8 bytes each. All numbers are big-endian.
+///
+/// Each chunk has its own key, so a nonce is never repeated under a key, provided that no chunk id
+/// is used for two plaintexts with the same data key. This is why a chunk that is rewritten to
+/// another volume after a failure gets a new id.
 ///
 /// Decryption detects a frame from another chunk (through the key and aad), a frame in the wrong
 /// position (nonce and aad), a chunk that was truncated at a frame boundary or extended (the
@@ -45,6 +48,8 @@ public final class ChunkCipher {
   }
 
   private static final String PURPOSE = "millrace chunk v1";
+
+  // Byte offsets within the nonce.
   private static final int FRAME_NUMBER_AT = 7;
   private static final int LAST_FLAG_AT = 11;
 
@@ -54,7 +59,10 @@ public final class ChunkCipher {
   private final SecretKey key;
   private final Cipher cipher = Primitives.gcm();
   private final ByteBuffer nonce = ByteBuffer.allocate(Primitives.NONCE_BYTES);
+
+  /// The chunk id (16 bytes), which is written once, and then the current frame's number.
   private final ByteBuffer aad = ByteBuffer.allocate(20);
+
   private long framesOpened;
 
   /// Creates the cipher for one chunk.
@@ -69,7 +77,7 @@ public final class ChunkCipher {
     return Bytes.copyOf(derive(dataKey, chunk).getEncoded());
   }
 
-  /// The cipher of a chunk, from what [#keyOf] returns.
+  /// Creates the cipher for one chunk from the chunk's own key, as returned by [#keyOf].
   public static ChunkCipher withKey(Bytes key, ChunkId chunk, int plainBytes) {
     return new ChunkCipher(new SecretKeySpec(key.toArray(), "AES"), chunk, plainBytes);
   }

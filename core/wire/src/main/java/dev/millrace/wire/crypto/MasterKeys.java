@@ -31,8 +31,12 @@ import org.jspecify.annotations.Nullable;
 /// next key, [#export] and [#adopt] copy it to the other nodes, and [#usePrepared] makes it the
 /// current key.
 ///
-/// A wrapped key is 49 bytes long. AES-KW (RFC 3394) needs no nonce, so a master key can wrap any
-/// number of keys:
+/// Two values are derived from each master key: a *check value*, which identifies it and isn't
+/// secret, and the *wrapping key*, which does the encryption. A key's *fingerprint* is its number
+/// together with its check value.
+///
+/// Wrapping uses AES-KW (RFC 3394), which needs no nonce, so a master key can wrap any number of
+/// keys. A wrapped key is 49 bytes long:
 ///
 /// ```
 /// 0   format version, 1
@@ -44,12 +48,13 @@ public final class MasterKeys {
   private static final int KEY_WRAP_BYTES = DataKey.BYTES + 8;
   private static final int WRAPPED_BYTES = 1 + MasterKey.CHECK_BYTES + KEY_WRAP_BYTES;
 
+  /// In an export, this line separates the keys in use from the prepared key.
   private static final String PREPARED_KEY_SEPARATOR = "next\n";
 
   private final Optional<Path> file;
   private final SecureRandom random;
 
-  /// The map is replaced as a whole and never changed.
+  /// The keys in use, by number. The map is replaced as a whole and never changed.
   private volatile NavigableMap<Integer, MasterKey> keys;
 
   /// The next master key, while a key rotation is distributing it to all nodes; otherwise null.
@@ -91,6 +96,7 @@ public final class MasterKeys {
   public static MasterKeys load(Path file, SecureRandom random) {
     MasterKeys ring = new MasterKeys(Optional.of(file), random, MasterKeyFile.read(file));
     if (Files.exists(preparedKeyFile(file))) {
+      // If the file is left over from a finished rotation, it has no such key, and this is null.
       ring.preparedKey = MasterKeyFile.read(preparedKeyFile(file)).get(ring.current() + 1);
     }
     return ring;
@@ -184,7 +190,8 @@ public final class MasterKeys {
   }
 
   /// Like [#adopt], but for keys from a less trusted node. Its newer keys must follow this ring's
-  /// without a gap, because a very high key number would make further rotations impossible.
+  /// without a gap: after key 3, keys 4 and 5 are accepted, but key 5 alone isn't. Otherwise that
+  /// node could send the highest possible number, and make further rotations impossible.
   ///
   /// @throws MillraceException KEY_WRONG
   public synchronized void adoptSuccessors(Bytes exportedInUse) {
@@ -199,8 +206,8 @@ public final class MasterKeys {
     adopt(exportedInUse);
   }
 
-  /// Adds another node's keys, and replaces this ring's prepared key with that node's. No key that
-  /// is in use is dropped. The keys are durable on return.
+  /// Adds another node's keys. If that node has prepared the next key, it replaces this ring's
+  /// prepared key. No key that is in use is dropped. The keys are durable on return.
   ///
   /// @throws MillraceException KEY_WRONG if the rings have different keys under the same number
   public synchronized void adopt(Bytes exported) {
@@ -333,7 +340,9 @@ public final class MasterKeys {
 
   /// Whether the ring has this key, which may be the prepared one.
   public boolean has(KeyFingerprint fingerprint) {
-    MasterKey prepared = preparedKey; // Read first: it is cleared once it is in `keys`.
+    // Read `preparedKey` before `keys`. A concurrent rotation adds it to `keys` and then clears it,
+    // so the opposite order could miss the key.
+    MasterKey prepared = preparedKey;
     return Stream.concat(Stream.ofNullable(prepared), keys.values().stream())
         .anyMatch(key -> fingerprintOf(key).equals(fingerprint));
   }
@@ -364,7 +373,7 @@ public final class MasterKeys {
   }
 
   MasterKey find(int number) {
-    MasterKey prepared = preparedKey; // Read first: it is cleared once it is in `keys`.
+    MasterKey prepared = preparedKey; // Read before `keys`, for the reason given in `has`.
     MasterKey master = keys.get(number);
     if (master == null && prepared != null && prepared.number() == number) {
       master = prepared;

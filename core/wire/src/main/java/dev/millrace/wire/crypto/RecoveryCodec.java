@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 /// 1    number of the master key (4 bytes)
 /// 5    check value of the master key (8)
 /// 13   nonce, random (12)
-/// 25   AES-256-GCM under the chunk's recovery key; aad: chunk id (16) ‖ bytes 0 to 12
+/// 25   these fields, encrypted with AES-256-GCM:
 ///        version id (16)  piece (4)  extent (4)  offset (8)
 ///        flags (1): 1 last extent of its piece, 2 last piece of its version
 ///        number of the data key's master key (4)
@@ -41,10 +41,12 @@ import org.jspecify.annotations.Nullable;
 /// The numbers on the left are offsets, and those in parentheses are lengths in bytes. A *piece* is
 /// the section of a version that one writer stores, and an *extent* is one chunk of a piece.
 ///
+/// The encryption key is derived from the master key and the chunk id. The bytes before the nonce
+/// are called the *head*. The chunk id and the head are authenticated as GCM's additional data.
+///
 /// Workers have no master keys, so they write format 2, using a [RecoveryKey] that is limited to
-/// one job. Format 2 adds that key's version id (16 bytes) before the nonce, and authenticates it
-/// too. Such a header is trusted only for versions of that job, and never for a copy of the
-/// catalog.
+/// one job. Format 2 adds the version id of that job's result (16 bytes) to the end of the head.
+/// Such a header is trusted only for versions of that job, and never for a copy of the catalog.
 ///
 /// Numbers are big-endian. Each chunk has its own key and the nonce is random, so no two chunks,
 /// and no two attempts to write the same chunk, share both a key and a nonce.
@@ -148,6 +150,8 @@ public final class RecoveryCodec {
     }
   }
 
+  /// Sets up the cipher from `header`, whose first `headBytes` bytes are the head. The nonce comes
+  /// directly after them.
   private static Cipher cipher(int mode, SecretKey key, ChunkId chunk, byte[] header, int headBytes)
       throws GeneralSecurityException {
     Cipher cipher = Primitives.gcm();

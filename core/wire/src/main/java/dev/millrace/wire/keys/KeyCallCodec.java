@@ -26,9 +26,15 @@ import java.util.stream.Collectors;
 
 /// Converts the requests and responses of [KeyCalls], with which job schedulers and workers get
 /// keys and job data from the leader, to and from protobuf messages.
+///
+/// Each file is encrypted with a *data key*, which is in turn encrypted with a *master key*. A
+/// worker has no master keys, and receives just the data keys that its task needs. [ValueCodec]
+/// converts simple values such as ids, and [RowCodec] converts rows of the metadata database.
 final class KeyCallCodec {
   private KeyCallCodec() {}
 
+  /// A permit proves to the leader that a worker was assigned to write one file version. Its
+  /// `masterKey` is not a secret, but only the number of the key from which the proof was derived.
   static KeyMessages.Permit write(WorkPermit permit) {
     return KeyMessages.Permit.newBuilder()
         .setBucket(permit.bucket().value())
@@ -38,6 +44,9 @@ final class KeyCallCodec {
         .build();
   }
 
+  /// The recovery key encrypts the chunk headers from which lost metadata can be rebuilt. `number`
+  /// and `check` identify the master key that it belongs to. Each data key is sent with its
+  /// encrypted form, which serves as its name.
   static KeyMessages.TaskKeys write(TaskKeys keys) {
     var message =
         KeyMessages.TaskKeys.newBuilder()
@@ -55,7 +64,8 @@ final class KeyCallCodec {
     return message.build();
   }
 
-  /// `SealRequest` is the protocol's name for a request for a task's keys.
+  /// `SealRequest` is the protocol's name for a request for a task's keys. A *carried* input is a
+  /// small input whose content is sent to the worker along with the task.
   static KeyMessages.SealRequest write(KeyCalls.TaskKeysRequest request) {
     var message =
         KeyMessages.SealRequest.newBuilder()
@@ -96,6 +106,8 @@ final class KeyCallCodec {
         .build();
   }
 
+  /// `tried` is the number of the task attempt that wrote the log, and `stored` describes the log's
+  /// size, encrypted data key and location.
   static KeyMessages.WrittenLog write(KeyCalls.WrittenLog log) {
     return KeyMessages.WrittenLog.newBuilder()
         .setPermit(write(log.permit()))
@@ -115,10 +127,13 @@ final class KeyCallCodec {
     return KeyMessages.Task.newBuilder().setStage(task.stage()).setTask(task.task()).build();
   }
 
+  /// Packs the two numbers of a chunk id into the high and low halves of a 128-bit id.
   private static Id write(ChunkId chunk) {
     return ValueCodec.write(new Id128(chunk.volumeNumber(), chunk.local()));
   }
 
+  /// Writes the request for the page of task results that begins after the task `after`, or for the
+  /// first page if it is empty.
   static KeyMessages.After writeAfter(Optional<TaskId> after) {
     var message = KeyMessages.After.newBuilder();
     after.ifPresent(task -> message.setTask(write(task)));

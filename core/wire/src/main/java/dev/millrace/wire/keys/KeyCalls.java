@@ -33,9 +33,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/// The calls that balancers (job schedulers) and workers make to the leader because they don't hold
-/// the master keys. With a task's keys, a worker gets a `WorkPermit`, which authorizes its later
-/// calls for that job.
+/// The calls that balancers (job schedulers) and workers make to the cluster's leader. Each file is
+/// encrypted with a *data key*, which is in turn encrypted with a *master key*. Balancers and
+/// workers don't hold the master keys, so they must ask the leader for the keys that a task needs.
+///
+/// Along with a task's keys, a worker gets a `WorkPermit`, which authorizes its later calls for
+/// that job. Balancers make the calls in `Service.BALANCERS`, and workers make all the others.
 public final class KeyCalls {
   /// A small input whose content is sent to the worker along with the task.
   ///
@@ -56,13 +59,14 @@ public final class KeyCalls {
   /// A worker's request, with the permit that it received with its keys.
   public record Permitted<Q>(WorkPermit permit, Q request) {}
 
-  /// A version that a job reads, with its data key.
+  /// A file version that a job reads, with its data key.
   public record Source(StoredVersion version, DataKey key) {}
 
   /// A task log whose content has been written and is ready to commit.
   ///
   /// @param permit the permit from [#BEGIN_LOG]
   /// @param tried the number of the task attempt
+  /// @param stored the log's size, encrypted data key and location
   public record WrittenLog(WorkPermit permit, TaskId task, int tried, Stored stored) {}
 
   /// The timeout for these calls. It allows for an election, and for a request that covers
@@ -105,7 +109,7 @@ public final class KeyCalls {
           Codec.of(KeyMessages.Claim.parser(), KeyCallCodec::write, KeyCallCodec::read),
           Codec.NOTHING);
 
-  /// Returns a volume's catalog entry, given its number.
+  /// Returns the catalog entry of a volume (a container of chunks), given its number.
   public static final Procedure<Long, Optional<Volume>> VOLUME =
       new Procedure<>(
           Service.TASK_DATA,
@@ -137,25 +141,28 @@ public final class KeyCalls {
               Query.ListObjects.parser(), StepCodec::writeListRequest, StepCodec::readListRequest),
           Codec.of(Answer.Listing.parser(), StepCodec::writeListPage, StepCodec::readListPage));
 
-  /// Returns a page of recorded task results, starting after the given task or from the beginning.
+  /// Returns a page of the job's recorded task results. The page starts after the given task, or at
+  /// the beginning if no task is given.
   public static final Procedure<Permitted<Optional<TaskId>>, Page<TaskResult>> RESULTS =
       permitted(
           "results",
           Codec.of(KeyMessages.After.parser(), KeyCallCodec::writeAfter, KeyCallCodec::read),
           Codec.of(KeyMessages.Results.parser(), KeyCallCodec::write, KeyCallCodec::read));
 
-  /// Returns the keys for a new version in the logs bucket, including one new data key.
+  /// Starts storing a task log, which is a new file version in the logs bucket. Returns the keys
+  /// for writing it, including one new data key and a separate permit for the log.
   public static final Procedure<Permitted<Done>, TaskKeys> BEGIN_LOG =
       permitted("begin-log", Codec.NOTHING, TaskKeys.CODEC);
 
+  /// Records a task log in the catalog, once the worker has written its content.
   public static final Procedure<Permitted<WrittenLog>, Done> COMMIT_LOG =
       permitted(
           "commit-log",
           Codec.of(KeyMessages.WrittenLog.parser(), KeyCallCodec::write, KeyCallCodec::read),
           Codec.NOTHING);
 
-  /// Takes up to [Limits#PAGE_ENTRIES] chunks, and frees those that the permit covers and that
-  /// nothing references.
+  /// Deletes chunks that a worker wrote but won't commit, up to [Limits#PAGE_ENTRIES] per call. A
+  /// chunk is deleted only if the permit covers it and nothing references it.
   public static final Procedure<Permitted<List<ChunkId>>, Done> DISCARD =
       permitted(
           "discard",
@@ -164,6 +171,7 @@ public final class KeyCalls {
 
   private KeyCalls() {}
 
+  /// Defines a worker's call in which the request is sent together with the worker's permit.
   private static <Q, A> Procedure<Permitted<Q>, A> permitted(
       String name, Codec<Q> request, Codec<A> response) {
     Codec<Permitted<Q>> codec =

@@ -12,12 +12,13 @@ import dev.millrace.wire.proto.MemberProto;
 import java.util.Map;
 import java.util.Set;
 
-/// The first message of the handshake that a node sends to a master.
+/// The HELLO message, which a node sends to a master in order to join the cluster or to reconnect
+/// to it. The master responds with a [Welcome].
 ///
 /// @param lowestVersion the lowest protocol version that the node supports
 /// @param format the highest data format version (`FeatureFormat`) that it supports
 /// @param clockMillis the node's time, in milliseconds since 1970
-/// @param tlsKey the public key to certify, in X.509 DER encoding
+/// @param tlsKey the public key for which the node wants a TLS certificate, in X.509 DER encoding
 /// @param claim either a join token or proof of existing membership
 public record Hello(
     int lowestVersion,
@@ -45,6 +46,7 @@ public record Hello(
                   ValueCodec.read(message.getSecret()),
                   message.getFormat()));
 
+  /// The request that a node sends to a master, with its response.
   public static final ControlExchange<Hello, Welcome> EXCHANGE =
       new ControlExchange<>(
           MessageType.HELLO,
@@ -52,6 +54,7 @@ public record Hello(
           MessageType.WELCOME,
           WELCOME);
 
+  /// The request with which a master forwards a joining node's HELLO to the leader.
   public static final ControlExchange<Introduction, Welcome> INTRODUCE =
       new ControlExchange<>(
           MessageType.INTRODUCE,
@@ -79,8 +82,9 @@ public record Hello(
   /// @param roles empty to take all the roles that the token allows
   public record Join(String tokenId, Bytes secret, Set<Role> roles) implements Claim {}
 
-  /// An existing member that is reconnecting.
+  /// An existing member that is reconnecting. The protobuf message calls this `return`.
   ///
+  /// @param start identifies this start of the node's process, which the cluster must accept
   /// @param lineage the highest lineage that the node has seen. The lineage increases whenever the
   ///   catalog is restored or recovered
   public record Rejoin(NodeStart start, long lineage) implements Claim {}
@@ -99,7 +103,8 @@ public record Hello(
 
   public Hello {
     labels = Map.copyOf(labels);
-    // Every node has both ports. Constructing their endpoints also validates them.
+    // Every node has a control port and a data port, which must differ. The calls to `control()`
+    // and `data()` also validate the two addresses.
     Check.that(!addresses.control().equals(addresses.data()), "one port for control and data");
   }
 

@@ -28,8 +28,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/// Converts the values that several membership messages share to and from protobuf. A *foreign*
-/// worker is an external program that is connected through a gateway.
+/// Converts descriptions of cluster members, such as their addresses and disk usage, to and from
+/// protobuf. Several membership messages share these values. A *foreign* worker is an external
+/// program that is connected through a gateway.
 final class MemberCodec {
   static final Codec<Member> MEMBER =
       Codec.of(MemberProto.Member.parser(), MemberCodec::write, MemberCodec::read);
@@ -91,6 +92,9 @@ final class MemberCodec {
         .build();
   }
 
+  /// Encodes the problems that only the node itself can detect. `homeHangs` means that access to
+  /// its data directory hangs, `slowLine` is the bandwidth of its network link if that is too low,
+  /// and `fuseRefusal` says why its last FUSE mount failed.
   static MemberProto.LocalProblems write(LocalProblems localProblems) {
     var message = MemberProto.LocalProblems.newBuilder().setHomeHangs(localProblems.homeHangs());
     localProblems

@@ -14,14 +14,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// The cluster's nodes, join tokens, client keys and secrets, as stored in the catalog.
+/// The cluster's nodes, join tokens, client keys and secrets, as stored in the catalog (the
+/// metadata database).
 ///
-/// @param lineage the number of the catalog's history, as known to the leader that wrote this
-///   registry. It increases whenever the catalog is restored or recovered
+/// @param lineage a counter that increases whenever the catalog is restored or recovered. This is
+///   its value as known to the leader that wrote this registry
 /// @param secrets the encrypted [ClusterSecrets]
+/// @param tokens the tokens with which new nodes can join the cluster
 /// @param removedKeys the CURVE (ZeroMQ) public keys of the most recently removed nodes, oldest
 ///   first. A node that presents one of them is refused
-/// @param masterKey the fingerprint of the current master key
+/// @param masterKey identifies the current master key (the cluster's top-level encryption key) by
+///   its number and a short `check` value that is derived from it
 /// @param clients the credentials of external programs that connect to gateways over ZeroMQ
 public record Registry(
     long lineage,
@@ -38,12 +41,12 @@ public record Registry(
   public static final Codec<KeyFingerprint> KEY =
       Codec.of(MemberProto.KeyFingerprint.parser(), Registry::writeKey, Registry::readKey);
 
-  /// A node, and the last of its starts that the cluster accepted.
+  /// A registered node, with the most recent start of its process that the cluster accepted.
   ///
-  /// @param member the node, whose liveness field is meaningless here
+  /// @param member the node's description. Ignore its `liveness`, which is meaningless here
   /// @param nonce the random value that identifies that start. It is empty before the first start,
   ///   or if it was lost along with the catalog
-  /// @param startedMillis in milliseconds since 1970
+  /// @param startedMillis the time of that start, in milliseconds since 1970
   public record Row(Member member, Bytes nonce, long startedMillis) {}
 
   /// A stored join token, with a hash in place of its secret.

@@ -39,7 +39,8 @@ public record SignedMap(Bytes head, Bytes signature, List<Bytes> entries) {
 
   public static final int MAX_ENTRY_BYTES = 2048;
 
-  /// The largest size of the entries in one message. The head of the largest map takes 19 KiB more.
+  /// The largest total size of the entries in one message. A map with more is sent in several
+  /// *parts*. Each message also carries the head, which takes up to 19 KiB.
   private static final int PART_BYTES = 40 * 1024;
 
   /// The maximum number of messages needed to transfer a map. Entries aren't split, so a message
@@ -72,10 +73,11 @@ public record SignedMap(Bytes head, Bytes signature, List<Bytes> entries) {
                   ValueCodec.read(message.getSignature()),
                   MemberCodec.readAll(message.getEntriesList())));
 
+  /// The format in which a node saves the map on its disk.
   public static final Codec<SignedMap> FILE = MemberCodec.withChecksum(CODEC);
 
-  /// Fetches the map. The request contains the caller's [#digests], and the response is the map
-  /// [#without] those entries.
+  /// Fetches the map. The request lists the digests of the entries that the caller already has
+  /// ([#digests]). The response has the head, and as many other entries as fit ([#without]).
   public static final ControlExchange<Set<Bytes>, SignedMap> FETCH =
       new ControlExchange<>(
           MessageType.MAP,
@@ -93,8 +95,8 @@ public record SignedMap(Bytes head, Bytes signature, List<Bytes> entries) {
   ///
   /// @param revision the revision of the registry (the catalog's list of nodes, join tokens and
   ///   keys) from which the map was built
-  /// @param joinUntilMillis until when masters accept connections from unknown nodes, because a
-  ///   join token exists
+  /// @param joinUntilMillis the time until which a join token is valid. Until then, masters accept
+  ///   connections from unknown nodes, so that those can join
   public record Notice(ClusterMap map, long revision, long joinUntilMillis) {}
 
   public SignedMap {
@@ -147,7 +149,9 @@ public record SignedMap(Bytes head, Bytes signature, List<Bytes> entries) {
     return new SignedMap(head, signature, part);
   }
 
-  /// Returns the head, plus each entry that it lists and that is available here or in `others`.
+  /// Combines this part with entries that the caller already has. The result has the same head, and
+  /// every entry that the head lists and that is found in this instance or in `others`. It is still
+  /// incomplete if some listed entry is in neither.
   public SignedMap filledFrom(List<Bytes> others) {
     Map<Bytes, Bytes> entriesByDigest = new HashMap<>();
     Stream.concat(entries.stream(), others.stream())

@@ -24,6 +24,7 @@ public final class MessageCodec {
   /// The number of frames in a message.
   public static final int FRAMES = 3;
 
+  /// The offset of the `header length` field.
   private static final int LENGTH_OFFSET = 24;
 
   private MessageCodec() {}
@@ -35,6 +36,7 @@ public final class MessageCodec {
   private static byte[] header(NodeId sender, Header header) {
     byte[] bytes = new byte[header.type().headerBytes()];
     ByteBuffer out = littleEndian(bytes);
+    // Write the type, and skip the 7 unused bytes.
     out.put((byte) header.type().number()).position(Long.BYTES);
     put(out, sender.value()).putLong(bytes.length);
     switch (header) {
@@ -52,6 +54,7 @@ public final class MessageCodec {
   }
 
   private static byte[] call(Call call) {
+    // The 0 after the version is the `flags` field, which is unused.
     byte[] bytes = new byte[Call.BYTES];
     littleEndian(bytes)
         .putLong(call.requestId())
@@ -64,7 +67,9 @@ public final class MessageCodec {
     return bytes;
   }
 
-  /// Decodes untrusted frames. Invalid input is reported in the returned envelope.
+  /// Decodes untrusted frames. Invalid input is reported in the returned envelope. It is `Refused`
+  /// if the sender and call could be read, so that an error can be sent back, and otherwise
+  /// `Unreadable`.
   public static Envelope read(List<byte[]> frames) {
     if (frames.size() < 2 || frames.get(0).length < Header.GENERIC_BYTES) {
       return new Envelope.Unreadable("no header");
@@ -79,11 +84,11 @@ public final class MessageCodec {
     // buffer positioned at the protocol version, which is read below.
     Call call =
         new Call(
-            callFrame.getLong(),
-            callFrame.getLong(),
-            Math.max(0, callFrame.getInt()),
-            callFrame.getLong(Call.BYTES - 2 * Long.BYTES),
-            callFrame.getLong(Call.BYTES - Long.BYTES));
+            /* requestId= */ callFrame.getLong(),
+            /* correlationId= */ callFrame.getLong(),
+            /* remainingMillis= */ Math.max(0, callFrame.getInt()),
+            /* session= */ callFrame.getLong(Call.BYTES - 2 * Long.BYTES),
+            /* sequence= */ callFrame.getLong(Call.BYTES - Long.BYTES));
     MessageType type = MessageType.ofNumber(number);
     int version = Short.toUnsignedInt(callFrame.getShort());
     if (type == null || version != Call.VERSION) {
@@ -108,6 +113,7 @@ public final class MessageCodec {
             new MillraceException(ErrorCode.BAD_INPUT, "message " + type + ": " + defect));
   }
 
+  /// Describes what is wrong with the frames' number or sizes, or returns null if nothing is.
   private static @Nullable String findDefect(
       MessageType type, ByteBuffer header, List<byte[]> frames) {
     if (header.capacity() != type.headerBytes()) {

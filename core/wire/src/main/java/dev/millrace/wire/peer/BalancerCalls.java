@@ -21,10 +21,11 @@ public final class BalancerCalls {
   ///
   /// @param nonce a random value. A node chooses a new one when it starts and after it loses the
   ///   lease, so that it never runs two balancers in one epoch
+  /// @param pid the caller's process id
   /// @param holds whether the caller believes that it holds the lease
   /// @param idle whether the caller is the primary and has no jobs
-  /// @param refusedReports the number of worker reports that it has rejected in its epoch
-  /// @param workerProblems problems that the primary wants `health` to report
+  /// @param refusedReports the number of worker reports that the caller has rejected in its epoch
+  /// @param workerProblems problems that the primary wants `millrace health` to report
   public record LeaseRequest(
       long nonce,
       long pid,
@@ -48,6 +49,8 @@ public final class BalancerCalls {
     }
   }
 
+  /// Asks the leader for the lease, or renews it. Like every `Procedure`, it consists of a service,
+  /// the call's name on the wire, and the Protobuf codecs of its request and its response.
   public static final Procedure<LeaseRequest, LeaseResponse> REQUEST_LEASE =
       new Procedure<>(
           Service.BALANCERS,
@@ -85,8 +88,8 @@ public final class BalancerCalls {
                       .build(),
               verdict -> new LeaseResponse(verdict.getEpoch(), verdict.getAuxiliary())));
 
-  /// Returns the node that holds the lease. Fails with PRECONDITION_FAILED while the cluster's data
-  /// format is too old to support the lease.
+  /// Returns the node that holds the lease, if any. The request is empty (`Done`). Fails with
+  /// PRECONDITION_FAILED while the cluster's data format is too old to support the lease.
   public static final Procedure<Done, Optional<NodeId>> PRIMARY =
       new Procedure<>(
           Service.MEMBERS,
@@ -97,7 +100,9 @@ public final class BalancerCalls {
               BalancerCalls::writePrimary,
               BalancerCalls::readPrimary));
 
-  /// Asks the primary where the next bytes of a job's result are stored.
+  /// Asks the primary where the next bytes of a job's result are stored. The response lists the
+  /// next finished task outputs (`Pieces`), or the published result (`Whole`). On the wire, a
+  /// result is called an "answer".
   public static final Procedure<ResultPosition, ResultUpdate> RESULT =
       new Procedure<>(
           Service.API,

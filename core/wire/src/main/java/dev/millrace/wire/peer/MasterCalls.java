@@ -12,12 +12,15 @@ import java.util.Optional;
 
 /// The calls that masters make to each other outside the Raft protocol. A *voter* is a master that
 /// takes part in Raft's elections and commits. The protobuf messages call its identity a *seat*.
+///
+/// Each `Procedure` constant defines one call, with the codecs for its request and its response.
 public final class MasterCalls {
   /// A master's identity as a voter in one Raft group.
   ///
   /// @param lineage increases when the catalog is restored, or recovered from a single master
-  /// @param master the voter's id, which includes an incarnation number so that a node can rejoin
-  ///   as a new voter
+  /// @param group the id of the Raft group
+  /// @param master the voter's id. It includes an *incarnation* number, so that a node whose log
+  ///   can't be trusted can rejoin as a new voter
   public record VoterIdentity(long lineage, Id128 group, MasterId master) {}
 
   /// A master's current status.
@@ -26,7 +29,8 @@ public final class MasterCalls {
   /// @param term the highest Raft term that it has seen
   /// @param hasRoom whether its disk has enough free space for ordinary commands
   /// @param trouble a problem to show the operator, or empty
-  /// @param losses committed changes that the cluster lost, and that this master has set aside
+  /// @param losses reports of committed changes that the cluster has lost, but of which this master
+  ///   has saved a copy
   /// @param delay the latency that its disk or network link adds to a small write
   public record State(
       Optional<VoterIdentity> voter,
@@ -44,7 +48,8 @@ public final class MasterCalls {
   ///
   /// @param first the index of the first entry
   /// @param author a random id of the leader process that wrote the entries. Raft normally has one
-  ///   leader per term, but there can be two if a master was rolled back and then voted again
+  ///   leader per term. There can be two if a master's files were rolled back to an earlier state,
+  ///   so that it forgot its vote and voted again
   public record Run(long first, long last, long term, long author) {
     /// The author of entries without commands.
     public static final long NO_AUTHOR = 0;
@@ -52,7 +57,8 @@ public final class MasterCalls {
 
   /// A master's request to become a voter.
   ///
-  /// @param wasVoter whether its own log says that it already is one
+  /// @param raft the address of the master's Raft server
+  /// @param wasVoter whether the master's own log already lists it as a voter
   public record VoterRequest(VoterIdentity voter, Endpoint raft, boolean wasVoter) {}
 
   private static final Codec<VoterIdentity> VOTER =
@@ -92,8 +98,8 @@ public final class MasterCalls {
   public static final Procedure<State, Long> READ_INDEX_IN_TERM =
       new Procedure<>(Service.MASTERS, "read-index-in-term", MASTER_STATE, INDEX);
 
-  /// Asks the leader for a voter identity that has never been used, for the caller at this Raft
-  /// address. It is granted only while there is a quorum without the caller.
+  /// Asks the leader for a voter identity that has never been used. The request is the caller's
+  /// Raft address. It is granted only while the other masters form a quorum without the caller.
   public static final Procedure<Endpoint, VoterIdentity> NEW_INCARNATION =
       new Procedure<>(
           Service.MASTERS,
@@ -152,7 +158,7 @@ public final class MasterCalls {
         state.getHasRoom(),
         state.getTrouble(),
         state.getLossesList().stream()
-            .map(loss -> new Problem(loss.getWhat(), loss.getRemedy(), false))
+            .map(loss -> new Problem(loss.getWhat(), loss.getRemedy(), /* reminder= */ false))
             .toList(),
         Duration.ofMillis(state.getDelayMillis()));
   }

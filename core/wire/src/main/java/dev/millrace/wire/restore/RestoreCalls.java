@@ -17,16 +17,20 @@ import dev.millrace.wire.proto.RestoreClusterInfo;
 import dev.millrace.wire.proto.RestorePage;
 import java.util.List;
 
-/// The calls that a master without a catalog makes to the other nodes in order to restore the
-/// catalog from their chunks. They are read-only, and don't need a leader.
+/// The remote calls with which a master that has lost the catalog (the metadata database) restores
+/// it from the chunks that other nodes store. They are read-only, and don't need a leader.
+///
+/// This works because each chunk has an encrypted *recovery* header that says which file it belongs
+/// to. Each call is declared with its service, its name, and the codecs for its request and its
+/// response.
 public final class RestoreCalls {
-  /// An id that sorts before all chunks in volumes.
+  /// An id that sorts before every stored chunk. Pass it to get the first page of headers.
   public static final ChunkId BEGINNING = new ChunkId(0, 0);
 
   private static final Codec<ChunkId> CHUNK_ID =
       Codec.of(RestoreChunkId.parser(), RestoreCalls::message, RestoreCalls::id);
 
-  /// What the node knows of its cluster.
+  /// Asks a node what it knows about its cluster.
   public static final Procedure<Done, ClusterInfo> CLUSTER_INFO =
       new Procedure<>(
           Service.BULK_ORDERS,
@@ -76,8 +80,8 @@ public final class RestoreCalls {
   public static final Procedure<ChunkId, Page<ChunkInfo>> TAGGED_HEADERS =
       new Procedure<>(Service.BULK_ORDERS, "restore-tagged-headers", CHUNK_ID, HEADERS.response());
 
-  /// Returns a chunk, or one shard of it if that is all the node has. Fails with NO_SUCH_KEY or
-  /// CORRUPT_DATA.
+  /// Returns a chunk, or one erasure-coded shard of it if that is all the node has. Fails with
+  /// NO_SUCH_KEY or CORRUPT_DATA.
   public static final Procedure<ChunkId, EncryptedChunk> CHUNK =
       new Procedure<>(
           Service.BULK_ORDERS,
@@ -88,8 +92,8 @@ public final class RestoreCalls {
   /// What a node knows about its cluster.
   ///
   /// @param hasCatalog whether it is a master with a catalog, which may be damaged
-  /// @param lineage the lineage in its cluster map, which increases each time the catalog is
-  ///   restored or recovered
+  /// @param lineage a counter in its cluster map (its list of members), which increases each time
+  ///   the catalog is restored or recovered
   /// @param storageNodes the storage nodes in that map
   /// @param findsTagged whether it supports [#TAGGED_HEADERS]
   /// @param absentDisks the paths of its disks that are missing
@@ -115,6 +119,8 @@ public final class RestoreCalls {
     return new ChunkId(message.getVolume(), message.getLocal());
   }
 
+  /// Starts a chunk's message. A listing sends just this part, and `writeChunk` adds the encrypted
+  /// data (the *frames*).
   private static RestoreChunk.Builder header(ChunkInfo info) {
     return RestoreChunk.newBuilder()
         .setId(message(info.id()))

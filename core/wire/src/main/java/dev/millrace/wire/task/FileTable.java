@@ -34,12 +34,12 @@ public final class FileTable {
   private static final int MAX_VARINT_BYTES = 9;
   private static final HexFormat HEX = HexFormat.of();
 
-  /// The largest size of an empty table.
+  /// The maximum size of a table's header: the format and the file count.
   public static final int HEAD_BYTES = 1 + MAX_VARINT_BYTES;
 
   private FileTable() {}
 
-  /// The size of a file's entry.
+  /// Returns the size of a file's entry in the table.
   public static int sizeBytes(TaskFile file) {
     int name = file.name().getBytes(UTF_8).length;
     return varintBytes(name)
@@ -77,6 +77,7 @@ public final class FileTable {
     return Bytes.copyOf(out.array(), 0, out.position());
   }
 
+  /// Writes a varint.
   private static void write(ByteBuffer out, long number) {
     Check.that(number >= 0, "number %d", number);
     long rest = number;
@@ -110,6 +111,8 @@ public final class FileTable {
     }
   }
 
+  /// Reads one file's entry. This method and its helpers throw `BufferUnderflowException` for any
+  /// impossible number, which [#read] reports as a corrupt table.
   private static TaskFile file(ByteBuffer in) throws CharacterCodingException {
     byte[] name = bytes(in, readVarint(in));
     VersionId version = new VersionId(new Id128(in.getLong(), in.getLong()));
@@ -137,6 +140,7 @@ public final class FileTable {
     for (int i = 0; i < MAX_VARINT_BYTES; i++) {
       byte next = in.get();
       number |= (next & 0x7fL) << (7 * i);
+      // A byte that isn't negative has its top bit clear, so it is the last one.
       if (next >= 0) {
         return number;
       }

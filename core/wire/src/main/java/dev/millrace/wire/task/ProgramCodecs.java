@@ -18,7 +18,11 @@ import dev.millrace.wire.proto.ReductionRow;
 import dev.millrace.wire.proto.ShapeRequestRow;
 import dev.millrace.wire.proto.ShapeRow;
 
-/// Codecs for the program descriptions that the balancer (job scheduler) and workers exchange.
+/// Codecs for the program descriptions that the balancer (job scheduler) and workers exchange. The
+/// balancer doesn't have a program's code, so it asks a worker how the program behaves.
+///
+/// Each codec consists of a parser for a protobuf message (a class ending in `Row`), a function
+/// that builds the message, and a function that converts it back.
 public final class ProgramCodecs {
   /// Asks a worker for a program's shape, which says how the program's input is split and what kind
   /// of result it produces.
@@ -36,6 +40,7 @@ public final class ProgramCodecs {
               new ShapeRequest(
                   ProgramCodec.read(row.getProgram()), ProgramCodec.read(row.getOptions())));
 
+  /// The response to a [ShapeRequest]. What the protocol calls a shape is a `ProgramTraits`.
   public static final Codec<ProgramTraits> SHAPE =
       Codec.of(ShapeRow.parser(), ProgramCodecs::shapeRow, ProgramCodecs::traits);
 
@@ -77,6 +82,9 @@ public final class ProgramCodecs {
 
   private ProgramCodecs() {}
 
+  /// Encodes a shape. The message's `answer` is the kind of result, and `notLimited` lists the
+  /// resource limits that the worker can't enforce. The split is a protobuf `oneof`, which is left
+  /// unset for a program that needs whole files.
   private static ShapeRow shapeRow(ProgramTraits traits) {
     ShapeRow.Builder row =
         ShapeRow.newBuilder()
@@ -109,6 +117,8 @@ public final class ProgramCodecs {
         row.getNotLimitedList());
   }
 
+  /// Encodes an option's declaration. `letter` is its short name, `called` is the name of its value
+  /// in help texts, and `usual` is its default. The value's type is left unset for a flag.
   private static InstructionOptionRow optionRow(Option option) {
     InstructionOptionRow.Builder row =
         InstructionOptionRow.newBuilder()

@@ -20,10 +20,19 @@ import dev.millrace.wire.proto.TaskProto;
 import java.util.List;
 import java.util.Optional;
 
-/// Converts a [WorkerRequest] to and from a Protocol Buffers message.
+/// Converts a [WorkerRequest] to and from a Protocol Buffers message. The balancer (job scheduler)
+/// sends such a request to a node's workers. It contains *directives*, such as to start or cancel
+/// an *attempt* (one execution of a task). A start directive carries an *order*, which describes
+/// the task.
+///
+/// All orders in a request belong to one job. The job's program is therefore written only once per
+/// request, and is put back into each order on reading. Most fields are copied one to one, and are
+/// documented on the records that they come from.
 final class RequestCodec {
   private RequestCodec() {}
 
+  /// The balancer's `epoch`, the `session` and the node's `process` identify the conversation.
+  /// `heard` acknowledges the node's events, and `batch` lets the node recognize a resent request.
   static TaskProto.WorkerRequest write(WorkerRequest request) {
     TaskProto.WorkerRequest.Builder message =
         TaskProto.WorkerRequest.newBuilder()
@@ -141,7 +150,7 @@ final class RequestCodec {
   private static JobProgram read(TaskProto.Job message) {
     Program program = ProgramCodec.read(message.getProgram());
     long inputs = message.getInputs();
-    // Only a query or a workflow step may have no inputs.
+    // Only a SQL query or a workflow step may have no inputs. Any other job needs at least one.
     Check.that(
         inputs >= (program.isQuery() || program.isStep() ? 0 : 1) && inputs <= Integer.MAX_VALUE,
         "a job of %s inputs",
@@ -154,6 +163,7 @@ final class RequestCodec {
         (int) inputs);
   }
 
+  /// @param job the request's job, which must be present if the directive starts a task
   private static WorkerDirective read(TaskProto.Directive message, Optional<JobProgram> job) {
     NodeId worker = ValueCodec.nodeId(message.getWorker());
     return switch (message.getKindCase()) {
@@ -166,6 +176,10 @@ final class RequestCodec {
     };
   }
 
+  /// Reads and validates an order. A *piece* is the byte range of the input that the task
+  /// processes, and its `parts` are the corresponding ranges of individual input files. `tried`
+  /// numbers the task's tries from 1, and `limitFactor` multiplies the job's resource limits for a
+  /// retry. A `reduction` is present if the task merges the partial results of all pieces.
   private static TaskOrder read(TaskProto.Order message, JobProgram job) {
     Check.that(
         message.getInputOffset() >= 0 && message.getInputBytes() >= 0,

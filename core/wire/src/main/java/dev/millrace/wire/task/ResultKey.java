@@ -19,36 +19,38 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.ToLongFunction;
 
-/// Computes the digests under which a job's result is recorded for reuse. Two jobs with the same
+/// Computes the cache keys that let a job reuse an earlier job's result. Two jobs with the same
 /// `result` digest produce the same result. Two jobs with the same `kin` digest run the same
-/// program, and can reuse each other's output for the inputs that they share. Has no side effects.
+/// program with the same arguments, and can reuse each other's output for the inputs that they
+/// share. Has no side effects.
 ///
-/// Each digest is the SHA-256 of these values, in order:
+/// A program is either an *instruction* (built in, or from a plug-in) or an *executable* (a shell
+/// command). Each digest in the left column is the SHA-256 of the values on its right, in order.
+/// Those values can include other digests.
 ///
 /// ```
 /// program  "millrace program v1", then one of
 ///            "instruction", name, semantics
 ///            "executable", command, count, (name, digest) of each shipped file, semantics
 /// listed   "millrace listed v1", count, (key, version) of each file
-/// prefix   "millrace prefix v1", bucket, prefix, head of the labels, listed
+/// prefix   "millrace prefix v1", bucket, prefix, labelHead, listed
 /// inputs   "millrace inputs v1", then any number of
-///            1, count, (bucket, key, version, label) of each file
-///            2, prefix digest
+///            EXACT, count, (bucket, key, version, label) of each file
+///            PREFIX, prefix digest
 /// result   "millrace result v1", program, arguments, inputs
 /// kin      "millrace kin v1", program, arguments, 1 for one input or 2 for several
 /// owned    "millrace owned v1", result or kin, id of the job's owner
 /// ```
 ///
-/// `semantics` is a version number that is increased whenever a program's results change. A label
-/// is the name under which an input appears in the result. For the files under a prefix, it is the
-/// *head of the labels* followed by the file's key. A *shipped* file is one that was sent with the
-/// program.
+/// - `semantics` is a version number that is increased whenever a program's results change.
+/// - A *shipped* file is one that was sent with the command, such as a script.
+/// - A *label* is the name under which an input appears in the result.
 ///
-/// If a program uses a feature that release 0.1 lacks (`program.extended()`), its settings follow
-/// its arguments, and the `listed` digest of each `--with` option comes next. Strings are preceded
-/// by their length, and numbers take eight bytes. The output location, priority and limits don't
-/// affect the digest. Labels do, because they appear in results.
+/// A program that uses features added after release 0.1 has more values after its arguments (see
+/// `Sink.program`). Strings are preceded by their length, and numbers take eight bytes. The output
+/// location, priority and limits don't affect any digest.
 public final class ResultKey {
+  // These tags tell the two kinds of input apart: files named one by one, and a whole prefix.
   private static final int EXACT = 1;
   private static final int PREFIX = 2;
 
@@ -56,8 +58,8 @@ public final class ResultKey {
   /// are joined, so that old results are not reused.
   private static final int EXECUTABLE_SEMANTICS = 2;
 
-  /// Increase this whenever automatic splitting recognises a new format. Results of commands with
-  /// `--split` stay valid.
+  /// Increase this whenever the automatic splitting of inputs recognises a new file format. It is
+  /// separate so that the results of commands with an explicit `--split` stay valid.
   private static final int AUTO_CUT_SEMANTICS = 1;
 
   private ResultKey() {}
@@ -87,6 +89,9 @@ public final class ResultKey {
     return sink.digest();
   }
 
+  /// Returns an instruction's arguments. For a shell command, it returns the options that affect
+  /// the result: how the input is split among tasks (`cut`), whether the result consists of files,
+  /// and the `reduce` command that combines the tasks' outputs.
   private static List<String> arguments(Program program) {
     return switch (program) {
       case Program.Instruction instruction -> instruction.arguments();
@@ -101,7 +106,7 @@ public final class ResultKey {
     };
   }
 
-  /// The digest of objects of one bucket.
+  /// Returns the digest of a list of files, which must all be in one bucket.
   ///
   /// @param refs exact versions, in order
   public static Sha256 listed(List<ObjectRef> refs) {
@@ -116,7 +121,8 @@ public final class ResultKey {
 
   /// The digest of all objects under a prefix.
   ///
-  /// @param listed the digest of these objects
+  /// @param labelHead the text that precedes each object's key in its label
+  /// @param listed the digest of these objects, from [#listed]
   public static Sha256 prefix(BucketName bucket, String prefix, String labelHead, Sha256 listed) {
     Sink sink = new Sink("millrace prefix v1");
     sink.text(bucket.value());
@@ -217,6 +223,9 @@ public final class ResultKey {
       number(id.value().low());
     }
 
+    /// Adds a program's digest and arguments. If the program is `extended`, which means that it
+    /// uses a feature that release 0.1 lacks, this also adds its settings and the additional files
+    /// of each `--with` option.
     void program(Program program, Sha256 digest) {
       digest(digest);
       List<String> arguments = arguments(program);

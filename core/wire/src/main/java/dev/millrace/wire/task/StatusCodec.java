@@ -20,8 +20,14 @@ import java.util.Optional;
 /// Converts a [WorkerStatus], a node's response to the job scheduler, to and from a Protocol
 /// Buffers message.
 ///
-/// Two fields are easy to misread. `taken` is the number of the last batch of commands that the
-/// node has executed, and `skipped` is the number of events that came before those in the message.
+/// A status reports the progress of the node's running task *attempts*, and a list of events. These
+/// fields have names that are easy to misread:
+///
+/// - `process` is a random number that changes when the node restarts.
+/// - `taken` is the number of the scheduler's last batch of commands that the node has executed.
+/// - `skipped` is the number of events that came before those in the message.
+/// - `more` says that further events didn't fit into the message.
+/// - `waitsForRoom` says that an attempt is waiting for memory or cores.
 final class StatusCodec {
   private StatusCodec() {}
 
@@ -58,6 +64,7 @@ final class StatusCodec {
   }
 
   private static TaskProto.Event.Builder write(TaskReport report) {
+    // `LeftSlot` means that the attempt has finished computing, so another task may use its slot.
     TaskProto.Event.Builder message = eventFor(report.attempt());
     if (report.usage().isKnown()) {
       message.setUsage(
@@ -78,6 +85,7 @@ final class StatusCodec {
     };
   }
 
+  /// Encodes an attempt that a previous scheduler started, and that the worker still holds.
   private static TaskProto.Held.Builder write(HeldAttempt held) {
     TaskProto.Held.Builder message =
         TaskProto.Held.newBuilder()
@@ -90,6 +98,8 @@ final class StatusCodec {
     return message;
   }
 
+  /// Encodes a worker's announcement that it is available for tasks. Unlimited capacity is left
+  /// out, so it is read back as 0 bytes. `places` is the message's name for `maxStartedTasks`.
   private static TaskProto.Offer.Builder write(WorkerOffer offer) {
     Equipment equipment = offer.equipment();
     TaskProto.Offer.Builder message = TaskProto.Offer.newBuilder();
@@ -177,6 +187,7 @@ final class StatusCodec {
   }
 
   private static WorkerOffer read(NodeId worker, TaskProto.Offer message) {
+    // A capacity of 0 bytes means that the field was left out, which stands for unlimited.
     return new WorkerOffer(
         worker,
         ValueCodec.nodeId(message.getHost()),

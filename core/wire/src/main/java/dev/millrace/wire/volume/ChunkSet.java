@@ -17,8 +17,8 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /// An immutable set of one volume's chunks. Each is stored as its local number, the part of a chunk
-/// id that identifies it within its volume. A volume can have a million chunks, so each takes only
-/// 8 bytes.
+/// id that identifies it within its volume. A volume can have a million chunks, so the set is a
+/// sorted `long` array, which needs only 8 bytes per chunk.
 ///
 /// Two nodes can compare their sets without sending them in full. The chunks are divided into 256
 /// hash buckets by their lowest byte. One node sends a hash of each bucket, and the other responds
@@ -43,6 +43,7 @@ public final class ChunkSet {
   public static ChunkSet of(LongStream locals) {
     long[] all = locals.toArray();
     Arrays.sort(all);
+    // Remove duplicates in place. The first `size` elements are the distinct values so far.
     int size = 0;
     for (long local : all) {
       if (size == 0 || all[size - 1] != local) {
@@ -137,7 +138,8 @@ public final class ChunkSet {
     return Arrays.stream(hashes).boxed().toList();
   }
 
-  /// Returns the [#hashes] of the buckets that are not empty.
+  /// Returns the [#hashes] of the buckets that are not empty, as a compact summary of this set for
+  /// [#unchangedSince]. An empty bucket's hash is 0.
   public Set<Long> bucketFingerprints() {
     return hashes().stream().filter(hash -> hash != 0).collect(Collectors.toUnmodifiableSet());
   }
@@ -151,8 +153,8 @@ public final class ChunkSet {
     return filter(local -> fingerprints.contains(own.get(bucket(local))));
   }
 
-  /// One step of SplitMix64 (Steele, Lea, Flood: *Fast splittable pseudorandom number generators*,
-  /// 2014).
+  /// Hashes a chunk's local number with one step of SplitMix64 (Steele, Lea, Flood: *Fast
+  /// splittable pseudorandom number generators*, 2014).
   public static long hash(long local) {
     long bits = local + 0x9e3779b97f4a7c15L;
     bits = (bits ^ (bits >>> 30)) * 0xbf58476d1ce4e5b9L;
@@ -164,8 +166,11 @@ public final class ChunkSet {
     return (int) local & (BUCKETS - 1);
   }
 
-  /// Compares this set with the set that has these [#hashes], and returns one page of differences.
+  /// Compares this set with another node's set, and returns one page of the buckets that differ,
+  /// with this set's chunks in them.
   ///
+  /// @param hashes the [#hashes] of the other node's set
+  /// @param firstBucket 0 for the first page, and then the previous page's `nextBucket`
   /// @param mostChunks the maximum page size, which is exceeded only if a single bucket is larger
   public Difference differenceFrom(List<Long> hashes, int firstBucket, int mostChunks) {
     List<Long> own = hashes();

@@ -26,10 +26,13 @@ import java.util.TreeMap;
 ///  u32 CRC32C of all preceding bytes
 /// ```
 ///
-/// A *tombstone* is a record that deletes a record in a *target* segment. A *local id* identifies a
-/// chunk within its volume. The *sequence* is a counter that increases with every record written to
-/// the volume. A file's *nonce* is also stored inside that segment or run, and distinguishes it
-/// from another file with the same number.
+/// A segment consists of *records*. Most records hold a chunk, which is identified within its
+/// volume by a *local id*. A *tombstone* is a record that deletes an earlier record, and its
+/// *target* is the segment that holds the deleted record. Each record has a *sequence* number, from
+/// a counter that increases with every record written to the volume.
+///
+/// Each segment and run file contains a *nonce*. The manifest repeats it, in order to tell the file
+/// apart from another one with the same number.
 public record IndexManifest(
     long volumeNumber,
     long nextSequence,
@@ -50,7 +53,8 @@ public record IndexManifest(
   /// The last chunk or tombstone that the index covers. It distinguishes the volume from a copy
   /// that has since diverged.
   ///
-  /// @param place the record's segment number and offset, packed as in [IndexEntry]
+  /// @param place the record's segment number in the upper 32 bits, and its offset in the lower 32,
+  ///   as in [IndexEntry]. The offset is in granules, which are units of 512 bytes
   /// @param fingerprint the record's local id XOR its sequence
   public record LastRecord(long place, long fingerprint) {
     public static final LastRecord NONE = new LastRecord(0, 0);
@@ -66,6 +70,7 @@ public record IndexManifest(
 
   /// The part of a segment that the index covers.
   ///
+  /// @param liveBytes the size of the records whose chunks still exist
   /// @param marked whether the segment's last record is followed by a mark, a record that says how
   ///   much of the file is durable
   /// @param unsettled whether it may contain dead records that have no tombstone. An interrupted
@@ -86,6 +91,10 @@ public record IndexManifest(
   }
 
   /// A file of sorted index entries, which is never empty.
+  ///
+  /// @param entries the number of entries
+  /// @param firstLocal the local id of the first entry
+  /// @param lastLocal the local id of the last entry
   public record Run(long number, long nonce, long entries, long firstLocal, long lastLocal) {}
 
   public IndexManifest with(List<Run> otherRuns) {

@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Converts the headers of the records in a volume's segment (data) files to and from bytes. A
 /// record stores a *chunk*, deletes one (a *tombstone*), or says how much of the file is durable (a
-/// *mark*). `RecordHeader` explains the fields.
+/// *mark*). Numbers are little-endian, and the numeric offsets in the code are those of the layout
+/// below.
 ///
 /// A chunk consists of encrypted blocks called *frames*. Its *recovery blob* is encrypted data for
 /// `catalog rebuild`. In field names, "sealed" means encrypted, and the *extent* is the whole
@@ -48,6 +49,10 @@ import org.jspecify.annotations.Nullable;
 ///      encrypted frames, zeros up to the extent's end
 /// ```
 ///
+/// The *sequence* increases with every record in a volume. The *segment nonce* is the file's random
+/// number. Together with the offset, it keeps stale data or a chunk's contents from being mistaken
+/// for a record. `RecordHeader` explains the other fields.
+///
 /// Tombstones and marks have no body. Their 512 bytes contain the header twice, at 0 and at 256.
 public final class RecordCodec {
   public static final int HEADER_BYTES = 128;
@@ -66,6 +71,7 @@ public final class RecordCodec {
   private static final int MARK = 3;
   private static final int LARGE_FLAG = 1;
 
+  /// Each field's name, offset and length, for saying which field a damaged byte belongs to.
   static final List<Field> LAYOUT =
       List.of(
           new Field("magic", 0, 8),
@@ -185,10 +191,13 @@ public final class RecordCodec {
   }
 
   /// Reads the header at `at`. `bytes` must have at least 512 bytes from there, and is not changed.
-  /// If the header of a tombstone or mark is damaged beyond repair, its second copy supplies the
-  /// corrected value.
+  ///
+  /// The result is `Intact`, `Blank` (all zeros) or `Damaged`. A `Damaged` result describes the
+  /// damage, and has the corrected header, or null if the header can't be corrected.
   public static Decoded<RecordHeader> decode(byte[] bytes, int at, ExpectedPosition expected) {
     Decoded<RecordHeader> first = decodeCopy(bytes, at, expected);
+    // If the header is beyond repair, but an intact copy of a tombstone or mark follows, use that
+    // copy as the corrected header.
     if (first instanceof Decoded.Damaged<RecordHeader>(String what, RecordHeader corrected)
         && corrected == null
         && decodeCopy(bytes, at + COPY_OFFSET, expected)
@@ -259,6 +268,7 @@ public final class RecordCodec {
     return bytes == 1;
   }
 
+  /// Describes the first field with an impossible value, or returns null if there is none.
   private static @Nullable String firstWrongField(byte[] header, ExpectedPosition expected) {
     int version = (short) SHORT.get(header, 8) & 0xffff;
     int kind = header[10];
@@ -289,6 +299,8 @@ public final class RecordCodec {
     };
   }
 
+  /// Checks a chunk's lengths and flags, which all follow from its plain and recovery lengths.
+  /// Describes the first wrong one, or returns null if there is none.
   private static @Nullable String wrongLength(byte[] header) {
     int plain = (int) INT.get(header, 12);
     int recovery = (int) INT.get(header, 68);

@@ -8,7 +8,8 @@ import java.nio.ByteOrder;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/// The first 4 KiB of a segment, one of the append-only files in which a volume stores its chunks.
+/// The first 4 KiB of a segment file. File content is stored in chunks, which are grouped into
+/// volumes, and a volume appends its chunks to segment files. Numbers are little-endian.
 ///
 /// ```
 ///   0  u64  magic "MRSEGMT1"
@@ -36,6 +37,7 @@ public record SegmentHeader(long volumeNumber, long segmentNumber, long nonce, D
   private static final int CRC_OFFSET = 60;
   private static final int COPY_OFFSET = 2048;
 
+  /// Each field's name, offset and length, for naming the damaged field in a message.
   static final List<Field> LAYOUT =
       List.of(
           new Field("segment magic", 0, 8),
@@ -57,8 +59,9 @@ public record SegmentHeader(long volumeNumber, long segmentNumber, long nonce, D
     return bytes;
   }
 
-  /// Decodes the block. If one copy or a single byte is damaged, the result describes the damage
-  /// and includes the corrected header.
+  /// Decodes the block. The result is `Intact` if the first copy is, and `Blank` if both copies are
+  /// all zeros. Otherwise it is `Damaged`, and includes the correct header if that could be taken
+  /// from the second copy or recovered by repairing a single byte.
   public static Decoded<SegmentHeader> decode(byte[] block) {
     Decoded<SegmentHeader> first = decodeAt(block, 0);
     if (first instanceof Decoded.Intact<SegmentHeader>) {
@@ -66,11 +69,12 @@ public record SegmentHeader(long volumeNumber, long segmentNumber, long nonce, D
     }
     Decoded<SegmentHeader> copy = decodeAt(block, COPY_OFFSET);
     if (copy instanceof Decoded.Intact<SegmentHeader>(SegmentHeader header)) {
+      // A blank first copy is reported as damage to its first field.
       String what = first instanceof Decoded.Damaged<SegmentHeader> d ? d.what() : "segment magic";
       return new Decoded.Damaged<>(what, header);
     }
-    // Neither copy is intact. Report the damage to the first one, unless it is all zeros. The block
-    // counts as blank only if both copies are.
+    // Neither copy is intact. Return the result for the first, unless only the first is blank. In
+    // that case, the block was written, and the second copy's damage is reported.
     return first instanceof Decoded.Blank<SegmentHeader> && !(copy instanceof Decoded.Blank)
         ? copy
         : first;
@@ -96,10 +100,12 @@ public record SegmentHeader(long volumeNumber, long segmentNumber, long nonce, D
     in.get(0, bytes);
     int stored = in.getInt(CRC_OFFSET);
     if (Crc.of(bytes, 0, CRC_OFFSET) != stored) {
+      // Try to repair one byte so that the checksum matches. `correctByte` changes `bytes`, and
+      // returns the byte's index or -1. `found` keeps the bytes as they were read.
       byte[] found = bytes.clone();
       int index = Crc.correctByte(bytes, 0, CRC_OFFSET, stored);
       if (index < 0) {
-        return new Decoded.Damaged<>("segment header checksum", null);
+        return new Decoded.Damaged<>("segment header checksum", /* corrected= */ null);
       }
       String what =
           "%s: byte %d is %02x, was %02x"
@@ -108,11 +114,12 @@ public record SegmentHeader(long volumeNumber, long segmentNumber, long nonce, D
           what, parse(ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN)));
     }
     if (in.getLong(0) != MAGIC) {
-      return new Decoded.Damaged<>("segment magic", null);
+      return new Decoded.Damaged<>("segment magic", /* corrected= */ null);
     }
     if (in.getLong(8) != VERSION) {
       return new Decoded.Damaged<>(
-          "segment format version: " + in.getLong(8) + ", this program reads " + VERSION, null);
+          "segment format version: " + in.getLong(8) + ", this program reads " + VERSION,
+          /* corrected= */ null);
     }
     return new Decoded.Intact<>(parse(in));
   }

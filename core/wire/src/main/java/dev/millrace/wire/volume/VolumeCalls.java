@@ -50,12 +50,15 @@ public final class VolumeCalls {
   ///   changes
   public record ChunkSelection(VolumeId volume, long epoch, ChunkSet chunks) {}
 
+  /// The request of [#PULL].
   public record Pull(ChunkSelection selection, NodeId source) {}
 
+  /// The request of [#REBUILD].
   public record Rebuild(ChunkSelection selection, List<VolumePart> sources) {}
 
-  /// A census request. The leader sends hashes of the chunks that it expects, in buckets, and the
-  /// node lists only the buckets that differ. See [ChunkSet#differenceFrom].
+  /// A census request. To keep messages small, the chunks are divided into 256 hash buckets (not S3
+  /// buckets). The leader sends one hash for the chunks that it expects in each bucket, and the
+  /// node lists its chunks only for the buckets that differ. See [ChunkSet#differenceFrom].
   ///
   /// @param firstBucket the bucket at which this page of the response starts
   public record Comparison(VolumeId volume, List<Long> hashes, int firstBucket) {
@@ -113,6 +116,7 @@ public final class VolumeCalls {
           Codec.of(VolumeOrder.parser(), VolumeCalls::write, VolumeCalls::rebuild),
           SELECTION_CODEC);
 
+  /// Asks a node how its chunks in a volume differ from those that the leader expects.
   public static final Procedure<Fenced<Comparison>, ChunkSet.Difference> CENSUS =
       order(
           Service.BULK_ORDERS,
@@ -139,6 +143,7 @@ public final class VolumeCalls {
                       chunks(page.getChunksList()),
                       page.getNextBucket())));
 
+  /// Asks a node for a summary of its disks and volumes. `Done` stands for an empty request body.
   public static final Procedure<Fenced<Done>, Inventory> INVENTORY =
       order(
           Service.BULK_ORDERS,
@@ -162,6 +167,9 @@ public final class VolumeCalls {
 
   private VolumeCalls() {}
 
+  /// Declares an order, whose request is wrapped in a message with the leader's fencing token.
+  ///
+  /// @param service `ORDERS` for a small, quick call, or `BULK_ORDERS` for a large or slow one
   private static <B, A> Procedure<Fenced<B>, A> order(
       Service service, String name, Codec<B> body, Codec<A> response) {
     Codec<Fenced<B>> request =

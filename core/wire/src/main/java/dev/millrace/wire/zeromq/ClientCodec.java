@@ -23,8 +23,10 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /// Decodes the requests of ZeroMQ clients, and encodes the responses. A client is an external
-/// program that transfers files or acts as a worker. Its *credit* is the number of blocks of a
-/// transfer that may be in flight at once.
+/// program that transfers files or acts as a worker.
+///
+/// A message has a binary header, and a body in either JSON or Protocol Buffers (its `Encoding`).
+/// `ForeignProto` holds the generated classes for the bodies.
 public final class ClientCodec {
   /// The maximum total length of a task's option values, which ensures that they fit in a message
   /// even as JSON.
@@ -60,6 +62,9 @@ public final class ClientCodec {
     };
   }
 
+  /// Decodes a request to start a transfer. `FETCH` downloads a stored file, and `STORE` uploads
+  /// one. A worker uses `INPUT` to read a task's input, and `OUTPUT` to send its output. The
+  /// *credit* is the number of the transfer's blocks that may be in flight at once.
   private static ClientRequest transfer(VersionId file, ForeignProto.Transfer body) {
     int credit = (int) requireInRange("credit", body.getCredit(), 1, ClientRequest.MAX_CREDIT);
     // The header's file id is a version id for FETCH, but a job id for INPUT and OUTPUT.
@@ -101,6 +106,8 @@ public final class ClientCodec {
     };
   }
 
+  /// Decodes a worker's report: either that it is idle, or how its *attempt* (one execution of a
+  /// task) is going.
   private static ClientRequest status(Header.WorkerStatus header, ForeignProto.Status body) {
     var attempt = new ClientRequest.Attempt(header.job(), body.getAttempt());
     return switch (header.state()) {
@@ -115,10 +122,12 @@ public final class ClientCodec {
     };
   }
 
+  /// Decodes an idle worker's *offer*, which describes the program that it runs: its version, its
+  /// options, and where a job's input may be split into tasks.
   private static ClientRequest.Idle idle(ForeignProto.Offer offer) {
     Split split =
         switch (offer.getSplit()) {
-          case "bytes" -> new Split.Bytes(ByteUnits.MIB);
+          case "bytes" -> new Split.Bytes(/* leastBytes= */ ByteUnits.MIB);
           case "lines" -> new Split.Lines();
           case "files" -> new Split.WholeFile();
           default ->
@@ -139,6 +148,7 @@ public final class ClientCodec {
 
   private static Option option(ForeignProto.Offer.Option option) {
     try {
+      // "TEXT" is the placeholder for the option's value in help texts.
       return Option.text(option.getName(), "TEXT", option.getDescription());
     } catch (IllegalArgumentException _) {
       throw invalid(
@@ -155,6 +165,7 @@ public final class ClientCodec {
     return count("length", value);
   }
 
+  /// Returns the value of a field that holds a length, offset or index, which must not be negative.
   private static long count(String field, long value) {
     return requireInRange(field, value, 0, Long.MAX_VALUE);
   }
@@ -195,7 +206,8 @@ public final class ClientCodec {
 
   /// Returns the `worker_request` that assigns a task to an idle worker.
   ///
-  /// @param program the program's name, in ASCII
+  /// @param program the program's name. It must be ASCII, because the header gives its number of
+  ///   characters as its length in bytes
   /// @param inputs the number of inputs that the task reads from
   public static Message order(
       Encoding encoding,

@@ -24,7 +24,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Shows the audit log, newest first, verifies it, or deletes its old entries.
+/// Implements `millrace audit`, which shows the audit log (newest first), verifies it, deletes its
+/// old entries, or sets how long entries are kept.
 public final class AuditCommand implements Command {
   private static final List<String> LISTING_OPTIONS =
       List.of("--user", "--file", "--since", "--until", "--csv");
@@ -52,8 +53,13 @@ public final class AuditCommand implements Command {
             "HEAD",
             "verify: check the log against the head (latest hash) printed by an earlier verification",
             "--head")
+        // The options of the plain command, and then those of `audit verify`.
         .actions("--user --file --since --until --csv --delete-before --keep", "verify --head")
-        .words("[verify]", 0, 1, "Use 'verify' to check the log for altered or missing entries")
+        .words(
+            "[verify]",
+            /* fewest= */ 0,
+            /* most= */ 1,
+            "Use 'verify' to check the log for altered or missing entries")
         .example("millrace audit --user anna --since 7d")
         .example("millrace audit --file ward/bed-1/ --since 2026-01-01 --csv > bed-1.csv")
         .example("millrace audit verify");
@@ -63,7 +69,7 @@ public final class AuditCommand implements Command {
   public void run(Arguments arguments, Session session) {
     ZoneId zone = session.zone();
     Optional<Long> before =
-        arguments.value("--delete-before").map(text -> parseTime(text, zone, 0));
+        arguments.value("--delete-before").map(text -> parseTime(text, zone, /* laterDays= */ 0));
     Optional<String> keep = arguments.value("--keep");
     if (arguments.action().equals("verify")) {
       verify(arguments.value("--head"), session);
@@ -75,6 +81,7 @@ public final class AuditCommand implements Command {
       session.printResult(pruned, "deleted entries: " + pruned.entries());
     } else if (keep.isPresent()) {
       arguments.rejectIfPresent(LISTING_OPTIONS, "--keep applies to all entries: leave out %s");
+      // `forever` is parsed as 0, and becomes a rule without a retention period.
       var rule = new AuditRule(arguments.lifetimeMillis("--keep", "forever").filter(it -> it > 0));
       var pruned = session.call(AuditOperations.SET_AUDIT_RULE, rule);
       session.printResult(
@@ -84,6 +91,9 @@ public final class AuditCommand implements Command {
     }
   }
 
+  /// Verifies the hash chain that links the log's entries, and prints the result.
+  ///
+  /// @param head the chain's latest hash as printed by an earlier verification, to check against
   private static void verify(Optional<String> head, Session session) {
     var found = session.call(AuditOperations.VERIFY_AUDIT, new VerifyAudit(head));
     List<String> lines = new ArrayList<>();
@@ -105,14 +115,15 @@ public final class AuditCommand implements Command {
     if (arguments.flag("--csv") && session.json()) {
       throw new UsageException("--csv and --json can't be combined: leave one out");
     }
+    // Request the first page. A limit of 0 selects the default page size.
     var request =
         new ReadAudit(
             arguments.value("--user"),
-            arguments.value("--since").map(text -> parseTime(text, zone, 0)),
-            Optional.empty(),
-            0,
+            arguments.value("--since").map(text -> parseTime(text, zone, /* laterDays= */ 0)),
+            /* after= */ Optional.empty(),
+            /* limit= */ 0,
             arguments.value("--file"),
-            arguments.value("--until").map(text -> parseTime(text, zone, 1)));
+            arguments.value("--until").map(text -> parseTime(text, zone, /* laterDays= */ 1)));
     Stream<AuditEntry> entries =
         AuditOperations.entries(
             request,
@@ -130,6 +141,8 @@ public final class AuditCommand implements Command {
     }
   }
 
+  /// Formats an entry. With `--file`, `via` says how an entry about another path relates to that
+  /// file, for example as its earlier name or a copy.
   private static String line(AuditEntry entry, ZoneId zone) {
     return Printable.of(
         "%s  %-12s  %-15s  %-16s  %s%s"
@@ -145,7 +158,7 @@ public final class AuditCommand implements Command {
   /// Parses a date, a timestamp or an age such as `2h` into epoch milliseconds. A number without a
   /// unit is not treated as an age, because `2025` would then mean about half an hour ago.
   ///
-  /// @param laterDays the number of days to add to a date that has no time
+  /// @param laterDays for a date without a time, 0 gives the start of that day, and 1 its end
   private static long parseTime(String text, ZoneId zone, int laterDays) {
     if (text.matches("\\d{4}-\\d\\d-\\d\\d")) {
       return Timestamps.parse(text + "T00:00", zone)

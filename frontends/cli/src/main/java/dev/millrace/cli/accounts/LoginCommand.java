@@ -34,7 +34,11 @@ public final class LoginCommand implements Command {
   @Override
   public void define(Syntax syntax) {
     syntax
-        .words("URL", 1, 1, "Address of the server, such as https://files.example.org")
+        .words(
+            "URL",
+            /* fewest= */ 1,
+            /* most= */ 1,
+            "Address of the server, such as https://files.example.org")
         .value(
             "NAME",
             "Your user name or e-mail address. Omit it to approve the login in a browser",
@@ -48,6 +52,8 @@ public final class LoginCommand implements Command {
         .example("millrace login https://10.0.0.1:9001 --user ada");
   }
 
+  /// Checks the options and the server's certificate, signs in, and replaces any earlier login.
+  /// `session` is the context of this command (its home and terminal), not a login session.
   @Override
   public void run(Arguments arguments, Session session) {
     Optional<String> userName = arguments.value("--user");
@@ -73,6 +79,7 @@ public final class LoginCommand implements Command {
       throw new UsageException("--fingerprint needs HTTPS: begin the address with https://");
     }
     Path home = session.home();
+    // Create the home. This fails if it holds a node's data, which a login would hide.
     session.access().prepareLogin(home, session.lockTimeout());
     Optional<Login> previous = Login.find(home);
     KnownServers knownServers = new KnownServers(home);
@@ -133,8 +140,8 @@ public final class LoginCommand implements Command {
   /// The test calls a route that needs no sign-in, under that prefix. If the prefix is wrong, the
   /// server doesn't recognize the route, and asks for a token.
   ///
-  /// Release 0.2 also asks for a token, because it lacks the route. The result may therefore only
-  /// be used to explain a failure, never to prevent a login.
+  /// A server of release 0.2 lacks the route, so it asks for a token even if the prefix is right.
+  /// The result may therefore only be used to explain a failure, never to prevent a login.
   private static boolean hasWrongPath(URI server, KnownServers knownServers) {
     if (server.getPath().isEmpty()) {
       return false;
@@ -174,7 +181,13 @@ public final class LoginCommand implements Command {
     BearerToken token = BearerToken.parse(text);
     // Contact only the given server, not any gateways that an earlier login with this token
     // discovered.
-    var gateway = new Gateway(server, Optional.empty(), token, false, knownServers.tls(server));
+    var gateway =
+        new Gateway(
+            server,
+            /* socket= */ Optional.empty(),
+            token,
+            /* own= */ false,
+            knownServers.tls(server));
     try (Millrace remote = RemoteMillrace.of(gateway)) {
       return new Login(server, remote.call(AccountOperations.ME, Operation.NONE).name(), token);
     } catch (MillraceException e) {
@@ -188,9 +201,10 @@ public final class LoginCommand implements Command {
     }
   }
 
-  /// Checks the server's certificate and returns the fingerprint to pin. A certificate from a
-  /// trusted authority isn't pinned, because it may be renewed. If there is no such authority and
-  /// no fingerprint to compare with, the user is asked to confirm the certificate.
+  /// Checks the server's certificate, and returns the fingerprint to *pin* (to require from now
+  /// on). Returns empty for a certificate from a trusted authority, because it may be renewed. Any
+  /// other certificate must match a known fingerprint or, if there is none, be confirmed by the
+  /// user.
   ///
   /// @param expected the fingerprint given with `--fingerprint`, which overrides `pinned`
   /// @param pinned the fingerprint saved by an earlier login to this server
@@ -205,13 +219,13 @@ public final class LoginCommand implements Command {
               .formatted(server, presented));
     }
     if (expected.isEmpty() && pinned.isPresent() && !pinned.get().equals(presented)) {
-      throw CertificateTrust.refusal(server, presented, true);
+      throw CertificateTrust.refusal(server, presented, /* changed= */ true);
     }
     if (seen.trusted()) {
       return Optional.empty();
     }
     if (expected.isEmpty() && pinned.isEmpty() && !askUserToConfirm(server, presented, session)) {
-      throw CertificateTrust.refusal(server, presented, false);
+      throw CertificateTrust.refusal(server, presented, /* changed= */ false);
     }
     return Optional.of(presented);
   }

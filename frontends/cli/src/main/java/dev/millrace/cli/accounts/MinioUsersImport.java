@@ -21,7 +21,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/// Runs `millrace import minio-users`. An entry that fails is reported, and the import continues.
+/// Runs `millrace import minio-users`, which reads an archive that was exported from a MinIO
+/// server, and imports its policies, groups, users and service accounts. An entry that fails is
+/// reported, and the import continues.
 public final class MinioUsersImport {
   /// The errors that affect only one entry. Any other failure, such as a node being down, would
   /// affect every entry and so aborts the import.
@@ -37,9 +39,16 @@ public final class MinioUsersImport {
   private static final String SERVICE_ACCOUNT = "service account";
 
   private final Session session;
+
+  /// The number of imported entries of each kind, such as [#USER].
   private final Map<String, Integer> counts = new HashMap<>();
+
+  /// A message for each entry that has a different name in Millrace.
   private final List<String> renamed = new ArrayList<>();
+
+  /// A message for each part of the archive that was left out, or works differently in Millrace.
   private final List<String> notCarriedOver = new ArrayList<>();
+
   private int failed;
 
   private MinioUsersImport(Session session) {
@@ -56,8 +65,9 @@ public final class MinioUsersImport {
   }
 
   private void store(MinioArchive archive) {
-    // Start with all keys from earlier imports (key id to account name), and cross off each one
-    // that this archive still contains. A MinIO user's name is also its access key id.
+    // Find the access keys that an earlier import created but this archive lacks, so that the user
+    // can revoke them. Start with all imported keys (key id to account name), and cross off each
+    // one that the archive contains. A MinIO user's name is also its access key id.
     Map<String, String> keysNotInArchive =
         new TreeMap<>(session.call(MinioUserOperations.LIST_KEYS).accounts());
     notCarriedOver.addAll(archive.leftOut());
@@ -88,6 +98,8 @@ public final class MinioUsersImport {
     String subject = noun + " '" + Printable.of(name) + "'";
     try {
       Imported result = session.call(operation, request);
+      // `name()` is the account or group name in Millrace, or empty if nothing was stored. A
+      // service account's `name` is a key id, so a different result there isn't a rename.
       result.name().ifPresent(_ -> counts.merge(noun, 1, Integer::sum));
       result
           .name()

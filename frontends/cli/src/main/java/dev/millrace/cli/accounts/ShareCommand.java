@@ -27,7 +27,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Creates, lists and revokes share links.
+/// The `millrace share` command, which creates, lists and revokes share links. A share link is a
+/// secret URL from which anyone can download a file or folder.
 public final class ShareCommand implements Command {
   @Override
   public void define(Syntax syntax) {
@@ -50,8 +51,8 @@ public final class ShareCommand implements Command {
             "revoke ID")
         .words(
             "BUCKET/KEY|ls|revoke ID",
-            1,
-            2,
+            /* fewest= */ 1,
+            /* most= */ 2,
             "The file or folder to share (end a folder name with '/'), or an action")
         .example("millrace share lab/report.pdf --expires 2d --limit 3")
         .example("millrace share lab/2026/ --password-stdin < password.txt")
@@ -90,6 +91,7 @@ public final class ShareCommand implements Command {
     try {
       link = session.call(LinkOperations.CREATE_LINK, request);
     } catch (MillraceException e) {
+      // If the user named a folder but left out its trailing slash, give a more helpful error.
       throw e.code() == ErrorCode.NO_SUCH_KEY && isFolder(name, session)
           ? new MillraceException(
               e.code(),
@@ -106,6 +108,7 @@ public final class ShareCommand implements Command {
       session.printNotice(
           "this link works only on this machine: enable network access in the console's Settings, or set api.host in millrace.toml");
     }
+    // `remote()` is false if this command opened the store itself because no server is running.
     if (!session.millrace().remote()) {
       session.printNotice(
           "no node is running: the link will only work while 'millrace up' is running at this address");
@@ -120,6 +123,8 @@ public final class ShareCommand implements Command {
   /// Warns if the shared file is due to be deleted before the link expires.
   private static void warnOfExpiry(ObjectName name, Link link, Session session) {
     var file = new RetentionOperations.OfVersion(name.bucket(), name.key(), link.version());
+    // `WHY` reports until when the file is kept, and for what reason. If that request is refused,
+    // skip the warning.
     Failures.emptyOn(Failures.USER_ERRORS, () -> session.call(RetentionOperations.WHY, file))
         .ifPresent(why ->
             why.keptUntilMillis()
@@ -132,6 +137,7 @@ public final class ShareCommand implements Command {
                             + why.reason())));
   }
 
+  /// Whether `name` has no trailing slash, but there are files under `name/`.
   private static boolean isFolder(ObjectName name, Session session) {
     ListRequest below = ListRequest.all(name.bucket(), name.path() + "/").limitedTo(1);
     return !name.folder() && !session.files().list(below).entries().isEmpty();
@@ -146,7 +152,8 @@ public final class ShareCommand implements Command {
     List<String> ids = link.items().isEmpty() ? List.of(link.id()) : link.itemIds();
     List<SharedFile> files = new ArrayList<>();
     for (KeyScope place : link.places()) {
-      // Nodes before 0.6.0 don't report the IDs of items.
+      // `files.size()` is the index of this place. `ids` is empty if the server is older than
+      // 0.6.0, and so doesn't report the IDs of items.
       files.add(new SharedFile(ids.isEmpty() ? "-" : ids.get(files.size()), place.toString()));
     }
     session.list(files, new Table("ID", "SHARES"), it -> List.of(it.id(), it.place()));
@@ -160,6 +167,8 @@ public final class ShareCommand implements Command {
       links.addAll(page.links());
       after = page.next();
     } while (after.isPresent());
+    // For an upload link, DOWNLOADS shows the number of uploads instead. The list of all accounts'
+    // links has no URLs, so its last column shows each link's creator.
     session.list(
         links,
         new Table(

@@ -35,7 +35,8 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /// Implements `millrace sign-in`, which shows, changes and tests the sign-in settings, and links
-/// accounts to LDAP or OpenID Connect identities.
+/// accounts to LDAP or OpenID Connect identities. Such an identity consists of an *issuer* (the
+/// directory or provider) and a *subject* (the person's id there).
 public final class SignInCommand implements Command {
   private static final int MAX_FILE_BYTES = 1 << 20;
 
@@ -83,13 +84,14 @@ public final class SignInCommand implements Command {
       }
       case "ls" -> list(session.call(AccountOperations.LIST_USERS).users(), session);
       case "link" -> {
+        // The words are `link NAME ldap|oidc PERSON`, numbered from 0.
         boolean ldap =
             ValueParser.oneOf(ValueParser.WORD, arguments.word(2), "ldap", "oidc").equals("ldap");
         Optional<String> person = Optional.of(arguments.word(3));
         var request =
             ldap
-                ? new LinkAccount(arguments.word(1), person, Optional.empty())
-                : new LinkAccount(arguments.word(1), Optional.empty(), person);
+                ? new LinkAccount(arguments.word(1), person, /* subject= */ Optional.empty())
+                : new LinkAccount(arguments.word(1), /* ldapName= */ Optional.empty(), person);
         User user = session.call(SignInAdminOperations.LINK, request);
         session.printResult(user, "linked " + user.name() + ", and removed its local password");
       }
@@ -100,6 +102,7 @@ public final class SignInCommand implements Command {
             "%s is a local account, and %s; to let the user sign in, run 'millrace users invite %s'"
                 .formatted(user.name(), UsersCommand.stateLabel(user), user.name()));
       }
+      // The remaining action, `move-issuer`, relinks an old provider's accounts to the current one.
       default ->
           list(
               session
@@ -109,6 +112,8 @@ public final class SignInCommand implements Command {
     }
   }
 
+  /// Prints one `KEY = VALUE` line for each setting. A secret that has been set (`changed` from its
+  /// default) is shown as `(secret)`, and the values of a list are separated by semicolons.
   private static void show(SignInState state, Session session) {
     session.printResult(
         state,
@@ -140,6 +145,7 @@ public final class SignInCommand implements Command {
     return finding.warning().orElse(false) ? "WARN   " : finding.ok() ? "ok     " : "WRONG  ";
   }
 
+  /// Lists the accounts that are linked to an external identity.
   private static void list(List<User> users, Session session) {
     session.list(
         users.stream().filter(user -> user.external().isPresent()).toList(),

@@ -40,6 +40,8 @@ public final class UsersCommand implements Command {
 
   @Override
   public void define(Syntax syntax) {
+    // Each string has an action's name, its arguments, and the options that it accepts. The first
+    // action, `ls`, is the default. Each option's help text begins with the actions that use it.
     syntax.actions(
         "ls",
         "add NAME --role --full-name --email --commands --password-stdin",
@@ -112,6 +114,7 @@ public final class UsersCommand implements Command {
       AccessKeyActions.list(arguments.optionalWord(1), session);
       return;
     }
+    // Word 0 is the action, and word 1 the account. The `default` case below is `revoke-token`.
     String name = arguments.word(1);
     switch (action) {
       case "add" -> add(name, arguments, session);
@@ -164,8 +167,8 @@ public final class UsersCommand implements Command {
               .printResult(RecordJson.fields(user), text);
         }
       }
-      case "attach" -> GrantArguments.attach(arguments.words(), false, session);
-      case "detach" -> GrantArguments.detach(arguments.words(), false, session);
+      case "attach" -> GrantArguments.attach(arguments.words(), /* group= */ false, session);
+      case "detach" -> GrantArguments.detach(arguments.words(), /* group= */ false, session);
       case "token" -> token(name, arguments, session);
       case "tokens" -> tokens(name, session);
       case "key" -> AccessKeyActions.create(name, arguments, session);
@@ -207,12 +210,15 @@ public final class UsersCommand implements Command {
     }
   }
 
+  /// Runs `users set`, which takes up to three requests: for the profile, for the quota, and for
+  /// the role and the permission to run commands. It prints the account's usage if a limit was
+  /// changed, and otherwise its role and state.
   private static void set(String name, Arguments arguments, Session session) {
     var change =
         new ChangeUser(
             name,
             arguments.constant("--role", Role.values()),
-            Optional.empty(),
+            /* enabled= */ Optional.empty(),
             arguments.binaryChoice("--commands", "yes", "no"));
     var profile =
         new SetProfile(
@@ -242,6 +248,8 @@ public final class UsersCommand implements Command {
                 usage.slots().map(Object::toString).orElse("no limit")));
   }
 
+  /// Prints a notice for each automation rule of an account that was just disabled or removed. A
+  /// rule runs jobs on behalf of its owner, so it can't continue without the account.
   private static void warnAboutStoppedRules(String owner, Session session) {
     for (RuleStatus rule :
         session.call(RuleOperations.LIST_RULES, new RuleFilter(Optional.empty())).rules()) {
@@ -253,6 +261,7 @@ public final class UsersCommand implements Command {
     }
   }
 
+  /// Changes an account, and prints the result. Fields that are empty in `request` stay unchanged.
   private static void change(ChangeUser request, Session session) {
     User user = session.call(AccountOperations.CHANGE_USER, request);
     session.printResult(

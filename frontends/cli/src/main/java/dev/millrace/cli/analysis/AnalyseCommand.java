@@ -61,12 +61,22 @@ public final class AnalyseCommand implements Command {
   private static final Duration POLL = Duration.ofMillis(500);
 
   private final Deque<Started> running = new ArrayDeque<>();
+
+  /// Adds up the recordings' reports for `report.json`.
   private final Totals.Sum sum = new Totals.Sum();
+
+  /// Collects the recordings' summaries for `cohort.csv`, a table that covers them all.
   private final CohortOutput cohort = new CohortOutput();
+
   private final Set<String> printedNotes = new HashSet<>();
+
+  /// The number of jobs that reused an earlier job's result instead of computing it again.
   private int reusedCount;
+
+  /// The total work done by volunteers (PCs that contribute spare CPU time), if any was reported.
   private Optional<VolunteerWork> volunteerWork = Optional.empty();
 
+  /// A recording's name, and the job that analyses it.
   private record Started(String name, JobId job) {}
 
   @Override
@@ -100,6 +110,7 @@ public final class AnalyseCommand implements Command {
     Recordings files = AnalysisArguments.recordings(arguments.words(), session);
     List<Recordings.Found> recordings = files.list();
     AnalysisArguments.checkAnswers(arguments, recordings);
+    // The report also lists the files that belong to no recording.
     sum.addLeftOut(files.leftOut());
     if (volunteers.wanted()
         && !arguments.words().stream().allMatch(word -> word.startsWith(ObjectName.SCHEME))) {
@@ -108,6 +119,7 @@ public final class AnalyseCommand implements Command {
     }
     AnalysisFolder folder = AnalysisFolder.of(output, session);
     reportOpenQuestions(recordings, template, session);
+    // The exit status is nonzero if a question or an error has been reported.
     if (session.status() != 0) {
       session.printNotice("nothing was analysed");
       return;
@@ -125,6 +137,8 @@ public final class AnalyseCommand implements Command {
         if (running.size() == MAX_JOBS) {
           finishOldest(folder, session);
         }
+        // Start one job. `forEachItem` is used for its error handling: an error that affects only
+        // this recording goes to `fail`, and any other error stops the command.
         session.forEachItem(
             List.of(recording),
             one ->
@@ -200,18 +214,21 @@ public final class AnalyseCommand implements Command {
     for (Source file : recording.files()) {
       ObjectRef ref =
           file instanceof LocalSource local
-              ? new RunInputs(session, KeyFilter.ALL, false).store(local.path().toString())
+              ? new RunInputs(session, KeyFilter.ALL, /* useRelativeLabels= */ false)
+                  .store(local.path().toString())
               : ((StoredSource) file).ref();
       inputs.add(new Input(ref.bucket(), ref.key(), ref.version(), Optional.of(file.name())));
     }
     return inputs;
   }
 
+  /// Waits for the oldest running job, collects its results and reports any failure.
   private void finishOldest(AnalysisFolder folder, Session session) {
     Started oldest = running.getFirst();
     Jobs jobs = session.jobs();
-    // `await` survives a leader election, whereas a plain progress request would fail.
-    JobProgress progress = jobs.await(oldest.job(), 0, Duration.ZERO);
+    // Fetch the progress without waiting. `await` is used because it survives a leader election,
+    // during which `jobs.progress` would fail.
+    JobProgress progress = jobs.await(oldest.job(), /* revision= */ 0, Duration.ZERO);
     while (!progress.job().state().ended()) {
       session.stop().check();
       progress = jobs.await(oldest.job(), progress.revision(), POLL);
@@ -232,6 +249,7 @@ public final class AnalyseCommand implements Command {
     try {
       report = folder.collectResults(oldest.name(), oldest.job());
     } catch (MillraceException e) {
+      // These two errors fail only this recording. Any other error stops the command.
       if (e.code() != ErrorCode.INVALID_KEY && e.code() != ErrorCode.ACCESS_DENIED) {
         throw e;
       }
@@ -267,6 +285,7 @@ public final class AnalyseCommand implements Command {
       session.printJson(fields);
       return;
     }
+    // A leading `>` aligns a column to the right.
     Table table = new Table("RECORDING", "STATE", ">ROWS", ">KEPT", ">DUPLICATES", ">REJECTED");
     for (Totals.Entry one : totals.recordings()) {
       table.row(
@@ -283,6 +302,7 @@ public final class AnalyseCommand implements Command {
           .attentionMessage(one.name())
           .ifPresent(why -> session.line(Text.printable(one.name() + " " + why, 1000)));
     }
+    // Print any suggestions to use another template.
     cohort.proposals().forEach(session::line);
     session.line(
         "%s done, %s failed, %s reused; %s in report.json"

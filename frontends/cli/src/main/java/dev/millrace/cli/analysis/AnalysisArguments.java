@@ -36,9 +36,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// Parses the arguments that the `analyse` and `templates` commands share: the recordings, the
-/// template of settings for reading and analysing them, and the `--answer` options, which set or
-/// override individual settings.
+/// Parses the arguments that the `analyse` and `templates` commands share:
+///
+/// - the *recordings*, which are files of measurements, such as vital signs
+/// - the *template*, which holds the settings for reading and analysing them
+/// - the `--answer` options, which set or override individual settings
 final class AnalysisArguments {
   private static final int MAX_LISTED_SKIPS = 20;
 
@@ -94,6 +96,7 @@ final class AnalysisArguments {
         .orElse(template);
   }
 
+  /// Whether the value of `--template` is a file, rather than the name of a saved template.
   private static boolean isFile(String word, Session session) {
     return session.terminal().paths().slashed(word).contains("/")
         || word.endsWith(".json")
@@ -117,6 +120,7 @@ final class AnalysisArguments {
 
   /// Reads a template from a local or stored file, or for `-` from standard input.
   static Template read(String word, Session session) {
+    // Read one byte more than the limit, so that `parse` notices a template that is too large.
     int maxBytes = TemplateJson.MAX_BYTES + 1;
     try {
       byte[] json =
@@ -167,6 +171,7 @@ final class AnalysisArguments {
   private static void addStored(Recordings recordings, ObjectName name, Session session) {
     var files = session.files();
     String folder = name.asFolder().path();
+    // Even without a final `/`, the name means a folder if there are files under it.
     if (name.folder()
         || !files.list(ListRequest.all(name.bucket(), folder).limitedTo(1)).entries().isEmpty()) {
       recordings.addFolder(files, name.bucket(), folder);
@@ -202,7 +207,8 @@ final class AnalysisArguments {
     return new Recording(file, file::sibling);
   }
 
-  /// Reports the open questions about how to read a recording.
+  /// Reports the questions that the user must settle with `--answer` before a recording can be
+  /// read, such as whether its dates put the day first.
   ///
   /// @param isOnlyRecording whether this is the command's only recording. If not, the suggested
   ///   answers include the file name
@@ -211,6 +217,7 @@ final class AnalysisArguments {
       List<FormatQuestion> questions,
       boolean isOnlyRecording,
       Session session) {
+    // The main file's path: the recording's name, with its last part replaced by the file's name.
     String file =
         recording.name().substring(0, recording.name().lastIndexOf('/') + 1)
             + recording.files().getFirst().name();
@@ -226,6 +233,7 @@ final class AnalysisArguments {
   static void checkAnswers(Arguments arguments, List<Recordings.Found> recordings) {
     for (String answer : arguments.values("--answer")) {
       Matcher parts = ANSWER.matcher(answer);
+      // Group 1 is the answer's `FILE`, and `place` is the full path of a recording's main file.
       if (parts.matches()
           && parts.group(1) != null
           && recordings.stream()

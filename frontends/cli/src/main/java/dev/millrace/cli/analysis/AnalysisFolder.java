@@ -41,6 +41,10 @@ import java.util.function.IntFunction;
 /// go into a subfolder named after the recording.
 sealed interface AnalysisFolder {
   /// Starts the job that analyses a recording.
+  ///
+  /// @param name the recording's name, which is also the name of its subfolder
+  /// @param inputs the recording's files
+  /// @param volunteers whether the job may run on PCs that contribute spare CPU time
   JobId start(String name, List<Input> inputs, Template template, VolunteerUse volunteers);
 
   /// Collects the results of a successful job into the recording's folder, and returns its report.
@@ -52,6 +56,8 @@ sealed interface AnalysisFolder {
   /// Returns the file with this path relative to the output folder, if it exists.
   Optional<Source> find(String name);
 
+  /// Parses the value of the `-o` option: a folder in the store if it starts with `mr://`, and a
+  /// local folder otherwise.
   static AnalysisFolder of(String typed, Session session) {
     if (!typed.startsWith(ObjectName.SCHEME)) {
       Path folder = session.path(typed).toAbsolutePath().normalize();
@@ -112,8 +118,8 @@ sealed interface AnalysisFolder {
             "variability.csv",
             "annotations.csv");
 
-    /// The series of output files whose length varies between results. Each function returns the
-    /// name of the file with a given index, starting at 0.
+    /// The kinds of output file of which a result can have any number: charts and pictures. Each
+    /// function returns the name of the file with a given index, starting at 0.
     private static final List<IntFunction<String>> NUMBERED_FILES =
         List.of(Findings::chartFile, ScriptReport::pictureFile);
 
@@ -127,9 +133,17 @@ sealed interface AnalysisFolder {
             ErrorCode.INVALID_KEY,
             Text.printable(name) + ": its result would be outside the folder: rename it");
       }
+      // Without a bucket and path, the job stores its files in the system bucket `.results`, under
+      // the job id. `collectResults` downloads them from there.
       return session
           .jobs()
-          .submit(Analyses.job(inputs, template, Optional.empty(), Optional.empty(), volunteers))
+          .submit(
+              Analyses.job(
+                  inputs,
+                  template,
+                  /* bucket= */ Optional.empty(),
+                  /* path= */ Optional.empty(),
+                  volunteers))
           .job()
           .id();
     }
@@ -196,10 +210,11 @@ sealed interface AnalysisFolder {
 
     private static void write(Path path, Content content) {
       try {
+        // `resolveSibling("")` is the parent folder.
         Files.createDirectories(path.resolveSibling(""));
         try (AtomicFile file = AtomicFile.create(path)) {
           content.writeTo(file.stream());
-          file.commit(false);
+          file.commit(/* durable= */ false);
         }
       } catch (IOException e) {
         throw LocalErrors.writing(path, e);

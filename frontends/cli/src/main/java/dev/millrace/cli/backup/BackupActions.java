@@ -43,10 +43,16 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /// Implements the actions of `millrace backup` ([BackupCommand]), one method per action. A *target*
-/// is a folder or S3 location that holds backups. With a recovery key, most actions that read a
-/// target do so without needing the store.
+/// is a folder or S3 location that holds backups, and each backup in it is a *snapshot*. Several
+/// removable *disks* can take turns at one target's path, in a rotation.
+///
+/// Most actions run in the store, but this process lists and downloads a snapshot's files itself.
+/// Backups are encrypted, and the store knows the key. If the user supplies the target's *recovery
+/// key* instead, most actions that only read work without the store.
+///
+/// The command line is `millrace backup ACTION TARGET …`, so `arguments.word(0)` is the action and
+/// `word(1)` is usually the target.
 final class BackupActions {
-
   private final Arguments arguments;
   private final Session session;
 
@@ -64,8 +70,9 @@ final class BackupActions {
     return session.millrace();
   }
 
-  /// Fails if the data directory (home) has no store. Opening such a directory would create a
-  /// store, but a restore needs it to be empty.
+  /// Fails if the data directory (home) neither contains a store nor points to a cluster. Opening
+  /// such a directory would create a new store in it, which would block a later restore, because a
+  /// restore needs an empty directory.
   private void requireStore() {
     if (!Files.exists(session.home().resolve("catalog"))
         && !session.access().leadsToCluster(session.home())) {
@@ -87,6 +94,8 @@ final class BackupActions {
     return TargetArguments.address(arguments.word(1), session);
   }
 
+  /// Returns the target on the command line, or else all of the store's targets. With a recovery
+  /// key, the target must be specified.
   private List<String> targets() {
     List<String> targets =
         arguments.words().size() > 1 || hasRecoveryKey()
@@ -123,6 +132,8 @@ final class BackupActions {
     return arguments.flag(flag) ? Optional.of(true) : Optional.empty();
   }
 
+  /// Adds a target. With a recovery key, it takes over a target that already contains backups.
+  /// `--disk` names one of several disks that are rotated at the target's path.
   void init() {
     var request =
         new AddTarget(
@@ -131,6 +142,7 @@ final class BackupActions {
             hasRecoveryKey() ? Optional.of(TargetArguments.recoveryKey(session)) : Optional.empty(),
             arguments.value("--disk"),
             flagOrEmpty("--keep-files"));
+    // A takeover needs an existing store. Otherwise, `session.millrace()` may create one.
     AddedTarget added =
         (hasRecoveryKey() ? store() : session.millrace())
             .call(BackupOperations.ADD_TARGET, request);
@@ -156,6 +168,8 @@ final class BackupActions {
             + "\nNext, run 'millrace backup run' to re-encrypt the target with the new key. Keep the old key until you have done this for each of the target's disks");
   }
 
+  /// Drops the snapshot whose id follows the target on the command line. The word `missing` in
+  /// place of an id stands for the snapshots that have disappeared from the target.
   void forget() {
     BackupReport report =
         runTask(
@@ -184,7 +198,9 @@ final class BackupActions {
             .formatted(Printable.of(targetArgument())));
   }
 
-  /// Returns the snapshot selected by `--snapshot` or `--at`, or empty for the newest.
+  /// Returns the id of the snapshot selected by `--snapshot` or `--at`, or empty for the newest.
+  ///
+  /// @param all lists the target's snapshots
   private Optional<String> selectedSnapshot(Supplier<SnapshotList> all) {
     if (arguments.flag("--at") && arguments.flag("--snapshot")) {
       throw new UsageException("--at and --snapshot can't be combined: use only one of them");
@@ -219,22 +235,25 @@ final class BackupActions {
 
   /// Lists the target's snapshots. Without a recovery key, it asks the store first, because only
   /// the store knows whether any snapshots that it created are now missing from the target. If that
-  /// fails, for example because the masters can't reach the target, this process reads the target
-  /// itself.
+  /// fails, for example because the store's nodes can't reach the target, this process reads the
+  /// target itself.
   private SnapshotList snapshots(BackupReader reader) {
     if (!hasRecoveryKey()) {
       try {
         return store().call(BackupOperations.SNAPSHOTS, new OfTarget(targetArgument()));
       } catch (MillraceException e) {
+        // Throw if the user has interrupted the command, and otherwise fall back to `reader`.
         session.stop().check();
       }
     }
     return reader.snapshots();
   }
 
-  /// Reads a snapshot in this process, and warns if that reveals damage, in which case
-  /// `percentToVerify` is present. Unless a recovery key was given, it then starts a verification
-  /// so that the store records the damage.
+  /// Runs `work` in this process, passing it a reader and the selected snapshot's id.
+  ///
+  /// If the reader comes across new damage, its `percentToVerify` says how much of the backup the
+  /// store must verify to find that damage too. This method then prints a warning. Without a
+  /// recovery key it also runs that verification, so that the store records the damage.
   private void readFiles(BiConsumer<BackupReader, Optional<String>> work) {
     BackupReader reader = reader();
     try {
@@ -250,18 +269,21 @@ final class BackupActions {
                       BackupAction.VERIFY,
                       targetArgument(),
                       reader.percentToVerify(),
-                      Optional.empty()));
+                      /* keep= */ Optional.empty()));
         }
       }
     }
   }
 
+  /// Restores files from a snapshot. This process writes them to a local path. With `-o mr://…`,
+  /// the store restores them into a bucket instead.
   void get() {
     if (!StoreDestination.isStoreOutput(arguments)) {
       var download = new BackupDownload(arguments, session);
       readFiles(download::run);
       return;
     }
+    // `--as-of` reads a versioned S3 target as it was at an earlier time.
     if (arguments.value("--as-of").isPresent()) {
       throw new UsageException(
           "--as-of can't restore directly into the store: restore the files to a local folder, then upload it with 'millrace put'");
@@ -281,6 +303,8 @@ final class BackupActions {
     StoreDestination.print(request, runTask(StartBackupTask.get(target, request)), session);
   }
 
+  /// Lists the files in a snapshot if `BUCKET/PREFIX/` follows the target, and otherwise lists the
+  /// snapshots.
   void list() {
     if (arguments.words().size() > 2) {
       var listing = new SnapshotListing(ObjectName.parse(arguments.word(2)), session);
@@ -335,7 +359,7 @@ final class BackupActions {
       BackupReader reader = reader();
       BackupText.printReports(
           BackupAction.VERIFY,
-          false,
+          /* dryRun= */ false,
           Map.of(targetArgument(), withProgress(listener -> reader.verify(percent, listener))),
           session);
     } else {
@@ -356,11 +380,12 @@ final class BackupActions {
                   readPercent(),
                   arguments.value("--keep"),
                   flagOrEmpty("--dry-run"),
-                  Optional.empty())));
+                  /* forget= */ Optional.empty())));
     }
     BackupText.printReports(action, arguments.flag("--dry-run"), reports, session);
   }
 
+  /// Starts a task in the store, and shows its progress until it ends.
   private BackupReport runTask(StartBackupTask request) {
     requireStore();
     var follower = new TaskFollower(session);
@@ -368,15 +393,18 @@ final class BackupActions {
   }
 
   private BackupReport withProgress(Function<BackupReader.ProgressListener, BackupReport> work) {
-    try (Progress progress = session.progress("backup " + arguments.word(0), false)) {
+    try (Progress progress =
+        session.progress("backup " + arguments.word(0), /* forceShow= */ false)) {
       return work.apply((doneBytes, totalBytes) -> {
         session.stop().check();
-        progress.update(doneBytes, totalBytes > 0 ? totalBytes : -1, "");
+        // An unknown total is reported here as 0, but the progress bar expects -1.
+        progress.update(doneBytes, totalBytes > 0 ? totalBytes : -1, /* note= */ "");
       });
     }
   }
 
   void cancel() {
+    // A task has a report only once it has ended.
     Optional<BackupTask> running = status().task().filter(task -> task.report().isEmpty());
     running.ifPresent(task -> store().call(BackupOperations.CANCEL, new OfBackupTask(task.id())));
     session.printResult(
@@ -404,12 +432,12 @@ final class BackupActions {
   }
 
   /// Copies the files back from the backup after `restore --cluster`, which restores only the
-  /// catalog.
+  /// catalog (the metadata). The store is paused after a restore, and remembers the source target.
   void fill() {
     String source = status().paused().map(PausedStore::target).orElse("");
     BackupText.printReports(
         BackupAction.FILL,
-        false,
+        /* dryRun= */ false,
         Map.of(source, runTask(new StartBackupTask(BackupAction.FILL, source))),
         session);
   }

@@ -7,11 +7,16 @@ import dev.millrace.cli.command.Syntax;
 import dev.millrace.cli.command.UsageException;
 import dev.millrace.client.operation.BackupOperations.BackupAction;
 
-/// Sets up, creates, verifies and restores backups of the whole store.
+/// The `millrace backup` command, which sets up, creates, verifies and restores backups of the
+/// whole store. This class declares the syntax, and [BackupActions] does the work.
+///
+/// A *target* is a folder or S3 location that holds backups, and a *snapshot* is one backup in it.
 public final class BackupCommand implements Command {
 
   @Override
   public void define(Syntax syntax) {
+    // Each string has an action's name, its arguments, and the options that it accepts. The first
+    // action, `status`, is the default.
     syntax.actions(
         "status",
         "init TARGET --recovery-key-stdin --disk --keep-files",
@@ -31,6 +36,8 @@ public final class BackupCommand implements Command {
     defineArguments(syntax);
   }
 
+  /// Declares the options and the positional arguments. Most help texts begin with the actions that
+  /// they apply to. The two numbers passed to `words` allow 0 to 3 positional arguments.
   private static void defineArguments(Syntax syntax) {
     syntax
         .flag(

@@ -26,12 +26,20 @@ import org.jspecify.annotations.Nullable;
 /// Runs `backup get` with a local destination: it downloads files from a backup snapshot. Each file
 /// appears only when it is complete.
 final class BackupDownload {
-
   private final Session session;
+
+  /// The file or folder to get from the snapshot.
   private final ObjectName name;
+
+  /// The local path given with `-o`, or `-` for standard output.
   private final String output;
+
   private @Nullable KeyFolder folder;
+
+  /// The number of the snapshot's entries that match `name`, whether or not they could be saved.
   private long matches;
+
+  // The number and total size of the files written so far.
   private long files;
   private long bytes;
 
@@ -50,10 +58,12 @@ final class BackupDownload {
     }
   }
 
+  /// Downloads the files, and prints a summary.
+  ///
+  /// @param snapshotId empty for the newest snapshot
   void run(BackupReader reader, Optional<String> snapshotId) {
-
     String snapshot;
-    try (Progress progress = session.progress("backup get", false)) {
+    try (Progress progress = session.progress("backup get", /* forceShow= */ false)) {
       snapshot =
           reader.files(
               snapshotId,
@@ -93,10 +103,11 @@ final class BackupDownload {
       if (output.equals("-")) {
         file.content().accept(session.out());
       } else if (file.sizeBytes() == 0 && file.key().value().endsWith("/")) {
+        // An empty object whose key ends in `/` stands for a folder.
         folder().createFolders(relativePath);
       } else {
-        // A folder's files keep their relative paths below the output folder. A single file goes
-        // into `output` under its own name if that is a folder, and otherwise to `output` itself.
+        // A folder's files keep their relative paths below `output`. A single file is saved as
+        // `output`, unless that is a folder, in which case it is saved there under its own name.
         boolean intoFolder = output.endsWith("/") || Files.isDirectory(session.path(output));
         write(
             file,
@@ -127,6 +138,7 @@ final class BackupDownload {
     return folder;
   }
 
+  /// Writes one file, or recreates a symbolic link, whose stored content is the path it points to.
   private void write(SavedFile file, Path destination, Progress progress) {
     if (file.attributes().link() && file.sizeBytes() <= SymbolicLink.MAX_BYTES) {
       var linkTarget = new ByteArrayOutputStream();
@@ -135,12 +147,13 @@ final class BackupDownload {
       // The new link could lead out of the output folder, so later paths must be checked again.
       Optional.ofNullable(folder).ifPresent(KeyFolder::forgetCheckedFolders);
     } else {
-      // In a folder download, an existing symbolic link is replaced, whereas a single file is
-      // written through it. Only a single file is committed durably (flushed to disk).
+      // If `destination` is an existing symbolic link, a folder download replaces the link, whereas
+      // a single-file download writes to the link's target.
       try (AtomicFile local =
           name.folder()
               ? AtomicFile.replace(destination, file.attributes())
               : AtomicFile.create(destination, file.attributes())) {
+        // The total size of a folder isn't known, which the progress bar is told by -1.
         file.content()
             .accept(
                 new WatchedOutput(
@@ -149,7 +162,7 @@ final class BackupDownload {
                     session.stop(),
                     done ->
                         progress.update(bytes + done, name.folder() ? -1 : file.sizeBytes(), "")));
-        local.commit(!name.folder());
+        local.commit(/* durable= */ !name.folder());
       }
     }
     files++;

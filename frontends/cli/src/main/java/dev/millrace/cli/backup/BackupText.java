@@ -27,8 +27,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Formats what the `backup` and `health` commands print about backups.
+///
+/// Each backup adds a *snapshot* to a *target*, the place where backups are kept. A target may
+/// consist of several disks that are used in rotation. A *good* backup is a complete snapshot.
 public final class BackupText {
 
+  /// Printed after a restore, which leaves the store paused until an administrator resumes it.
   private static final String PAUSED =
       "The store is paused: expiry, automatic jobs and alerts are on hold. Check your files, review 'millrace backup status' and 'millrace backup resume --dry-run', then run 'millrace backup resume'";
 
@@ -46,6 +50,10 @@ public final class BackupText {
     return status.targets().stream().flatMap(it -> it.readBackMillis().stream()).max(Long::compare);
   }
 
+  /// Describes the state of the backups in the whole store, on one target or on one disk.
+  ///
+  /// @param goodMillis the time of the newest complete snapshot, if there is one
+  /// @param readBackMillis when all the data was last read back to verify it, if ever
   private static String state(
       Optional<Long> goodMillis, Optional<Long> readBackMillis, Session session) {
     return lastGood(goodMillis, session)
@@ -106,6 +114,8 @@ public final class BackupText {
                 + ": "
                 + state(disk.lastGoodMillis(), disk.readBackMillis(), session));
       }
+      // These disks still hold files that were erased from the store. If the target has only one
+      // disk, `disks()` is empty, and the message refers to the target itself.
       for (String disk : target.unerasedDisks()) {
         lines.add(
             "  erased files can still be restored from %s until its next 'millrace backup run' and until any object lock expires"
@@ -129,6 +139,8 @@ public final class BackupText {
                         Printable.word(task.request().action()),
                         task.request().target(),
                         ByteUnits.format(task.doneBytes()))));
+    // `suspended()` lists the accounts and bucket permissions that the restore has disabled.
+    // `filled()` says whether the files have been copied back from the target.
     status
         .paused()
         .ifPresent(paused -> {
@@ -146,6 +158,7 @@ public final class BackupText {
   }
 
   static void printSnapshots(List<SnapshotSummary> snapshots, Session session) {
+    // A leading `>` right-aligns a column.
     session.list(
         snapshots,
         new Table("SNAPSHOT", "TIME", ">VERSIONS", ">SIZE", ">ADDED", "COMPLETE", "TARGET"),
@@ -160,6 +173,9 @@ public final class BackupText {
                 it.target()));
   }
 
+  /// Prints the outcome of a backup task on each target. Failures are also reported as errors.
+  ///
+  /// @param dryRun whether the task was a prune that only reported what it would remove
   static void printReports(
       BackupAction action, boolean dryRun, Map<String, BackupReport> byTarget, Session session) {
     if (session.json()) {
@@ -213,6 +229,9 @@ public final class BackupText {
     };
   }
 
+  /// Prints the outcome of restoring a store. The headline starts with "restored snapshot", or with
+  /// "restored a part of snapshot" if there were failures. For a cluster, it starts with "restored
+  /// the catalog of snapshot", because the files are only copied later, by `backup fill`.
   static void printRestore(BackupReport report, boolean cluster, Session session) {
     String snapshot =
         "snapshot %s of %s, which has %s"
@@ -233,6 +252,8 @@ public final class BackupText {
         session);
   }
 
+  /// Prints the headline, the report's notes, and any warnings about how restoring files affects
+  /// the store (`plan()`). With `--json`, prints the report's fields instead.
   static void print(BackupReport report, String headline, Session session) {
     session.printResult(
         fields(report),
@@ -266,6 +287,7 @@ public final class BackupText {
     return count(report, "versions", "version") + " (" + size(report, "sizeBytes") + ")";
   }
 
+  /// Formats one of the report's named statistics (`figures()`) with a noun, as in `3 snapshots`.
   private static String count(BackupReport report, String figureName, String noun) {
     return Printable.count(report.figures().getOrDefault(figureName, 0L), noun);
   }

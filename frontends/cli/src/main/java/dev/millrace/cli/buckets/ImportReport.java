@@ -56,6 +56,8 @@ final class ImportReport implements ImportListener, AutoCloseable {
   @GuardedBy("this")
   private final List<String> buckets = new ArrayList<>();
 
+  /// This and the next two fields count what this run has imported: versions, delete markers, and
+  /// the total size of those versions.
   @GuardedBy("this")
   private long versions;
 
@@ -65,6 +67,8 @@ final class ImportReport implements ImportListener, AutoCloseable {
   @GuardedBy("this")
   private long bytes;
 
+  /// The bytes downloaded so far, for the progress bar. Unlike `bytes`, this includes unfinished
+  /// versions.
   @GuardedBy("this")
   private long receivedBytes;
 
@@ -74,28 +78,33 @@ final class ImportReport implements ImportListener, AutoCloseable {
   @GuardedBy("this")
   private long failed;
 
+  /// The number of differences that the comparison of the source with Millrace has found.
   @GuardedBy("this")
   private long different;
 
+  /// The number of corrections to earlier imports: a version's place in its history, tags or lock.
   @GuardedBy("this")
   private long repaired;
 
   @GuardedBy("this")
   private long removed;
 
+  /// What the import couldn't carry over from particular buckets, each as `BUCKET: WHAT`.
   @GuardedBy("this")
   private final Set<String> omitted = new TreeSet<>();
 
   ImportReport(Session session, ImportRun.Mode mode) {
     this.session = session;
     this.mode = mode;
-    this.progress = session.progress("import", false);
+    this.progress = session.progress("import", /* forceShow= */ false);
   }
 
   synchronized void begin(BucketName bucket) {
     buckets.add(bucket.value());
   }
 
+  /// Runs the work for the key or bucket `name`, and returns whether it succeeded. An error in
+  /// `PER_ITEM_ERRORS` is counted and printed. Any other error is thrown, and stops the import.
   @Override
   public boolean attempt(String name, Runnable work) {
     try {
@@ -158,9 +167,10 @@ final class ImportReport implements ImportListener, AutoCloseable {
 
   @GuardedBy("this")
   private void updateProgress() {
+    // The total size is unknown.
     progress.update(
         receivedBytes,
-        -1,
+        /* totalBytes= */ -1,
         (versions + markers + alreadyImported)
             + " versions"
             + (buckets.isEmpty() ? "" : ", at " + buckets.getLast()));

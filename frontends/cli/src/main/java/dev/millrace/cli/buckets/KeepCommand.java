@@ -22,9 +22,13 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Shows or changes a bucket's *keep rule*, which says how long it keeps files and old versions.
-/// Files are kept either `always` or *by requests*, which means that a version expires unless
-/// downloads extend its lifetime. S3 lifecycle rules can set further limits, which are shown too.
+/// The `millrace keep` command. It shows or changes a bucket's *keep rule*, which says how long the
+/// bucket keeps files and old versions. S3 lifecycle rules can set further limits, which are shown
+/// too.
+///
+/// Files are kept either `always` or *by requests*. By requests, a version is kept for one period
+/// per download, counted from its creation, and for at least one period. With a period of a week, a
+/// version that was downloaded three times expires three weeks after it was created.
 public final class KeepCommand implements Command {
   private static final String ALWAYS = "always";
   private static final String BY_REQUESTS = "by-requests";
@@ -45,7 +49,7 @@ public final class KeepCommand implements Command {
             "Show what the rule would permanently delete without changing anything",
             "-n",
             "--dry-run")
-        .words("BUCKET", 1, 1, "The bucket")
+        .words("BUCKET", /* fewest= */ 1, /* most= */ 1, "The bucket")
         .example("millrace keep backup --old-versions 30d")
         .example("millrace keep outbox --files by-requests --dry-run");
   }
@@ -53,6 +57,7 @@ public final class KeepCommand implements Command {
   @Override
   public void run(Arguments arguments, Session session) {
     BucketName bucket = BucketArguments.bucket(arguments.word(0));
+    // Each value is empty if its option wasn't given. `oldVersions` is 0 for "always".
     Optional<Long> oldVersions = arguments.lifetimeMillis("--old-versions", ALWAYS);
     Optional<Boolean> byRequests = arguments.binaryChoice("--files", BY_REQUESTS, ALWAYS);
     if (oldVersions.isEmpty() && byRequests.isEmpty()) {
@@ -82,8 +87,10 @@ public final class KeepCommand implements Command {
     }
   }
 
-  /// Prints how many existing versions the new rule deletes at the earliest possible time (`due`),
-  /// and how many later. The counts are lower bounds if the bucket has too many versions to count.
+  /// Prints how many existing versions the new rule deletes. A new rule deletes nothing before
+  /// `notBeforeMillis`, so that a mistake can be undone. `dueVersions` are deleted at that time,
+  /// and `laterVersions` afterwards. If the bucket has too many versions to count, `complete` is
+  /// false and the counts are lower bounds.
   private static void printEffect(RuleEffect effect, boolean dryRun, Session session) {
     String will = dryRun ? " would" : " will";
     String atLeast = effect.complete() ? "" : "at least ";
@@ -136,8 +143,7 @@ public final class KeepCommand implements Command {
   }
 
   /// Describes how long current files and old versions are kept. `rule.limits` combines the keep
-  /// rule's phrase with any S3 lifecycle limits, one per line. Its first argument is false for
-  /// current files, and true for old versions.
+  /// rule's phrase with any S3 lifecycle limits, which are printed one per line.
   private static String text(KeepRule rule, Versioning versioning) {
     String period = Durations.format(rule.periodMillis());
     String files =
@@ -154,7 +160,7 @@ public final class KeepCommand implements Command {
           case OFF -> "not kept (versioning is off)";
         };
     return "files:        "
-        + String.join(CONTINUATION_INDENT, rule.limits(false, files))
+        + String.join(CONTINUATION_INDENT, rule.limits(/* oldVersions= */ false, files))
         + "\nold versions: "
         + oldVersions;
   }
@@ -167,6 +173,6 @@ public final class KeepCommand implements Command {
         rule.byRequests()
             ? "by requests" + age.map(text -> ", and at least " + text).orElse("")
             : age.orElse(ALWAYS);
-    return String.join(CONTINUATION_INDENT, rule.limits(true, byKeepRule));
+    return String.join(CONTINUATION_INDENT, rule.limits(/* oldVersions= */ true, byKeepRule));
   }
 }

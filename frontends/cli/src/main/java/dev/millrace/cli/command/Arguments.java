@@ -19,7 +19,11 @@ import org.jspecify.annotations.Nullable;
 /// throws [UsageException] if its value is invalid.
 public final class Arguments {
   private final CommandLine parsed;
+
+  /// The actions (subcommands) that the command declares, such as `ls` and `rm`.
   private final Subcommands subcommands;
+
+  // The options from `withExtraOptions`: those without a value, and those with values.
   private final Set<String> moreFlags;
   private final Map<String, List<String>> moreValues;
 
@@ -34,19 +38,22 @@ public final class Arguments {
     this.moreValues = moreValues;
   }
 
-  /// Returns these arguments plus options that the parser didn't see, such as those that `run`
-  /// finds after the program's name. The extra options can be looked up only by their long names.
+  /// Returns these arguments plus options that the parser didn't see, such as those that `millrace
+  /// run` finds after the name of the program to run. The extra options can be looked up only by
+  /// their long names.
   public Arguments withExtraOptions(Set<String> flags, Map<String, List<String>> values) {
     return new Arguments(parsed, subcommands, flags, values);
   }
 
-  /// Checks the arguments against the usages of [Syntax#actions], and returns the name of the
-  /// chosen action.
+  /// Returns the name of the action (subcommand) that the user chose, such as `ls` in `millrace
+  /// users ls`. It also checks the arguments against the usage that the command declared for that
+  /// action with [Syntax#actions].
   public String action() {
     return subcommands.choose(this);
   }
 
-  /// Returns the options that the user gave but the chosen action doesn't use.
+  /// Returns the options that the user gave but the chosen action doesn't use. Options that all
+  /// commands share are never included. The list is empty for a command without actions.
   public List<String> ignoredOptions() {
     if (subcommands.usages().isEmpty()) {
       return List.of();
@@ -100,7 +107,9 @@ public final class Arguments {
     }
   }
 
-  /// Reads a value with [ValueParser#parse].
+  /// Converts an option's value with `parser`.
+  ///
+  /// @param remedy the advice to show if the parser rejects the value, such as "use a whole number"
   public <T> Optional<T> parse(String option, Function<String, T> parser, String remedy) {
     return value(option).map(text -> ValueParser.parse(option, text, parser, remedy));
   }
@@ -136,7 +145,7 @@ public final class Arguments {
 
   /// Reads a duration. A number without a unit means seconds.
   ///
-  /// @param examples typical values, for the message
+  /// @param examples typical values, for the error message
   public Optional<Duration> duration(String option, String examples) {
     Optional<String> text = value(option);
     Optional<Duration> duration = text.flatMap(Durations::parse);
@@ -146,7 +155,8 @@ public final class Arguments {
     return duration;
   }
 
-  /// Reads a lifetime. A unit is required, because a bare `30` would mean seconds.
+  /// Reads a lifetime, which is a positive number with a unit, such as `30d`. Unlike in
+  /// [#duration], the unit is required, so that a bare `30` isn't silently taken as 30 seconds.
   ///
   /// @param neverWord the word that means no expiry, for which 0 is returned
   public Optional<Long> lifetimeMillis(String option, String neverWord) {

@@ -36,8 +36,9 @@ public interface NodeAccess {
   /// @return empty, without making the call, if the home doesn't belong to a cluster node
   <T> Optional<T> callAtLocalMember(Path home, Function<Admin, T> call);
 
-  /// Creates the home's folder before a login is saved in it. Fails with PRECONDITION_FAILED if the
-  /// login would hide the home's data or node.
+  /// Creates the home's folder before a login is saved in it. A login sends the home's commands to
+  /// a remote server, so this fails with PRECONDITION_FAILED if that would hide the home's own data
+  /// or node.
   default void prepareLogin(Path home, LockTimeout lockTimeout) {}
 
   /// Occasionally refreshes the cluster information cached in a home that has no node. Never fails.
@@ -45,7 +46,8 @@ public interface NodeAccess {
   /// @param open the home's connection, which has just returned a response
   default void refresh(Path home, Millrace open) {}
 
-  /// Whether this installation can run a node. The portable client can only connect to one.
+  /// Whether this installation can run a node. The *portable client*, a client-only build of
+  /// Millrace, can only connect to one.
   default boolean runsNodes() {
     return true;
   }
@@ -86,7 +88,8 @@ public interface NodeAccess {
   /// @return the exit status
   int up(UpRequest request, LockTimeout lockTimeout, Terminal terminal);
 
-  /// Runs this PC as a volunteer for a cluster until the terminal is interrupted. Needs no home.
+  /// Runs this PC as a volunteer, which computes tasks for a cluster, until the user interrupts it.
+  /// Needs no home.
   ///
   /// @param onStatusMessage receives a message for the PC's owner whenever the volunteer's activity
   ///   changes
@@ -136,7 +139,7 @@ public interface NodeAccess {
       boolean found, Optional<String> token, Set<Role> roles, Map<String, String> labels) {
     /// The options of a plain `millrace up`.
     public static final ClusterOptions NONE =
-        new ClusterOptions(false, Optional.empty(), Set.of(), Map.of());
+        new ClusterOptions(/* found= */ false, Optional.empty(), Set.of(), Map.of());
 
     public ClusterOptions {
       roles = Set.copyOf(roles);
@@ -150,43 +153,49 @@ public interface NodeAccess {
     }
   }
 
-  /// Restores the catalog from its copies in the volumes; no node may run. Fails with HOME_IN_USE;
-  /// CORRUPT_CATALOG when there is no copy; INVALID_ARGUMENT when no copy is old enough, or when
-  /// the catalog is complete and newer than its copies.
+  /// Restores the catalog (the metadata database) from the copies of it that are kept with the
+  /// stored data. Fails with:
+  ///
+  /// - HOME_IN_USE if a node is running in the home;
+  /// - CORRUPT_CATALOG if there is no copy;
+  /// - INVALID_ARGUMENT if no copy is old enough for `upTo`, or if the present catalog is complete
+  ///   and newer than its copies.
   ///
   /// @param upTo restores the state at this moment; absent for the newest state
   CatalogReport restoreCatalog(Path home, Optional<Instant> upTo, LockTimeout lockTimeout);
 
-  /// Restores a cluster's catalog from its copies into a master's home. The other nodes must be
-  /// running. Fails with PRECONDITION_FAILED if a master still has a catalog.
+  /// Restores a cluster's catalog from its copies into the home of a *master*, which is a node that
+  /// holds a replica of the catalog. The other nodes must be running. Fails with
+  /// PRECONDITION_FAILED if any master still has a catalog.
   ///
   /// @param forced whether to continue without nodes that don't respond, instead of failing with
   ///   UNAVAILABLE
   CatalogReport restoreCluster(
       Path home, Optional<Instant> upTo, boolean forced, LockTimeout lockTimeout);
 
-  /// Rebuilds the catalog from the chunks alone; no node may run. Fails with HOME_IN_USE or
-  /// KEY_MISSING.
+  /// Rebuilds the catalog from the stored chunks alone. The node must be stopped. Fails with
+  /// HOME_IN_USE or KEY_MISSING.
   ///
   /// @param forced whether to rebuild even if the catalog is complete or there is a copy of it.
-  ///   Otherwise this is INVALID_ARGUMENT
+  ///   Without this flag, either case fails with INVALID_ARGUMENT
   CatalogReport rebuildCatalog(Path home, boolean forced, LockTimeout lockTimeout);
 
-  /// Puts back a catalog that a restore or rebuild replaced; no node may run. Fails with
-  /// HOME_IN_USE, with CORRUPT_CATALOG, or with NO_SUCH_FILE when there is none.
+  /// Puts back a catalog that a restore or rebuild replaced. The node must be stopped. Fails with
+  /// HOME_IN_USE or CORRUPT_CATALOG, or with NO_SUCH_FILE if there is no replaced catalog.
   ///
-  /// @param replaced the name of its folder; absent for the one that was replaced last
+  /// @param replaced the name of that catalog's folder, or empty for the most recently replaced one
   CatalogReport undoCatalog(Path home, Optional<String> replaced, LockTimeout lockTimeout);
 
-  /// Makes this home's master the only voter of its cluster. The node must be stopped. Fails with
-  /// HOME_IN_USE, or with PRECONDITION_FAILED if the home isn't a master's or the cluster has a
-  /// leader.
+  /// Makes this home's master the only Raft voter of its cluster, so that it can lead without the
+  /// other masters. The node must be stopped. Fails with HOME_IN_USE, or with PRECONDITION_FAILED
+  /// if the home isn't a master's or the cluster has a leader.
   ///
   /// @return the cluster's new lineage, a number that increases with each recovery of its catalog
   long recoverMasters(Path home, LockTimeout lockTimeout);
 
   /// Opens a backup with its recovery key. Needs no home. Fails with KEY_WRONG.
   ///
+  /// @param target where the backup is stored
   /// @param variables the standard AWS environment variables, for an S3 target
   BackupReader backup(String target, Map<String, String> variables, String recoveryKey);
 

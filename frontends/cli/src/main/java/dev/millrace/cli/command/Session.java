@@ -54,7 +54,10 @@ public final class Session implements AutoCloseable {
   private static final Duration DEFAULT_LOCK_WAIT = Duration.ofMinutes(10);
 
   private final Terminal terminal;
+
+  /// The warnings about too few stored copies that have already been printed.
   private final Set<Shortfall> reportedShortfalls = ConcurrentHashMap.newKeySet();
+
   private final NodeAccess access;
   private final StandardOutput out;
   private final Arguments arguments;
@@ -72,7 +75,8 @@ public final class Session implements AutoCloseable {
   }
 
   /// Creates a session for one attempt of a long-running command. It has its own connection, exit
-  /// status and stop signal, so a failed attempt doesn't stop the command. An interrupt stops both.
+  /// status and stop signal, so a failed attempt doesn't stop the command. An interrupt from the
+  /// user (Ctrl-C) stops both the attempt and the command.
   public Session newAttempt() {
     Session attempt = new Session(terminal, access, out, arguments);
     if (stop.requested()) {
@@ -151,6 +155,7 @@ public final class Session implements AutoCloseable {
 
   /// Returns `~/.millrace`, or empty when this user has no home folder.
   private Optional<String> defaultHome() {
+    // The JDK sets `user.home` to `?` if it can't find the user's home folder.
     return variable("HOME")
         .or(() -> Optional.ofNullable(System.getProperty("user.home")))
         .filter(folder -> !folder.equals("?"))
@@ -182,6 +187,7 @@ public final class Session implements AutoCloseable {
   /// Returns the connection to the node, opening it on first use.
   public Millrace millrace() {
     if (millrace == null) {
+      // A user who set this variable probably expects a server, so warn if the home is local.
       if (variable("MILLRACE_URL").isPresent() && !access.leadsToCluster(home())) {
         printNotice(
             "the command line ignores MILLRACE_URL, and is using the local store in %s: to use that server, run 'millrace login URL'"
@@ -210,7 +216,8 @@ public final class Session implements AutoCloseable {
     return call(operation, Operation.NONE);
   }
 
-  /// Makes an admin call that concerns only this home's own node, rather than the whole cluster.
+  /// Makes an admin call that concerns only this home's own node, rather than the whole cluster. If
+  /// the home doesn't belong to a cluster node, the call uses the ordinary connection.
   public <T> T callAtLocalNode(Function<Admin, T> call) {
     return access.callAtLocalMember(home(), call).orElseGet(() -> call.apply(millrace().admin()));
   }
@@ -227,7 +234,8 @@ public final class Session implements AutoCloseable {
 
   /// The options for waiting when another command has the home open.
   public NodeAccess.LockTimeout lockTimeout() {
-    Duration limit = arguments.duration("--wait", "30s, 5min or 0").orElse(DEFAULT_LOCK_WAIT);
+    Duration limit =
+        arguments.duration("--wait", /* examples= */ "30s, 5min or 0").orElse(DEFAULT_LOCK_WAIT);
     return new NodeAccess.LockTimeout(limit, this::printNotice, stop);
   }
 
@@ -247,7 +255,9 @@ public final class Session implements AutoCloseable {
   /// is shown only with `--progress`.
   public Progress progressInLines(String task) {
     return new Progress(
-        task, terminal.err(), new Progress.Style(arguments.flag("--progress"), false, columns()));
+        task,
+        terminal.err(),
+        new Progress.Style(arguments.flag("--progress"), /* redrawn= */ false, columns()));
   }
 
   private int columns() {
@@ -260,8 +270,8 @@ public final class Session implements AutoCloseable {
     }
   }
 
-  /// Returns standard output for data that the user didn't explicitly send to a terminal. If the
-  /// output is a terminal, the stream accepts only text.
+  /// Returns standard output for data that may be binary. If the output is a terminal, the stream
+  /// accepts only text. Don't use this if the user has explicitly sent the data to the terminal.
   ///
   /// @param name the name of the data, for error messages
   public OutputStream outForText(String name) {

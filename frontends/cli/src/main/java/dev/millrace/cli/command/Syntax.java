@@ -36,10 +36,15 @@ public final class Syntax {
   /// command may have its own option with the same name.
   private final Set<Option> common = Collections.newSetFromMap(new IdentityHashMap<>());
 
+  /// The heading under which each option appears on the help page.
   private final Map<Option, String> groups = new HashMap<>();
+
   private final List<String> examples = new ArrayList<>();
   private List<String> usages = List.of();
+
+  /// The heading for the options that are declared next, or empty for none.
   private String group = "";
+
   private String wordsLabel = "";
   private String wordsText = "";
   private int fewestWords;
@@ -106,6 +111,8 @@ public final class Syntax {
   }
 
   /// Declares the positional arguments, and how many of them are allowed.
+  ///
+  /// @param label how the arguments appear in the usage line, such as `BUCKET/KEY`
   public Syntax words(String label, int fewest, int most, String helpText) {
     fewestWords = fewest;
     mostWords = most;
@@ -168,18 +175,21 @@ public final class Syntax {
 
   /// The data for the command's help page.
   public CommandPage page() {
-    return new CommandPage(name, summary, wordsLabel, wordsText, lines(false), examples);
+    return new CommandPage(
+        name, summary, wordsLabel, wordsText, lines(/* common= */ false), examples);
   }
 
   /// Returns the help lines for the options that every command accepts.
   public static List<OptionLine> commonOptionLines() {
-    return new Syntax("", "").lines(true);
+    // A new `Syntax` has only the common options.
+    return new Syntax("", "").lines(/* common= */ true);
   }
 
   static boolean isCommon(Option option) {
     return new Syntax("", "").options.hasLongOption(option.getLongOpt());
   }
 
+  /// Returns the help lines for either the common options, or the command's own options.
   private List<OptionLine> lines(boolean common) {
     return options.getOptions().stream()
         .filter(option -> this.common.contains(option) == common)
@@ -196,6 +206,7 @@ public final class Syntax {
   }
 
   public Arguments parse(List<String> args) {
+    // In verbatim mode, the parser stops looking for options at the first positional argument.
     boolean verbatim =
         verbatimAfterFirst
             && args.stream()
@@ -225,10 +236,15 @@ public final class Syntax {
     }
     rejectRepeatedOptions(parsed.getOptions());
     checkText(parsed.getOptions());
-    Arguments arguments = new Arguments(parsed, new Subcommands(name, usages), Set.of(), Map.of());
+    Arguments arguments =
+        new Arguments(
+            parsed,
+            new Subcommands(name, usages),
+            /* moreFlags= */ Set.of(),
+            /* moreValues= */ Map.of());
     List<String> words = arguments.words();
-    // In this mode, the parser treats an unknown option before the first positional argument as a
-    // positional argument, so reject it here.
+    // In verbatim mode, the parser mistakes an unknown option for the first positional argument, so
+    // reject it here.
     if (verbatim && !words.isEmpty() && looksLikeOption(words.getFirst())) {
       throw unknown(words.getFirst());
     }
@@ -250,6 +266,7 @@ public final class Syntax {
           && (words.size() < unknownOptionsAllowedAfter
               || options.hasOption(word.split("=", 2)[0]))) {
         commandOptions.add(word);
+        // Keep an option's value with it, as in `--home DIR`.
         if (options.hasOption(word) && options.getOption(word).hasArg() && rest.hasNext()) {
           commandOptions.add(rest.next());
         }
@@ -284,6 +301,7 @@ public final class Syntax {
     List<String> names = options.getOptions().stream().map(Syntax::longName).toList();
     String meant =
         SpellingSuggestion.suggestion(value > 0 ? word.substring(0, value) : word, names);
+    // If no option is similar (`meant` is empty), a word such as `-notes.txt` may be a file name.
     return new UsageException(
         "unknown option '"
             + Text.printable(word)

@@ -19,9 +19,13 @@ import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 
 /// Inspects the files of an environment (a conda environment or Python venv that commands can run
-/// in), and rejects one that no worker could run. Not thread-safe.
+/// in), and rejects one that no worker could run. Call [#checkArchive] for a packed environment.
+/// For a folder, pass each file to [#add], and then call [#finish]. Not thread-safe.
 final class EnvironmentCheck {
+  /// Finds the platform, such as `linux-64`, in the record of a conda package.
   private static final Pattern PLATFORM = Pattern.compile("\"subdir\": *\"([a-z0-9-]+)\"");
+
+  /// Finds the folder of the Python that a venv is based on, in its `pyvenv.cfg`.
   private static final Pattern BASE_PYTHON = Pattern.compile("(?m)^home *= *(.*?)\\s*$");
 
   /// Entries of a container's root file system that no conda environment or venv has.
@@ -64,8 +68,9 @@ final class EnvironmentCheck {
     check.finish();
   }
 
-  /// Rejects the output of `docker export`. It can have a `bin` folder, and so pass for an
-  /// environment, but commands would then run among the worker's files instead of the container's.
+  /// Rejects the output of `docker export`, which is a container's root file system. It can have a
+  /// `bin` folder, and so be mistaken for an environment. Its programs would then see the worker's
+  /// system files instead of the container's.
   private void refuseRootFileSystem(String name) {
     if (ROOT_FILES.contains(name)) {
       throw refused(

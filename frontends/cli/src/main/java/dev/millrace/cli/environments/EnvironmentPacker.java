@@ -28,10 +28,13 @@ import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 import org.apache.commons.compress.archivers.tar.TarConstants;
 
-/// Packs an environment's folder as a gzipped tar archive. Symbolic links are preserved, and no
-/// file is rewritten: the archive records the folder's original path, and the sandbox exposes the
-/// environment at that path too. Modification times are kept, because Python compares them with
-/// those in its compiled files. The same folder always produces the same bytes. See decision 164.
+/// Packs an *environment* (a conda environment or Python venv) as a gzipped tar archive, so that
+/// jobs can run in it on the workers. The same folder always produces the same bytes.
+///
+/// An environment's scripts contain its absolute path. Instead of rewriting them, the archive
+/// records that path, and the workers' sandbox exposes the environment there too. Symbolic links
+/// are preserved. So are modification times, because Python compares them with those in its
+/// compiled files. See decision 164.
 final class EnvironmentPacker {
   private static final int PERMISSIONS = 0777;
 
@@ -41,7 +44,9 @@ final class EnvironmentPacker {
   /// a file in the archive.
   private final List<Path> prefixes;
 
+  /// Inspects each packed file, and rejects an environment that no worker could run.
   private final EnvironmentCheck check;
+
   private final Session session;
   private final List<String> linksLeadingOutside = new ArrayList<>();
 
@@ -51,7 +56,7 @@ final class EnvironmentPacker {
     this.check = new EnvironmentCheck(source);
     this.session = session;
     // The environment's scripts may refer to either the real path or the typed one, so the archive
-    // records both as its `prefixes`, unless one is inside the other.
+    // records both. If one is inside the other, it records only the real path.
     Path typed = folder.toAbsolutePath().normalize();
     this.prefixes =
         typed.startsWith(root) || root.startsWith(typed) ? List.of(root) : List.of(root, typed);
@@ -74,15 +79,16 @@ final class EnvironmentPacker {
     }
     try (var tar = new TarArchiveOutputStream(Compression.gzip(sink), UTF_8.name());
         Stream<Path> walk = Files.walk(root);
-        Progress progress = session.progress("pack", false)) {
+        Progress progress = session.progress("pack", /* forceShow= */ false)) {
       tar.setLongFileMode(TarArchiveOutputStream.LONGFILE_POSIX);
       tar.setBigNumberMode(TarArchiveOutputStream.BIGNUMBER_POSIX);
       tar.setAddPaxHeadersForNonAsciiNames(true);
       addPrefixes(tar);
+      // The walk's first entry is the folder itself.
       for (Path path : walk.skip(1).sorted().toList()) {
         session.stop().check();
         add(path, tar);
-        progress.update(tar.getBytesWritten(), -1, "");
+        progress.update(tar.getBytesWritten(), /* totalBytes= */ -1, /* note= */ "");
       }
     } catch (UncheckedIOException e) {
       throw Objects.requireNonNull(e.getCause());
@@ -109,6 +115,7 @@ final class EnvironmentPacker {
   private void add(Path path, TarArchiveOutputStream tar) throws IOException {
     var file = Files.readAttributes(path, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
     String name = root.relativize(path).toString();
+    // Skip sockets, pipes and devices, and any file that has the name used by `addPrefixes`.
     if (file.isOther() || name.equals(ProgramFiles.PREFIXES)) {
       return;
     }
@@ -139,6 +146,8 @@ final class EnvironmentPacker {
   private TarArchiveEntry link(String name, Path path) throws IOException {
     Path target = Files.readSymbolicLink(path);
     Path reached = path.resolveSibling(target).normalize();
+    // Warn about a link that works here but won't on a worker, because its target is neither in the
+    // environment nor in a system folder, where the sandbox exposes the worker's own files.
     if (prefixes.stream().noneMatch(reached::startsWith)
         && !EnvironmentCheck.isInSystemFolder(reached.toString())
         && Files.exists(path)) {

@@ -35,7 +35,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// Implements `millrace environments`, which stores, lists and removes the environments in which
-/// commands run: conda environments, venvs and container images.
+/// commands run: conda environments, venvs and container images. Each environment is stored as one
+/// archive file. A plain name refers to a file in the caller's private folder, and `BUCKET/KEY` to
+/// any stored file.
 public final class EnvironmentsCommand implements Command {
   /// The length of an abbreviated digest: `sha256:` and twelve digits.
   private static final int SHORT_DIGEST_CHARS = 19;
@@ -86,6 +88,7 @@ public final class EnvironmentsCommand implements Command {
       Optional<ImageInfo> image = write(arguments, upload.output(), session);
       stored = upload.store(name, image, before, new Precondition.None());
     }
+    // If the archive equals the current version, nothing is stored and that version is returned.
     boolean changed = !before.equals(Optional.of(stored));
     Map<String, @Nullable Object> fields = JsonViews.version(stored);
     fields.put("changed", changed);
@@ -99,11 +102,14 @@ public final class EnvironmentsCommand implements Command {
                 ByteUnits.format(stored.sizeBytes())));
   }
 
-  /// Writes the archive to store, and returns its image information if it is a container image.
+  /// Writes the archive for the command's SOURCE to `archive`, and returns its image information if
+  /// it is a container image. SOURCE is an image to pull (`docker://…`), a local image archive, or
+  /// anything else that [#pack] accepts. Options that don't apply to that kind are rejected, with
+  /// the option's name in place of `%s` in the message.
   private static Optional<ImageInfo> write(
       Arguments arguments, OutputStream archive, Session session) {
     String source = arguments.word(2);
-    ImageImport.refuseSif(source);
+    ImageImport.refuseSif(source); // Singularity and Apptainer (SIF) images aren't supported.
     Optional<String> platform =
         arguments.matching(
             "--platform",
@@ -162,8 +168,9 @@ public final class EnvironmentsCommand implements Command {
     return user.map(name -> new ImageImport.Login(name, Passwords.read(arguments, session)));
   }
 
+  /// Adds references such as `debian:12` to an image, and fails if they can't all be recorded.
   private static ImageInfo withReferences(ImageInfo image, List<String> references) {
-    ImageInfo withNewReferences = image.alsoKnownAs(List.of(), references);
+    ImageInfo withNewReferences = image.alsoKnownAs(/* moreDigests= */ List.of(), references);
     if (!withNewReferences.references().containsAll(references)) {
       throw MillraceException.invalid(
           "--reference: there are too many to record: add the image again under another name for the rest");
@@ -171,6 +178,8 @@ public final class EnvironmentsCommand implements Command {
     return withNewReferences;
   }
 
+  /// Writes the archive of a conda environment or venv. A folder is packed, and a ready-made
+  /// archive is checked and copied. An `environment.yml` is first built in a temporary folder.
   private static void pack(String source, Path path, OutputStream archive, Session session)
       throws IOException {
     if (Files.isDirectory(path)) {
@@ -180,8 +189,9 @@ public final class EnvironmentsCommand implements Command {
       Files.copy(path, archive);
     } else {
       Path file = path.toRealPath();
-      // The sandbox also exposes an environment at the path where it was built, so this folder will
-      // appear in the command's own `/tmp`. The leading dot hides it there.
+      // When a command later runs in this environment, the sandbox also exposes the environment at
+      // the path where it was built. This folder's name therefore appears in that command's `/tmp`,
+      // where the leading dot hides it.
       // NOLINT: this folder needs no encryption, because it holds only conda packages
       Path work = Files.createTempDirectory(EncryptedTempFile.systemFolder(), ".millrace-");
       try {
@@ -196,7 +206,9 @@ public final class EnvironmentsCommand implements Command {
   private static void remove(String word, Session session) {
     ObjectRef name = EnvironmentNames.resolveExisting(word, session);
     var files = session.files();
-    if (name.bucket().system()) { // System buckets never expire old versions.
+    // In a system bucket, old versions never expire, so destroy them all, oldest first. In a user's
+    // bucket, an ordinary delete is enough.
+    if (name.bucket().system()) {
       for (VersionInfo version : files.versions(name.bucket(), name.key()).reversed()) {
         files.destroy(new ObjectRef(name.bucket(), name.key(), Optional.of(version.id())));
       }
@@ -228,6 +240,7 @@ public final class EnvironmentsCommand implements Command {
                     StoredImages.describe(session.files(), file.in(folder.bucket()))));
           }
         });
+    // Give each row both as JSON fields and as table cells. `>` right-aligns a column.
     session.list(
         rows.stream(),
         row -> {

@@ -32,7 +32,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 
 /// Finds a container image by a reference such as `debian:12`, and pulls it if it is missing.
-/// Images are kept as *environments*: archives in the caller's own folder in the store.
+/// Images are kept as *environments*: archives in the caller's own folder in the store, in which a
+/// job's commands can run. An environment is an image if its metadata contains an [ImageInfo].
 ///
 /// Thread-safe. Once an instance has resolved a name, it always returns the same image for that
 /// name, so all steps of a workflow use one version even if the image is updated meanwhile.
@@ -43,6 +44,8 @@ public final class StoredImages {
   /// A stored image.
   ///
   /// @param archive the exact version of its file
+  /// @param info the image's ID and origin, from the file's metadata
+  /// @param config the image's configuration, from the start of the archive
   /// @param sizeBytes the compressed size
   public record Image(ObjectRef archive, ImageInfo info, ImageConfig config, long sizeBytes) {
     public ImageSettings settings() {
@@ -64,6 +67,7 @@ public final class StoredImages {
   /// A cache of [#stat] results for the listed versions.
   private final Map<ObjectRef, Optional<ObjectInfo>> versions = new ConcurrentHashMap<>();
 
+  /// The running and successful pulls. A failed pull is removed, so that it can be tried again.
   private final Map<ImageReference, CompletableFuture<Image>> pulls = new ConcurrentHashMap<>();
 
   public StoredImages(Session session) {
@@ -99,9 +103,11 @@ public final class StoredImages {
   /// Looks for an image as [#find] does, and otherwise pulls and stores it. Concurrent callers
   /// share one pull, and its failure.
   public Image findOrPull(String word) {
+    // Singularity (SIF) images aren't supported.
     ImageImport.refuseSif(word);
     return find(word)
         .orElseGet(() -> {
+          // Only a reference can be pulled, not an `mr://` name or an image ID.
           if (word.startsWith(ObjectName.SCHEME) || word.startsWith("sha256:")) {
             throw new MillraceException(
                 ErrorCode.NO_SUCH_KEY,
@@ -116,8 +122,8 @@ public final class StoredImages {
     return pinned.computeIfAbsent(word, _ -> image);
   }
 
-  /// Finds an image's file. Unless `word` is an `mr://` name, the newest image with that ID or
-  /// reference is preferred, and otherwise the environment with that name is used.
+  /// Finds an image's file. An `mr://` name is looked up directly. Any other `word` selects the
+  /// newest image with that ID or reference or, if there is none, the environment with that name.
   private Optional<ObjectInfo> search(String word) {
     if (word.startsWith(ObjectName.SCHEME)) {
       return stat(files, EnvironmentNames.resolve(word, session)).filter(isImageWhere(_ -> true));
@@ -168,7 +174,8 @@ public final class StoredImages {
   }
 
   private Image load(ObjectInfo file) {
-    // Try a short read first, because it contains the whole configuration of nearly every image.
+    // The configuration is at the start of the archive. The first, shorter length is enough for
+    // nearly every image, and the second is always enough.
     for (long length : new long[] {ImageSettings.HEAD_BYTES, ImageConfig.HEAD_BYTES}) {
       var head = new ByteArrayOutputStream();
       var _ = files.get(file.ref(), new ByteRange.Between(0, length - 1), head);

@@ -39,18 +39,19 @@ import java.util.stream.Stream;
 /// time, so that `millrace restore` can undo it. A version is attributed to an account by finding
 /// its version ID in the log, never by comparing timestamps. Not thread-safe.
 ///
-/// The node supplies a `Past` for each key, which describes what has happened to it since that
-/// time:
+/// A file's *history* is its list of versions and delete markers, newest first. The server also
+/// supplies a `Past` for each key, which describes what has happened to it since the given time:
 /// - Its *departure* is a move of the file away from this key. The departure's `later` list holds
 ///   the versions and delete markers that were added to that file after the requested time.
 /// - Its *former names* are the names from which versions were moved here.
 /// - Its *gaps* are periods whose versions have been destroyed.
 final class AccountChanges {
-  /// How far before the requested time the log is read, because the gateways' clocks differ from
-  /// the catalog's.
+  /// How far before the requested time the log is read. Audit entries and versions get their
+  /// timestamps from different machines, whose clocks may differ.
   private static final Duration CLOCK_MARGIN = Duration.ofMinutes(15);
 
-  /// Matches `BUCKET/KEY@VERSION`, which is how an audit entry identifies a version.
+  /// Matches `BUCKET/KEY@VERSION`, which is how an audit entry identifies a version. The optional
+  /// suffix marks an action that overrode an S3 object lock in governance mode.
   private static final Pattern VERSION =
       Pattern.compile("(?s)([^/]+)/(.+)@([0-9a-f]{32})(?: bypassing governance)?");
 
@@ -65,6 +66,7 @@ final class AccountChanges {
     }
   }
 
+  /// A move between two `BUCKET/KEY` names. A name that ends with `/` is a folder.
   private record Move(String from, String to) {
     boolean appliesTo(String name) {
       return from.endsWith("/") ? name.startsWith(from) : name.equals(from);
@@ -81,9 +83,9 @@ final class AccountChanges {
   /// The account that created each version, by version ID.
   private final Map<VersionId, String> writers = new HashMap<>();
 
-  /// The account behind each deletion, by version ID. For a delete, the log gives the ID of the
-  /// delete marker. For the deletion that is part of a `mv`, it gives the ID of the version that
-  /// the marker hides.
+  /// The account behind each deletion, by version ID. The ID is normally that of the delete marker.
+  /// However, when `mv` deletes the old name, the log gives the ID of the version that was moved,
+  /// which lies directly below the marker in the history.
   private final Map<VersionId, String> deleters = new HashMap<>();
 
   /// The versions that the account wrote after the requested time.
@@ -122,8 +124,9 @@ final class AccountChanges {
 
   /// Reads the audit log, which requires an administrator.
   ///
-  /// @param includeUnselectedNames whether versions have been moved, so that entries about other
-  ///   names are relevant too
+  /// @param includeUnselectedNames whether to also record the authors of versions outside the
+  ///   selection. This is needed if files have been moved, because the log lists each version under
+  ///   the name that it had at the time
   /// @throws MillraceException NO_SUCH_RECORD if the log has no entries for the account since that
   ///   time
   static AccountChanges read(
@@ -135,8 +138,14 @@ final class AccountChanges {
     var changes =
         new AccountChanges(session.files(), selected, user, since, includeUnselectedNames);
     long from = since.minus(CLOCK_MARGIN).toEpochMilli();
+    // Read the entries of all accounts. A limit of 0 selects the default page size.
     var request =
-        Optional.of(new ReadAudit(Optional.empty(), Optional.of(from), Optional.empty(), 0));
+        Optional.of(
+            new ReadAudit(
+                /* user= */ Optional.empty(),
+                Optional.of(from),
+                /* after= */ Optional.empty(),
+                /* limit= */ 0));
     while (request.isPresent()) {
       session.stop().check();
       AuditPage page = session.call(AuditOperations.READ_AUDIT, request.get());
@@ -241,6 +250,7 @@ final class AccountChanges {
 
   /// Whether a sequence of the account's own moves leads from one name to the other.
   private boolean wasMovedByUser(String from, String to) {
+    // Replay the moves oldest first, and collect every name that the file could have reached.
     Set<String> reached = new HashSet<>(Set.of(from));
     for (Move move : movesByUser.reversed()) {
       reached.addAll(
@@ -255,14 +265,14 @@ final class AccountChanges {
   /// Whether other accounts may have changed the file since the requested time, other than by
   /// restoring earlier content.
   boolean othersChanged(List<Listed> history, Past past) {
-    // `old` holds the contents that the file had up to the requested time. A later entry counts if
-    // it has other content, and the log doesn't attribute it to the account. If the file was moved
-    // away, any later entry at its new name that isn't the account's counts too.
+    // The fingerprints of the contents that the file had up to the requested time.
     Set<ContentTag> old =
         history.stream()
             .filter(it -> !it.deleteMarker() && it.storedMillis() <= sinceMillis)
             .map(ContentTag::of)
             .collect(Collectors.toSet());
+    // Look for a later entry that has new content and that the log doesn't attribute to the
+    // account. If the file was moved away, also look for anyone else's changes under its new name.
     return IntStream.range(0, history.size())
             .filter(i ->
                 history.get(i).storedMillis() > sinceMillis
@@ -320,6 +330,7 @@ final class AccountChanges {
   ///
   /// @param history the file's versions and delete markers, newest first
   Undo planUndo(List<Listed> history, Past past) {
+    // The author of each history entry after the requested time, or empty where it is unknown.
     List<Optional<String>> authors = new ArrayList<>();
     while (authors.size() < history.size()
         && history.get(authors.size()).storedMillis() > sinceMillis) {
@@ -342,8 +353,9 @@ final class AccountChanges {
         && destroyedOthersWork(missingVersions, currentAfterUndo.map(Listed::version))) {
       return Undo.refused(destroyedMessage());
     }
-    // A gap directly before an undone entry may have held the version to restore. That is so if the
-    // gap covers the requested time, or is later and may have held another account's version.
+    // The version to restore may have been destroyed, leaving a gap directly before an undone
+    // entry. Refuse if such a gap covers the requested time. Also refuse if the gap is later,
+    // unless the log shows that the missing versions were all the account's own.
     Optional<HistoryGap> gap =
         history.stream()
             .limit(newest)
@@ -364,14 +376,15 @@ final class AccountChanges {
               .map(it -> RestorePlanner.isSameFile(files, selected, current, it))
               .orElse(current.deleteMarker());
       return undone
-          ? new Undo(0, Optional.empty(), Optional.empty())
+          ? new Undo(0, /* obstacle= */ Optional.empty(), /* warning= */ Optional.empty())
           : Undo.refused(
               "%s changed it after %s, so it was not restored: choose a version with 'millrace versions'"
                   .formatted(authors.getFirst().orElse("someone else"), user));
     }
+    // Warn if the undo stops at a change whose author is unknown, as it may be the account's too.
     return new Undo(
         newest,
-        Optional.empty(),
+        /* obstacle= */ Optional.empty(),
         newest < authors.size() && authors.get(newest).isEmpty()
             ? Optional.of(
                 "the audit log doesn't record who created version %s, so that change was not undone"
@@ -391,8 +404,8 @@ final class AccountChanges {
   /// Returns a message, with the reason and the remedy, for each changed file that has no versions
   /// left and so appears in no listing. Call this last.
   ///
-  /// @param withMoves whether to report the account's moves too, because the node couldn't follow
-  ///   them
+  /// @param withMoves whether to report the account's moves too. This is for a server that is too
+  ///   old to say where files were moved
   List<String> problemsOfVanishedFiles(boolean withMoves) {
     List<String> problems = new ArrayList<>();
     destroyed.forEach((key, missingVersions) -> {
@@ -420,8 +433,9 @@ final class AccountChanges {
   /// current. If there is no survivor, a version of any age counts.
   private boolean destroyedOthersWork(
       List<VersionId> missingVersions, Optional<VersionId> survivor) {
-    // The second filter drops the account's own delete markers. `deleters` also lists the versions
-    // that it moved away, but those have content, and are recognised as the sources of copies.
+    // Ignore the account's own versions and its own delete markers. An ID that `deleters`
+    // attributes to the account is one of its markers, unless the ID was also the source of a copy.
+    // In that case it is a real version that the account moved away, so it must not be ignored.
     return missingVersions.stream()
         .filter(id -> !writesByUser.contains(id))
         .filter(id -> !user.equals(deleters.get(id)) || copySources.contains(id))
@@ -437,6 +451,7 @@ final class AccountChanges {
   private Optional<String> author(List<Listed> history, int index) {
     Listed version = history.get(index);
     if (version.deleteMarker()) {
+      // If `mv` added the marker, the log has the ID of the version below it instead.
       return Optional.ofNullable(deleters.get(version.version()))
           .or(() ->
               history.stream()

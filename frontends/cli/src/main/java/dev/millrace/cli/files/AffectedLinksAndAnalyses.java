@@ -54,6 +54,7 @@ final class AffectedLinksAndAnalyses {
     // Cut off the first segment that has a wildcard, and the rest: `a/b*/c` becomes `a/`.
     String path = name.path().replaceFirst("(?s)[^/]*[*?].*", "");
     var scope = new KeyScope(name.bucket(), path);
+    // In a recursive command, `a` may also mean the folder `a/`, unless that key would be too long.
     return recursive && !scope.folder() && path.getBytes(UTF_8).length < Limits.KEY_BYTES
         ? List.of(scope, new KeyScope(name.bucket(), path + "/"))
         : List.of(scope);
@@ -68,6 +69,7 @@ final class AffectedLinksAndAnalyses {
           .filter(link -> !working.contains(link.id()))
           .map(AffectedLinksAndAnalyses::describe)
           .forEach(session::printNotice);
+      // The caller can't see other users' links, and gets only the number of active ones.
       if (earlier.otherLinks() > after.otherLinks()) {
         session.printNotice(
             "%s: other users have created %s to it, which may share whatever is stored there next: ask an administrator to check 'millrace share ls --all'"
@@ -77,13 +79,19 @@ final class AffectedLinksAndAnalyses {
     });
   }
 
-  /// Warns if a move has left version histories under the old name. A single version that the move
-  /// itself deleted isn't worth a warning. Only the first page of each scope is checked.
+  /// Warns if a move has left earlier versions under the old name. In a versioned bucket, the moved
+  /// version itself stays there below a delete marker, and that alone isn't worth a warning. Only
+  /// the first page of each scope is checked.
   private void warnAboutVersionsLeft() {
     for (KeyScope scope : scopes) {
       var request =
           new ListRequest(
-              scope.bucket(), scope.path(), "", true, Optional.empty(), Limits.PAGE_ENTRIES);
+              scope.bucket(),
+              scope.path(),
+              /* delimiter= */ "",
+              /* allVersions= */ true,
+              /* after= */ Optional.empty(),
+              Limits.PAGE_ENTRIES);
       List<Listed> entries = session.files().list(request).entries();
       // Each key's entries are listed newest first. Look for a current delete marker that is
       // followed by at least two more entries for the same key.
@@ -122,9 +130,9 @@ final class AffectedLinksAndAnalyses {
     warnAboutLinks();
     warnAboutVersionsLeft();
     for (KeyScope from : before.keySet()) {
-      // A folder counts as moved if a made-up file inside it would have been selected.
+      // Only keys can be tested against the selection, so test a folder with a made-up file, `x`.
       if (selection.selects(from.path() + (from.folder() ? "x" : ""))) {
-        // A caller may have permissions on the files but not on their folder.
+        // Skip this if the caller has permissions on the files but not on their folder.
         Failures.tolerating(
             ErrorCode.ACCESS_DENIED,
             () ->
@@ -134,7 +142,7 @@ final class AffectedLinksAndAnalyses {
     }
   }
 
-  /// Resumes the links that a deletion in the console has suspended.
+  /// Reactivates the links that were suspended when their files were deleted in the console.
   void resumeLinks() {
     for (KeyScope scope : before.keySet()) {
       long resumed =

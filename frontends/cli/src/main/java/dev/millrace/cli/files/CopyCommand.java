@@ -20,8 +20,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/// Implements `millrace cp` and `millrace mv`. A copy shares the original's stored data instead of
-/// rewriting it.
+/// Implements `millrace cp` and `millrace mv`. A copy normally shares the original's stored data
+/// instead of rewriting it.
+///
+/// This class copies or moves a single object itself, and passes several to [ReferenceCopier].
+/// [WholeMove] handles `mv --whole`, which also moves earlier versions, links and permissions.
 public final class CopyCommand implements Command {
   private final boolean move;
 
@@ -73,18 +76,20 @@ public final class CopyCommand implements Command {
     ObjectName first = sources.getFirst();
     Files files = session.files();
     if (sources.size() == 1) {
+      // `--version` refers to one object, so wildcards in its name aren't expanded.
       SelectedObjects selected =
           hasVersionOption
               ? SelectedObjects.literal(first, options)
-              : SelectedObjects.of(files, first, options, false);
+              : SelectedObjects.of(files, first, options, /* allVersions= */ false);
       if (selected.selection().single()) {
+        // `--include` and `--exclude` are errors for a single object.
         options.refuseFilter();
         copySingle(first, selected, target, arguments.version(), session);
         return;
       }
     }
-    // Check the target bucket first, so that a missing bucket fails once instead of once per
-    // source.
+    // List one entry of the target bucket to check that the bucket exists, so that a missing bucket
+    // fails once instead of once per source.
     var _ = files.list(new ListRequest(target.bucket(), "", "", false, Optional.empty(), 1));
     try (ReferenceCopier copier = new ReferenceCopier(session, move)) {
       session.forEachItem(
@@ -102,6 +107,8 @@ public final class CopyCommand implements Command {
     if (hasVersionOption && (recursive || sources.size() > 1)) {
       throw new UsageException("--version needs a single object: specify one, without --recursive");
     }
+    // Sources such as `a/x` and `b/x` would overwrite each other in the target folder. This can be
+    // checked only for exact names, not for folders or wildcard patterns.
     Set<String> names = new HashSet<>();
     for (ObjectName source : sources) {
       if (source.folder() && !recursive) {
@@ -124,6 +131,7 @@ public final class CopyCommand implements Command {
       ObjectName target,
       Optional<VersionId> version,
       Session session) {
+    // If the target is a folder, the object keeps its name inside it. Otherwise it is the new name.
     ObjectName destination =
         new ObjectName(target.bucket(), selected.selection().at(target.path(), source.path()));
     if (move && destination.equals(source)) {
@@ -135,7 +143,9 @@ public final class CopyCommand implements Command {
     if (move) {
       // Pin the current version, so that the move never removes a newer one.
       ObjectRef pinned = GetCommand.lookUpOrExplain(files, selected, () -> files.stat(ref)).ref();
-      var affected = new AffectedLinksAndAnalyses(session, source, false);
+      // Look up the file's share links and analyses before the move. Afterwards, `movedTo` reports
+      // what was left behind, and records the new name so that the analyses follow the file.
+      var affected = new AffectedLinksAndAnalyses(session, source, /* recursive= */ false);
       created = ReferenceCopier.move(files, pinned, destination.ref(Optional.empty()));
       affected.movedTo(selected.selection(), target);
     } else {

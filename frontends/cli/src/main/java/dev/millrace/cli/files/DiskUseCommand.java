@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
 /// pass over the listing, and keeps only one running total for each level of nesting.
 public final class DiskUseCommand implements Command {
 
-  /// Limits how many files are listed for the total of a whole bucket. Beyond this, the catalog's
-  /// total is used.
+  /// If only a whole bucket's total is needed, the listing stops after this many files, and the
+  /// total that the catalog keeps for the bucket is used instead, provided that it is available.
   private static final int MAX_LISTED_FILES = 1000;
 
   @Override
@@ -64,7 +64,11 @@ public final class DiskUseCommand implements Command {
             ? files.buckets().stream().map(bucket -> new ObjectName(bucket.name(), "")).toList()
             : ObjectName.parseAll(arguments.words());
     SelectionOptions options = new SelectionOptions(Reach.TREE, SelectionOptions.filter(arguments));
-    try (Sums sums = new Sums(session, all || arguments.flag("-s"), arguments.flag("-b"))) {
+    try (Sums sums =
+        new Sums(
+            session,
+            /* totalOnly= */ all || arguments.flag("-s"),
+            /* inBytes= */ arguments.flag("-b"))) {
       session.forEachItem(
           names,
           name ->
@@ -79,6 +83,7 @@ public final class DiskUseCommand implements Command {
     }
     if (!session.json()) {
       mentionUnfinishedUploads(session, names);
+      // The totals are file sizes, so describe how erasure-coded buckets are stored on the disks.
       PolicyArguments.erasureCodedBuckets(session).stream()
           .filter(bucket -> names.stream().anyMatch(name -> name.bucket().equals(bucket.name())))
           .forEach(bucket ->
@@ -112,16 +117,17 @@ public final class DiskUseCommand implements Command {
     boolean any = false;
     for (BucketName bucket : List.of(BucketName.INPUTS, BucketName.PROGRAMS, BucketName.RESULTS)) {
       var name = new ObjectName(bucket, "");
-      SelectedObjects selected = SelectedObjects.of(files, name, options, true);
+      SelectedObjects selected = SelectedObjects.of(files, name, options, /* allVersions= */ true);
       try {
         if (selected.list(files).hasNext()) {
-          sums.add(files, name, selected, false);
+          sums.add(files, name, selected, /* wholeBucket= */ false);
           any = true;
         }
       } catch (MillraceException e) {
         if (e.code() == ErrorCode.TOO_LARGE) {
           session.printNotice(String.valueOf(e.getMessage()));
-        } else if (e.code() != ErrorCode.NO_SUCH_BUCKET) { // Hidden from restricted tokens.
+        } else if (e.code() != ErrorCode.NO_SUCH_BUCKET) {
+          // NO_SUCH_BUCKET is ignored, because these buckets are hidden from restricted tokens.
           throw e;
         }
       }
@@ -143,6 +149,8 @@ public final class DiskUseCommand implements Command {
     }
   }
 
+  /// Computes the totals and prints them, either as lines of text or as one JSON array. With
+  /// `totalOnly`, subfolders get no totals of their own.
   private static final class Sums implements AutoCloseable {
     private final Session session;
     private final boolean totalOnly;
@@ -212,7 +220,9 @@ public final class DiskUseCommand implements Command {
       }
     }
 
-    // Returns the index in `key` at which the subfolders of the requested folder begin.
+    /// Returns the index in `key` at which the subfolders of the requested folder begin. For the
+    /// key `a/b/c`, that is 2 whether the user asked for `a/` (`under()` is true) or for `a`. With
+    /// wildcards, they begin after the last `/` before the first wildcard.
     private static int subfolderStart(KeySelection selection, String key) {
       return selection.wildcards() || selection.under()
           ? key.length() - selection.path(key).length()

@@ -55,6 +55,7 @@ public final class EraseCommand implements Command {
   public void run(Arguments arguments, Session session) {
     KeyScope target = scope(arguments.word(0));
     List<KeyScope> except = arguments.values("--except").stream().map(EraseCommand::scope).toList();
+    // The last group to erase. The groups before it are erased too.
     Group upTo =
         arguments.flag("--all")
             ? Group.POSSIBLE
@@ -73,9 +74,9 @@ public final class EraseCommand implements Command {
                 target,
                 upTo,
                 except,
-                dryRun || needsConfirmation,
-                Optional.empty(),
-                Optional.empty()));
+                /* dryRun= */ dryRun || needsConfirmation,
+                /* storedUntilMillis= */ Optional.empty(),
+                /* ticket= */ Optional.empty()));
     if (needsConfirmation) {
       confirm(session);
       // Pass the dry run's cutoff time, so that files stored at the target since then are kept.
@@ -86,9 +87,9 @@ public final class EraseCommand implements Command {
                   target,
                   upTo,
                   except,
-                  false,
+                  /* dryRun= */ false,
                   Optional.of(erasure.storedUntilMillis()),
-                  Optional.empty()));
+                  /* ticket= */ Optional.empty()));
     }
     if (!dryRun && hasLeftoverOfKind(erasure, "locked")) {
       session.report(
@@ -98,6 +99,7 @@ public final class EraseCommand implements Command {
     }
   }
 
+  /// Parses a file or folder argument. A whole bucket must be written with a trailing `/`.
   private static KeyScope scope(String word) {
     ObjectName name = ObjectName.parse(word);
     if (name.path().isEmpty() && !word.endsWith("/")) {
@@ -137,6 +139,8 @@ public final class EraseCommand implements Command {
     }
   }
 
+  /// Prints what was destroyed, what was kept and why, and what remains because the erasure can't
+  /// remove it. A *live* file is the current version of a file outside the erased name.
   private static void print(Session session, Erasure erasure) {
     ZoneId zone = session.zone();
     section(
@@ -169,6 +173,7 @@ public final class EraseCommand implements Command {
         Printable.count(
             erasure.items().stream().filter(item -> item.kind().equals("version")).count(),
             "version");
+    // An erasure is complete if a final search found nothing related that can still be read.
     session.line(
         Printable.of(
             erasure.dryRun()
@@ -182,14 +187,19 @@ public final class EraseCommand implements Command {
     }
   }
 
+  /// Whether the erasure left data that it couldn't remove, for the reason `kind`: `locked` for
+  /// versions under an object lock, or `backup` for data in backups.
   private static boolean hasLeftoverOfKind(Erasure erasure, String kind) {
     return erasure.remains().stream().anyMatch(leftover -> leftover.kind().equals(kind));
   }
 
+  /// Describes the items of `group` that are kept because that group wasn't requested.
   private static Stream<String> keptItems(Erasure erasure, Group group) {
     return erasure.apart(group).stream().map(EraseCommand::line);
   }
 
+  /// Formats a file version as `BUCKET/KEY@VERSION: reason`, and another item, such as a job, as
+  /// `job ID: reason`.
   private static String line(Item item) {
     return item.version().map(id -> item.name() + "@" + id).orElse(item.kind() + " " + item.name())
         + ": "

@@ -32,8 +32,8 @@ import java.util.Optional;
 
 /// Implements `sync --check`: reads every local file, and fails unless the store has the same
 /// content under the same name. Times, modes and files that exist only in the store don't matter.
-/// The exception is an obsolete SQLite or DuckDB journal in the store, which would roll its
-/// database back after a download.
+/// One kind of store-only file does fail the check: an obsolete SQLite or DuckDB journal, which
+/// would roll its database back after a download.
 final class FolderCheck {
   /// The output of `--json`. The paths are relative to the folder.
   ///
@@ -60,6 +60,7 @@ final class FolderCheck {
   }
 
   void run(LocalTree tree, KeyFilter filter) {
+    // This listing leaves out files whose data the store has lost, so they count as missing.
     StoredListing listing = StoredListing.readable(session.files(), target.bucket(), target.path());
     FolderDiff diff = new FolderDiff(tree, listing, target.path(), filter);
     while (diff.hasNext()) {
@@ -68,6 +69,7 @@ final class FolderCheck {
         case FolderDiff.Step.Skipped(Path path, String why) -> skipped(path, why);
         case FolderDiff.Step.Reserved(Path path, String why) -> skipped(path, why);
         case FolderDiff.Step.Failed failed -> unreadable(failed.error());
+        // A pair is a path that exists locally, in the store, or in both.
         case FolderDiff.Step.Pair pair ->
             pair.local()
                 .ifPresentOrElse(file -> check(pair, file), () -> checkJournal(pair, tree.root()));
@@ -146,8 +148,8 @@ final class FolderCheck {
     }
   }
 
-  /// The MD5 of a stored file's content. The ETag of a job output or multipart upload isn't its
-  /// MD5.
+  /// Downloads a stored file to compute its MD5. This is needed when the ETag doesn't match,
+  /// because the ETag of a job output or multipart upload isn't the MD5 of its content.
   private String downloadedMd5(Listed stored) {
     MessageDigest digest = Digests.forAlgorithm("MD5");
     var sink = new DigestOutputStream(OutputStream.nullOutputStream(), digest);

@@ -89,6 +89,7 @@ final class FolderDiff extends LookaheadIterator<FolderDiff.Step> {
       if (local == null && stored == null) {
         return null;
       }
+      // Return the step, unless it is a pair that the filter excludes.
       Step step = nextStep();
       if (!(step instanceof Step.Pair pair) || filter.accepts(pair.path())) {
         return step;
@@ -96,10 +97,13 @@ final class FolderDiff extends LookaheadIterator<FolderDiff.Step> {
     }
   }
 
+  /// Whether an object is a folder marker. An object whose key is the prefix itself counts as one.
   private boolean marksFolder(Listed listed) {
     return path(listed).isEmpty() || listed.folderMarker();
   }
 
+  /// Passes a subfolder's marker to the callback. It is left out if its path is reserved, excluded
+  /// by the filter, or unusable as a local path (for example, because it contains `..`).
   private void reportFolder(Listed marker) {
     String path = path(marker);
     if (!path.isEmpty()
@@ -150,6 +154,7 @@ final class FolderDiff extends LookaheadIterator<FolderDiff.Step> {
         return new Step.Failed(error);
       }
       case LocalTree.Found.File(String key, LocalFile file) -> {
+        // Negative if the local file comes first, which it also does if no stored object is left.
         int order = listed == null ? -1 : KeyOrder.compare(key, path(listed));
         if (order > 0) {
           return storedOnly(listed);

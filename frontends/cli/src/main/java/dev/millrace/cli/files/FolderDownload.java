@@ -35,6 +35,8 @@ public final class FolderDownload {
   private static final int MAX_LINKS = 100_000;
 
   private final KeyFolder folder;
+
+  /// The deferred symbolic links: each link's local path, and the object that stores its target.
   private final Map<Path, ObjectRef> links = new LinkedHashMap<>();
 
   public FolderDownload(Session session, KeyFolder folder) {
@@ -42,8 +44,9 @@ public final class FolderDownload {
     this.folder = folder;
   }
 
-  /// Downloads all objects of a listing. Keys that can't be file names are reported. A failure of
-  /// the store or a full disk is thrown.
+  /// Downloads all objects of a listing. A failure that concerns only one file, such as a key that
+  /// can't be a file name, is reported and the download continues. Any other failure, such as an
+  /// unavailable store or a full disk, is thrown.
   ///
   /// @param pathForKey returns the path in the folder for a key
   void run(BucketName bucket, Iterator<Listed> listing, UnaryOperator<String> pathForKey) {
@@ -73,6 +76,7 @@ public final class FolderDownload {
         folder.createFolders(relativePath);
         return;
       }
+      // An empty path is the folder itself, so a file can't be written there.
       if (relativePath.isEmpty()) {
         throw new MillraceException(
             ErrorCode.INVALID_KEY,
@@ -88,6 +92,8 @@ public final class FolderDownload {
       links.put(target, ref);
       if (links.size() == MAX_LINKS) {
         makeLinks(report);
+        // The new links could lead out of the folder, so the parent folders of later files must be
+        // checked again.
         folder.forgetCheckedFolders();
       }
     } catch (MillraceException e) {
@@ -101,7 +107,7 @@ public final class FolderDownload {
       session.stop().check();
       try (OpenObject object = session.files().open(ref, ByteRange.whole())) {
         link(object, target);
-        report.read(object.info(), 0, target);
+        report.read(object.info(), /* bytes= */ 0, target);
       } catch (MillraceException e) {
         reportOrThrow(e, report);
       }
@@ -109,8 +115,12 @@ public final class FolderDownload {
     links.clear();
   }
 
-  /// Creates a link from an object that was stored as one.
+  /// Creates a symbolic link from an object that was stored as one. The object's content is the
+  /// path to which the link points.
+  ///
+  /// @param target where to create the link itself
   static void link(OpenObject object, Path target) {
+    // Content that is too long for a link isn't read. `create` then rejects the empty array.
     byte[] linkTarget = new byte[0];
     if (object.part().length() <= SymbolicLink.MAX_BYTES) {
       ByteArrayOutputStream bytes = new ByteArrayOutputStream();
@@ -125,7 +135,7 @@ public final class FolderDownload {
     try (AtomicFile file = AtomicFile.replace(target, attributes);
         OpenObject object = session.files().open(ref, ByteRange.whole())) {
       GetCommand.read(object, new WatchedOutput(target, file, session.stop(), _ -> {}));
-      file.commit(false);
+      file.commit(/* durable= */ false);
       report.read(object.info(), object.info().sizeBytes(), target);
     } catch (MillraceException e) {
       reportOrThrow(e, report);

@@ -53,8 +53,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// For each batch of keys, it asks the node what has happened to them since the requested time
 /// (their `Past`), and [RestorePlanner] decides on the steps. It then executes the steps, or only
-/// prints them in a dry run. A key's *departure* describes a file that was moved away from that key
-/// since then.
+/// prints them in a dry run.
 final class FolderRestore {
   /// The failures that concern one key, after which the others are still restored.
   private static final Set<ErrorCode> PER_KEY_ERRORS =
@@ -72,9 +71,10 @@ final class FolderRestore {
   private final boolean delete;
   private final boolean dryRun;
 
+  /// Collects the counts and warnings for the final summary.
   private final ChangePlan.Builder plan = new ChangePlan.Builder();
 
-  /// The former names of moved files under which the content has already been restored.
+  /// The old names of moved files whose content is already back under that old name.
   private final Set<String> restoredFormerNames = ConcurrentHashMap.newKeySet();
 
   /// Whether the node's release is too old to support `HistoryOperations`.
@@ -83,6 +83,7 @@ final class FolderRestore {
   /// The number of files that had no version at the requested time, and weren't deleted.
   private long keptNewerCount;
 
+  /// The JSON array that receives the results, or null if the output is text.
   private @Nullable JsonOut json;
 
   /// Prepares a restore of the selected objects.
@@ -142,7 +143,9 @@ final class FolderRestore {
   /// possible.
   void undo(String user, Instant at) {
     Set<ObjectKey> moved = movedKeys(at.toEpochMilli());
-    var changes = AccountChanges.read(session, selected, user, at, !moved.isEmpty());
+    var changes =
+        AccountChanges.read(
+            session, selected, user, at, /* includeUnselectedNames= */ !moved.isEmpty());
     restoreAll(
         at.toEpochMilli(),
         moved,
@@ -157,6 +160,7 @@ final class FolderRestore {
   /// time.
   private Set<ObjectKey> movedKeys(long millis) {
     Set<ObjectKey> keys = new LinkedHashSet<>();
+    // Ask first for the keys that files were moved from, and then for those they were moved to.
     for (boolean arrivals : List.of(false, true)) {
       Page.<ObjectKey>stream(
               last -> {
@@ -195,6 +199,8 @@ final class FolderRestore {
   /// Plans and restores every selected key, in two passes. The first handles the keys that files
   /// were moved away from, and the second handles all other keys. This order is needed because a
   /// moved file is removed from its new name only after it has been restored under the old one.
+  ///
+  /// A key's `departure()` is present if a file has been moved away from it since `millis`.
   private void restoreAll(long millis, Set<ObjectKey> moved, Decision decision) {
     try (JsonOut out = session.json() ? JsonOut.array(session.out()) : null) {
       json = out;
@@ -244,7 +250,7 @@ final class FolderRestore {
 
   private List<Listed> history(ObjectKey key) {
     var exactly = KeySelection.literal(key.value(), KeySelection.Reach.OBJECT, KeyFilter.ALL);
-    var versions = new SelectedObjects(selected.bucket(), exactly, true);
+    var versions = new SelectedObjects(selected.bucket(), exactly, /* allVersions= */ true);
     return versions.list(files).stream().takeWhile(it -> it.key().equals(key)).toList();
   }
 
@@ -319,18 +325,20 @@ final class FolderRestore {
     if (dryRun) {
       change.run(); // Run inline, so that the output follows the listing's order.
     } else {
-      parallel.start(0, () -> attempt(key, change));
+      parallel.start(/* sizeBytes= */ 0, () -> attempt(key, change));
     }
   }
 
   private void attempt(ObjectKey key, Runnable change) {
     try {
-      // `forEachItem` reports the usual failures of a single item, and throws all others.
+      // `forEachItem` is used here only for its error handling. It reports the errors that any
+      // command treats as affecting one file, and throws all others.
       session.forEachItem(List.of(change), Runnable::run);
     } catch (MillraceException e) {
       if (!PER_KEY_ERRORS.contains(e.code())) {
         throw e;
       }
+      // An INPUT_CHANGED message already names the file.
       session.report(
           e.code(),
           (e.code() == ErrorCode.INPUT_CHANGED ? "" : Printable.of(name(key)) + ": ")
@@ -342,10 +350,11 @@ final class FolderRestore {
     ObjectRef version = selected.ref(step.version());
     write(
         version,
-        !step.current().deleteMarker(),
+        /* replaces= */ !step.current().deleteMarker(),
         () -> files.restore(version, step.current().version()));
   }
 
+  /// Restores a moved file by copying its version from the new name back to the old one.
   private void copyBack(CopyBack step) {
     ObjectRef source = step.version();
     write(

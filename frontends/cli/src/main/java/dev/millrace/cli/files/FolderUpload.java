@@ -26,10 +26,12 @@ final class FolderUpload {
   /// Options for storing a folder.
   ///
   /// @param filter selects files by their paths in the folder
-  /// @param byTime whether a file with equal size and time counts as equal, without a digest
+  /// @param byTime whether a file with the same size and modification time as the stored one counts
+  ///   as unchanged, without being hashed
   /// @param dryRun whether to show only what would be done
   record Settings(KeyFilter filter, boolean byTime, boolean dryRun) {
-    static final Settings PUT = new Settings(KeyFilter.ALL, false, false);
+    static final Settings PUT =
+        new Settings(KeyFilter.ALL, /* byTime= */ false, /* dryRun= */ false);
   }
 
   private final Session session;
@@ -47,7 +49,7 @@ final class FolderUpload {
   /// Stores all files of `tree` under `prefix`. Files that can't be stored are reported. A failure
   /// of the store itself is thrown.
   ///
-  /// @return whether there was anything to store
+  /// @return whether the folder had any selected file, even an unchanged or unreadable one
   boolean run(LocalTree tree, BucketName bucket, String prefix) {
     return run(tree, bucket, prefix, _ -> {});
   }
@@ -62,6 +64,9 @@ final class FolderUpload {
             prefix,
             settings.filter());
     try (Parallel parallel = new Parallel(session.stop())) {
+      // A `Pair` is a path that exists locally, in the bucket, or both. The other steps are local
+      // entries that can't be uploaded: `Skipped` has no bytes to store, `Reserved` is one of
+      // Millrace's own data folders, and `Failed` couldn't be read.
       while (diff.hasNext()) {
         switch (diff.next()) {
           case FolderDiff.Step.Skipped skipped ->
@@ -97,6 +102,7 @@ final class FolderUpload {
             cause.code(), PathNames.shown(file.path()) + ": " + cause.getMessage()));
   }
 
+  /// Validates the key for a file. If it is invalid, reports the failure and returns empty.
   private Optional<ObjectKey> key(LocalFile file, String key) {
     try {
       return Optional.of(new ObjectKey(key));
@@ -106,6 +112,9 @@ final class FolderUpload {
     }
   }
 
+  /// Stores one file, unless it is unchanged or this is a dry run, and reports the outcome.
+  ///
+  /// @param stored the current version at `key`, if there is a readable one
   private void transfer(LocalFile file, BucketName bucket, ObjectKey key, Optional<Listed> stored) {
     Optional<Listed> storedWithSameBytes =
         stored.filter(listed ->
@@ -120,13 +129,15 @@ final class FolderUpload {
     }
   }
 
-  /// Whether a stored file has the time and mode of a local one.
+  /// Whether a stored file's attributes (`stored.file()`), such as its modification time and mode,
+  /// match those of a local file.
   static boolean hasAttributes(Listed stored, LocalFile file) {
     return attributes(file, stored).equals(stored.file());
   }
 
-  /// Returns the local file's attributes, completed with those that must not count as a difference:
-  /// the stored file's sparse flag, and whatever Windows can't record.
+  /// Returns the local file's attributes, for comparing with or replacing the stored ones. The
+  /// sparse flag, and anything that Windows can't record, are copied from the stored file, so that
+  /// they never count as a difference.
   private static FileAttributes attributes(LocalFile file, Listed stored) {
     return file.attributesComparableTo(stored.file()).withSparse(stored.file().sparse());
   }

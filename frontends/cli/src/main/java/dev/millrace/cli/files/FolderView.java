@@ -19,8 +19,9 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// Presents selected objects as `ls` shows them: the objects, plus one entry for each subfolder
-/// that isn't expanded. Not thread-safe.
+/// Iterates over the entries that a non-recursive `ls` shows for a name that the user typed: the
+/// objects that the name selects, and one entry for each subfolder in place of its contents. An
+/// `Item` for a subfolder has an empty `listed()`. Not thread-safe.
 final class FolderView extends LookaheadIterator<Item> {
   private final KeySelection selection;
   private final boolean allVersions;
@@ -28,6 +29,7 @@ final class FolderView extends LookaheadIterator<Item> {
   /// The listings that remain to be read, one after another.
   private final Deque<Iterator<Item>> parts;
 
+  /// The last subfolder seen, used to skip repeats.
   private String lastFolderName = "";
 
   private FolderView(SelectedObjects selected, List<Iterator<Item>> parts) {
@@ -43,7 +45,7 @@ final class FolderView extends LookaheadIterator<Item> {
   /// - A folder, such as `a/`, or a whole bucket. One level of it is listed.
   /// - A plain name, such as `a`. It may be both an object and a folder, so both are listed.
   ///
-  /// @param selected a selection with [Reach#TREE]
+  /// @param selected a selection with [Reach#TREE], in which `a` also selects everything under `a/`
   /// @param delimiter the text that ends a folder name
   static FolderView of(Files files, SelectedObjects selected, String delimiter) {
     KeySelection selection = selected.selection();
@@ -58,10 +60,12 @@ final class FolderView extends LookaheadIterator<Item> {
                   ? listOneLevel(files, selected, selection.prefix(), delimiter)
                   : items(selected.list(files), selection::shown)));
     }
+    // `under()` means that the name is empty or ends with `/`.
     if (selection.under()) {
       return new FolderView(
           selected, List.of(listOneLevel(files, selected, selection.name(), delimiter)));
     }
+    // A plain name: first the object with exactly that name, and then the folder's contents.
     SelectedObjects object =
         new SelectedObjects(
             selected.bucket(),
@@ -83,12 +87,14 @@ final class FolderView extends LookaheadIterator<Item> {
             prefix,
             delimiter,
             selected.allVersions(),
-            Optional.empty(),
+            /* after= */ Optional.empty(),
             Limits.PAGE_ENTRIES));
   }
 
-  /// Converts listed objects to items. A key that `displayName` maps to a different name becomes a
-  /// folder.
+  /// Converts the objects of a recursive listing to items.
+  ///
+  /// @param displayName maps a key either to itself, or to the enclosing subfolder that is shown in
+  ///   its place, such as `a/b/` for `a/b/c.txt`. In that case the item is the subfolder
   static Iterator<Item> items(Iterator<Listed> listing, UnaryOperator<String> displayName) {
     return new Iterator<>() {
       @Override
@@ -132,9 +138,9 @@ final class FolderView extends LookaheadIterator<Item> {
     return null;
   }
 
-  /// Whether the key is the marker object (an empty object whose key ends with `/`) of the listed
-  /// folder itself, which is hidden. A listing of versions includes it, because its versions can be
-  /// destroyed.
+  /// Whether to hide a folder marker (an empty object whose key ends with `/`) because it stands
+  /// for the listed folder itself. A listing of all versions never hides it, because the user may
+  /// want to destroy the marker's versions.
   private boolean isOwnMarker(String key) {
     return !allVersions && (key.equals(selection.name()) || key.equals(selection.name() + "/"));
   }

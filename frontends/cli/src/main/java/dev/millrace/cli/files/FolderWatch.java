@@ -46,18 +46,20 @@ import java.util.stream.Stream;
 /// `-wal` file.
 ///
 /// Each [#step] scans the folder ([WatchedFiles]), verifies recent uploads, uploads ordinary files
-/// ([WatchUploads]), deletes obsolete journals ([MissingFiles]), and only then uploads markers.
-/// Because markers go last, an automation rule can treat a stored marker as proof of a complete
-/// run. The [UploadHistory] remembers what was stored across restarts.
+/// ([WatchUploads]), deletes the stored copies of vanished journals ([MissingFiles]), and only then
+/// uploads markers. Because markers go last, an automation rule can treat a stored marker as proof
+/// of a complete run. The [UploadHistory] remembers what was stored across restarts.
 ///
-/// If files disappear in a way that may be an accident, as when a drive is disconnected, they are
-/// *held*: their stored copies are not deleted until someone confirms it.
+/// With `--delete`, a file that disappears locally is also deleted from the store. If that may be
+/// an accident, as when a drive is disconnected, the file is *held*: its stored copy is not deleted
+/// until someone confirms it.
 final class FolderWatch {
   private static final Duration MAX_SCAN_PAUSE = Duration.ofSeconds(5);
   private static final Duration MAX_OUTAGE_PAUSE = Duration.ofSeconds(30);
   private static final Duration STOP_CHECK_INTERVAL = Duration.ofMillis(250);
 
-  /// A large folder is scanned less often, so that scans take at most a tenth of the time.
+  /// The pause after a scan is at least this many times the scan's duration, so that scanning a
+  /// large folder takes at most a tenth of the time.
   private static final int PAUSE_PER_SCAN_TIME = 9;
 
   /// The maximum number of files that one step uploads. Further files wait for the next scan.
@@ -69,6 +71,7 @@ final class FolderWatch {
 
   /// The options of `sync --watch`.
   ///
+  /// @param delete whether to delete the stored copies of files that have disappeared locally
   /// @param settle how long a file must stay unchanged before it is uploaded
   record Options(
       Path source,
@@ -83,7 +86,8 @@ final class FolderWatch {
   ///
   /// @param markers matches additional names of marker files, or is [KeyFilter#ALL] if there are
   ///   none
-  /// @param maxDelete how many files may be deleted at once without confirmation
+  /// @param maxDelete how many files may be deleted at once without confirmation, or empty for the
+  ///   default
   record Safeguards(KeyFilter markers, Optional<Integer> maxDelete) {
     static final Safeguards DEFAULT = new Safeguards(KeyFilter.ALL, Optional.empty());
   }
@@ -115,7 +119,9 @@ final class FolderWatch {
   /// The skipped entries that have been mentioned. They need no attention, so they aren't problems.
   private final LruMap<Path, String> skipped = new LruMap<>(MAX_BATCH_FILES);
 
+  /// The pause after a failed step (an *outage*). It grows with each consecutive failure.
   private Duration outagePause = Duration.ZERO;
+
   private Duration scanTime = Duration.ZERO;
   private OptionalLong firstScanNanos = OptionalLong.empty();
 
@@ -219,6 +225,7 @@ final class FolderWatch {
       }
       outagePause = Duration.ZERO;
     } catch (MillraceException e) {
+      // Retry, unless the user has stopped the command or its standard output has failed.
       session.stop().check();
       if (session.out().failure().isPresent()) {
         throw e;
@@ -279,7 +286,8 @@ final class FolderWatch {
     }
     long end = clock.nanoTime();
     scan.gone.addAll(files.endScan(end));
-    // The limit keeps one scan that hung, or spanned a suspend, from causing a very long pause.
+    // `step` derives the next pause from `scanTime`. Cap it, so that a scan that hung or spanned a
+    // system suspend doesn't cause a very long pause.
     scanTime = Collections.min(List.of(Duration.ofNanos(end - start), MAX_OUTAGE_PAUSE));
     // Suspect a disconnected drive if the folder is empty, or if the first scan after a start finds
     // none of the files that were uploaded earlier.
@@ -321,6 +329,7 @@ final class FolderWatch {
           scan.toVerify.add(found);
         }
       }
+      // A marker for this file's folder is about to be uploaded, so the limits don't apply.
       case VERIFY_NOW -> scan.toVerify.add(found);
     }
   }
@@ -340,8 +349,9 @@ final class FolderWatch {
   /// change a file without changing any of its times. A file that can't be read is left to the
   /// upload, which reports the problem.
   ///
-  /// If the file still matches its upload, it needs one check fewer. Otherwise it is *distrusted*:
-  /// it counts as changed, although its times are the same.
+  /// The upload history records how many more times each file must be checked. If the file still
+  /// matches its upload, that number goes down by one. Otherwise the file is *distrusted*: it
+  /// counts as changed, although its times are the same.
   private void verify(LocalTree.Found.File found) {
     Optional<UploadHistory.Entry> historyEntry = history.get(found.key());
     try {
@@ -370,6 +380,7 @@ final class FolderWatch {
     if (!ordinary.isEmpty()) {
       upload(uploads -> uploads.uploadInParallel(ordinary));
     }
+    // *Leftovers* are journals and temporary files that are gone locally, but are still stored.
     List<String> obsolete = missingFiles.obsoleteLeftovers(scan.empty, clock.nanoTime());
     if (!obsolete.isEmpty()) {
       withStore(
@@ -443,7 +454,11 @@ final class FolderWatch {
 
   private LocalTree tree() {
     return new LocalTree(
-        options.source(), session.home(), options.links(), options.upload().filter(), "");
+        options.source(),
+        session.home(),
+        options.links(),
+        options.upload().filter(),
+        /* filterPrefix= */ "");
   }
 
   private void skip(Path path, String why) {

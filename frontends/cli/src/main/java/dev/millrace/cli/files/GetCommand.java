@@ -41,7 +41,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 
-/// Downloads an object to standard output or a file, or everything under a prefix to a folder.
+/// The `millrace get` command. It downloads one object (stored file) to standard output or to a
+/// file, or several objects to a folder. [GetLink] handles the URL of a share link.
 public final class GetCommand implements Command {
   private static final String STANDARD_OUTPUT = "-";
 
@@ -58,8 +59,8 @@ public final class GetCommand implements Command {
         .flag("Report on standard error which nodes served the data", "--stats")
         .words(
             "BUCKET/KEY…",
-            1,
-            Syntax.ANY,
+            /* fewest= */ 1,
+            /* most= */ Syntax.ANY,
             "The files to download. A bucket name, or a name that ends with /, selects everything in it. Quote names that contain the wildcards * or ?. To download several files, specify a folder with -o. You can also give the URL of a share link, which doesn't require an account")
         .example("millrace get lab/nci -o nci")
         .example("millrace get lab/2026/ -o results")
@@ -86,10 +87,11 @@ public final class GetCommand implements Command {
     ByteRange range = arguments.value("--range").map(Ranges::parse).orElse(ByteRange.whole());
     SelectionOptions options = SelectionOptions.of(arguments);
     Files files = session.files();
+    // A version belongs to one object, so with `--version`, `*` and `?` aren't wildcards.
     SelectedObjects selected =
         version.isPresent()
             ? SelectedObjects.literal(name, options)
-            : SelectedObjects.of(files, name, options, false);
+            : SelectedObjects.of(files, name, options, /* allVersions= */ false);
     if (selected.selection().single()) {
       options.refuseFilter();
       ObjectRef ref = name.ref(version);
@@ -141,7 +143,8 @@ public final class GetCommand implements Command {
     try {
       return lookup.get();
     } catch (MillraceException e) {
-      // For a deleted object, the message says that it was deleted.
+      // Replace the error only if a folder has this name. Otherwise keep the original, which
+      // already says so if the object was deleted.
       throw e.code() == ErrorCode.NO_SUCH_KEY && selected.asFolder().list(files).hasNext()
           ? selected.emptySelectionError(files)
           : e;
@@ -158,6 +161,7 @@ public final class GetCommand implements Command {
       if (session.json()) {
         throw new UsageException("with --json the object can't go to standard output: add -o FILE");
       }
+      // Without `-o`, refuse to write binary data to a terminal. An explicit `-o -` allows it.
       OutputStream out = output.isEmpty() ? session.outForText(selected.toString()) : session.out();
       toStandardOutput(object, out, session);
       return;
@@ -177,7 +181,7 @@ public final class GetCommand implements Command {
 
   /// Writes an object to standard output.
   static void toStandardOutput(OpenObject object, OutputStream out, Session session) {
-    try (Progress progress = session.progress("get", false)) {
+    try (Progress progress = session.progress("get", /* forceShow= */ false)) {
       long total = object.part().length();
       read(
           object,
@@ -188,6 +192,8 @@ public final class GetCommand implements Command {
 
   private static void toFile(OpenObject object, boolean isWholeFile, Path target, Session session) {
     long total = object.part().length();
+    // An object that was uploaded from a symbolic link becomes a link again. The guard refuses a
+    // target inside Millrace's own data directories.
     if (isWholeFile && object.info().file().link() && replaceable(target)) {
       DataFolderGuard.requireParentOutside(target);
       FolderDownload.link(object, target);
@@ -197,13 +203,13 @@ public final class GetCommand implements Command {
     // A partial download doesn't get the file's attributes.
     FileAttributes attributes = isWholeFile ? object.info().file() : FileAttributes.NONE;
     try (AtomicFile file = AtomicFile.create(target, attributes);
-        Progress progress = session.progress("get", false)) {
+        Progress progress = session.progress("get", /* forceShow= */ false)) {
       read(
           object,
           new WatchedOutput(
               target, file, session.stop(), bytes -> progress.update(bytes, total, "")));
       session.stop().check();
-      file.commit(true);
+      file.commit(/* durable= */ true);
     }
     reportJson(object.info(), total, target, session);
   }
@@ -253,7 +259,8 @@ public final class GetCommand implements Command {
       session.forEachItem(
           names,
           name -> {
-            SelectedObjects selected = SelectedObjects.of(files, name, options, false);
+            SelectedObjects selected =
+                SelectedObjects.of(files, name, options, /* allVersions= */ false);
             if (!selected.selection().single()) {
               // Wait for the running downloads. This source may write into a subfolder of an
               // earlier source, and collisions are detected only with files that already exist.
@@ -264,6 +271,8 @@ public final class GetCommand implements Command {
               Listed listed = listing.next();
               String relativePath = selected.selection().path(listed.key().value());
               String source = new ObjectName(selected.bucket(), listed.key().value()).toString();
+              // Two objects must not be written to the same local path. A folder marker (an object
+              // that only stands for a folder) may, because the two folders simply merge.
               String other = sourceByLocalPath.putIfAbsent(relativePath, source);
               if (other == null || listed.folderMarker()) {
                 download.start(selected.bucket(), listed, relativePath, parallel, report);
@@ -278,6 +287,7 @@ public final class GetCommand implements Command {
           },
           report::failed);
       parallel.finish();
+      // Symbolic links are deferred until all files have been written.
       download.makeLinks(report);
       report.summarise();
     }
@@ -318,6 +328,7 @@ public final class GetCommand implements Command {
       }
       return;
     }
+    // The output is the folder's new name. Unlike `path`, `below` leaves out its old name.
     new FolderDownload(session, new KeyFolder(target))
         .run(selected.bucket(), listing, selection::below);
   }

@@ -74,8 +74,8 @@ final class GetLink {
             "--fingerprint");
   }
 
-  /// Returns whether the arguments contain a URL, and rejects the options that don't apply in that
-  /// case.
+  /// Returns whether the arguments contain a URL. Either way, it rejects the options that work only
+  /// in the other case.
   boolean hasUrl() {
     boolean link =
         arguments.words().stream()
@@ -110,14 +110,16 @@ final class GetLink {
             url.group(1),
             path(Objects.requireNonNullElse(url.group(2), "")),
             password)) {
-      LinkPlan plan = link.plan(0);
+      LinkPlan plan = link.plan(/* from= */ 0);
+      // Without `-o`, a terminal gets only text (`outForText`). With `-o -`, the user has
+      // explicitly asked for standard output, so binary data is allowed.
       RemoteLink.Sources sources =
           output.isPresent()
               ? toFile(link, plan, output.get())
               : copy(
                   link,
                   plan,
-                  0,
+                  /* from= */ 0,
                   "standard output",
                   arguments.value("-o").isEmpty()
                       ? session.outForText(plan.name())
@@ -128,7 +130,8 @@ final class GetLink {
     }
   }
 
-  /// Returns the decoded `path` parameter of a URL's query.
+  /// Returns the decoded `path` parameter of a URL's query, which selects something inside a shared
+  /// folder.
   private static Optional<String> path(String query) {
     try {
       return Stream.of(query.split("&", -1))
@@ -173,10 +176,13 @@ final class GetLink {
     return CertificateTrust.of(server, Optional.of(seen.fingerprint()));
   }
 
+  /// Downloads to a file, and returns how many bytes came from which nodes.
+  ///
+  /// @param typed the value of `-o`. If it is a folder, the file is saved there under its own name
   private RemoteLink.Sources toFile(RemoteLink link, LinkPlan plan, String typed) {
     Path outputPath = session.outputPath(typed);
     if (SpecialFiles.isStandardOutput(outputPath)) {
-      return copy(link, plan, 0, "standard output", session.out());
+      return copy(link, plan, /* from= */ 0, "standard output", session.out());
     }
     boolean folder =
         session.terminal().paths().endsWithSeparator(typed) || Files.isDirectory(outputPath);
@@ -192,8 +198,8 @@ final class GetLink {
         || (Files.exists(target, LinkOption.NOFOLLOW_LINKS)
             && !SpecialFiles.isFile(target, LinkOption.NOFOLLOW_LINKS))) {
       try (AtomicFile file = AtomicFile.create(target)) {
-        sources = copy(link, plan, 0, PathNames.shown(target), file.stream());
-        file.commit(true);
+        sources = copy(link, plan, /* from= */ 0, PathNames.shown(target), file.stream());
+        file.commit(/* durable= */ true);
       }
     } else {
       sources = resume(link, plan, target);
@@ -206,6 +212,8 @@ final class GetLink {
     return sources;
   }
 
+  /// Downloads a file, continuing after the bytes that an interrupted download has kept. That needs
+  /// a new plan, because a plan lists the chunks from a given position on.
   private RemoteLink.Sources resume(RemoteLink link, LinkPlan plan, Path target) {
     try (ResumableFile file = ResumableFile.open(target, plan.etag(), plan.sizeBytes())) {
       long from = file.keptBytes();
@@ -224,10 +232,13 @@ final class GetLink {
     }
   }
 
+  /// Downloads to `out`, starting at the byte `from`, and shows the progress.
+  ///
+  /// @param name the name of `out`, for error messages
   private RemoteLink.Sources copy(
       RemoteLink link, LinkPlan plan, long from, String name, OutputStream out) {
     long total = plan.folder() ? -1 : plan.sizeBytes();
-    try (Progress progress = session.progress("get", false)) {
+    try (Progress progress = session.progress("get", /* forceShow= */ false)) {
       WatchedOutput sink =
           new WatchedOutput(
               name, out, session.stop(), bytes -> progress.update(from + bytes, total, ""));
@@ -249,6 +260,8 @@ final class GetLink {
                     + node.brief()
                     + (plan.cachedBytes().containsKey(node) ? ", which caches parts" : "")));
     session.printNotice(ByteUnits.format(sources.gatewayBytes()) + " through the gateway");
+    // `requests` is how often the file was downloaded recently. It is shown only for a plan that
+    // reads from the storage nodes.
     if (!plan.chunks().isEmpty()) {
       session.printNotice("earlier requests: " + plan.requests());
     }

@@ -33,16 +33,23 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /// Decides what happens to the stored copies of files that have disappeared from a folder that
-/// `sync --watch` uploads. Not thread-safe.
+/// `sync --watch` (the *watcher*) uploads. Not thread-safe.
 ///
 /// The stored copy of a database journal (such as SQLite's `-wal` file) or of a temporary file is
-/// deleted once the program that wrote it has finished. Other files are deleted only with
-/// `--delete`. A disappearance that may be an accident is *held*: nothing is deleted, and it is
-/// reported until the files return or someone confirms it. The held paths are listed in a file next
-/// to the [UploadHistory], and [#confirm] renames that file, so it approves exactly those paths.
+/// deleted once the program that wrote it has finished. Other stored copies are deleted only with
+/// `--delete`.
+///
+/// If a file may have disappeared by accident, for example because its drive was disconnected, it
+/// is *held*. Its stored copy is kept, and the watcher warns about it until the file returns or the
+/// user runs `sync --confirm-missing`.
+///
+/// That command runs in another process, so the two communicate through a file. The watcher lists
+/// the held paths in `…-missing.txt`, next to its record of uploaded files, the [UploadHistory].
+/// [#confirm] renames the list to `…-confirmed.txt`, and the watcher then treats exactly the listed
+/// paths as confirmed.
 final class MissingFiles {
-  /// By default, deleting more files than this at once needs confirmation. The default limit is
-  /// lower if fewer files remain in the folder.
+  /// Deleting more files than this at once needs confirmation, unless the user has set another
+  /// limit. If fewer than this many files remain in the folder, their number is the limit instead.
   private static final int DEFAULT_MAX_DELETE = 20;
 
   private static final long CLEANUP_RETRY_NANOS = Duration.ofMinutes(5).toNanos();
@@ -74,7 +81,10 @@ final class MissingFiles {
   /// database will make it obsolete.
   private final Set<String> leftovers = new TreeSet<>();
 
+  /// The error message for each leftover whose stored copy couldn't be deleted, by path.
   private final Map<String, String> cleanupFailures = new HashMap<>();
+
+  /// The time at which those deletions may be tried again.
   private long cleanupRetryNanos;
 
   /// Whether `held` must be saved to its file again.
@@ -92,6 +102,7 @@ final class MissingFiles {
     this.heldFile = heldFile(historyFile);
     this.confirmedFile = confirmedFile(historyFile);
     held.addAll(readPaths(heldFile));
+    // The paths in a confirmation that hasn't been processed yet stay held until `update` runs.
     held.addAll(readPaths(confirmedFile));
   }
 
@@ -138,9 +149,9 @@ final class MissingFiles {
   }
 
   /// Holds all known files until they are seen again, so that none is deleted. This is for a folder
-  /// that is missing or empty, perhaps because its drive is disconnected. Without the hold, an
-  /// instrument could write one new file to the bare mount point, and all the stored files would
-  /// then be deleted as missing.
+  /// that is missing or empty, perhaps because its drive is disconnected. Without the hold, a
+  /// program could write one new file to the empty mount point. The folder would then look usable
+  /// again, and all the stored files would be deleted as missing.
   void holdAll() {
     heldChanged |= held.addAll(expectedFiles());
   }
@@ -155,15 +166,17 @@ final class MissingFiles {
   /// - A journal always becomes a leftover, even if it is also held.
   /// - Any other file is marked as gone in the history.
   ///
-  /// @param gone the files that have been missing for as long as a file must stay unchanged before
-  ///   it is uploaded
+  /// @param gone the files that have been missing long enough to count as gone. The delay is the
+  ///   same as the time for which a file must stay unchanged before it is uploaded
   void update(Collection<String> gone) {
+    // Forget the files that have returned, and the leftovers that are no longer in the history.
     heldChanged |= held.removeIf(files::isPresent);
     confirmed.removeIf(files::isPresent);
     leftovers.removeIf(path -> files.contains(path) || history.get(path).isEmpty());
     cleanupFailures.keySet().retainAll(leftovers);
     deletionPending |= !gone.isEmpty();
     Drives drives = new Drives();
+    // The folders from which a file other than a temporary file has disappeared.
     Set<String> clearedFolders =
         gone.stream()
             .filter(path -> !SpecialFileNames.isTemporary(path))
@@ -195,6 +208,7 @@ final class MissingFiles {
     }
   }
 
+  /// Releases the held paths that the user has confirmed, and deletes the confirmation file.
   private void acceptConfirmation(Drives drives) {
     for (String path : readPaths(confirmedFile)) {
       if (held.remove(path)) {
@@ -218,8 +232,8 @@ final class MissingFiles {
         .get(path)
         .ifPresent(entry -> {
           if (entry.stage() == Stage.SENDING) {
-            history.remove(
-                path); // It may never have been stored, so it must be uploaded if it returns.
+            // The upload may not have succeeded, so the file must be uploaded again if it returns.
+            history.remove(path);
           } else {
             history.put(path, entry.with(Stage.GONE, entry.remainingChecks()));
           }
@@ -242,14 +256,19 @@ final class MissingFiles {
 
   /// Returns the *leftovers* (journals and temporary files that have disappeared locally) whose
   /// stored copies should be deleted now.
+  ///
+  /// @param folderEmpty whether the whole watched folder is empty. If so, a leftover isn't assumed
+  ///   to have been removed by its program
   List<String> obsoleteLeftovers(boolean folderEmpty, long nowNanos) {
     List<String> obsolete = new ArrayList<>();
     for (String path : List.copyOf(leftovers)) {
-      // Wait until a journal's database is uploaded, and until a failed cleanup may be retried.
+      // Skip a journal whose database still has to be uploaded. Also skip a leftover whose cleanup
+      // has failed, until it is time to retry.
       if (SpecialFileNames.databaseOf(path).filter(files::isWaiting).isPresent()
           || (cleanupFailures.containsKey(path) && nowNanos - cleanupRetryNanos < 0)) {
         continue;
       }
+      // A leftover whose cleanup has failed was already found obsolete, and needs no new check.
       if (cleanupFailures.containsKey(path) || (!folderEmpty && wasRemovedByItsProgram(path))) {
         obsolete.add(path);
       } else if (SpecialFileNames.databaseOf(path).isEmpty()) {
@@ -274,9 +293,9 @@ final class MissingFiles {
       // For a temporary file that isn't a journal, it is enough that its folder still exists.
       return journalEntry.isPresent() && Files.isDirectory(local(SpecialFileNames.folder(path)));
     }
-    // The database must still exist, without a conflict, and its uploaded version must be at least
-    // as new as the journal. Its age doesn't matter if the journal holds no data: it is empty, or
-    // is SQLite's shared-memory index.
+    // The database must still exist locally, and must not conflict with its stored copy. Its
+    // uploaded version must also be at least as new as the journal, unless the journal holds no
+    // data. That is true of an empty journal, and of SQLite's shared-memory index (`-shm`).
     boolean holdsNoData = journalEntry.get().sizeBytes() == 0 || path.endsWith("-shm");
     return database
             .filter(name -> files.isPresent(name) && !files.isInConflict(name))
@@ -287,19 +306,23 @@ final class MissingFiles {
         && !isOnMissingDrive(path, new Drives());
   }
 
-  /// Deletes the stored copies of [#obsoleteLeftovers] files, unless someone else has replaced
-  /// them.
+  /// Deletes the stored copies of the files that [#obsoleteLeftovers] returned. A stored copy that
+  /// someone else has replaced is kept. If a deletion fails with a user error, such as a missing
+  /// permission, the failure is recorded in `cleanupFailures` and retried later.
   void cleanUp(List<String> obsolete, Session session, TransferReport report, long nowNanos) {
     ObjectName target = options.target();
     for (String path : obsolete) {
       String key = target.path() + path;
       try {
+        // Look up the stored file by listing its key as a prefix, and delete it only if it is still
+        // the version that this watcher uploaded.
         session.files().list(ListRequest.all(target.bucket(), key).limitedTo(1)).entries().stream()
             .filter(listed -> listed.key().value().equals(key))
             .filter(listed ->
                 history.get(path).filter(entry -> entry.matchesUpload(listed)).isPresent())
-            .forEach(
-                listed -> new Sync(session, options.upload(), true).remove(target, listed, report));
+            .forEach(listed ->
+                new Sync(session, options.upload(), /* delete= */ true)
+                    .remove(target, listed, report));
         history.remove(path);
         heldChanged |= held.remove(path);
         leftovers.remove(path);
@@ -344,7 +367,7 @@ final class MissingFiles {
   /// `--delete`: deletes the stored files that don't exist locally, or holds them.
   void delete(LocalTree tree, Session session, TransferReport report) {
     ObjectName target = options.target();
-    Sync sync = new Sync(session, options.upload(), true);
+    Sync sync = new Sync(session, options.upload(), /* delete= */ true);
     // Divide the stored files into those that also exist locally (`present`), and those that don't
     // (`storedOnly`). Then narrow the latter down to the ones that may be deleted.
     List<Content> present = new ArrayList<>();
@@ -354,29 +377,38 @@ final class MissingFiles {
         target,
         listed -> present.add(new Content(listed)),
         listed -> storedOnly.put(listed.key().value().substring(target.path().length()), listed));
+    // A path needs no hold if the file has returned or has no stored copy.
     heldChanged |= held.retainAll(storedOnly.keySet());
+    // Spare the files that went missing too recently to count as gone, and those that are held.
     storedOnly.keySet().removeIf(path -> files.contains(path) || held.contains(path));
     holdSuspicious(storedOnly, present);
     storedOnly.keySet().removeAll(held);
     // Update the history first, so that a file that returns later is uploaded again even if the
-    // watcher is killed right now. A journal is remembered until it is really deleted, because the
-    // marker file that signals a complete run has to wait for that.
+    // watcher is killed right now. Leftovers stay in the history until their stored copies are
+    // deleted. That is because a *marker file*, whose upload signals that a folder is complete,
+    // must not be uploaded while an obsolete journal is still stored.
     storedOnly.keySet().stream().filter(path -> !leftovers.contains(path)).forEach(history::remove);
     var _ = history.save();
     try (Parallel parallel = new Parallel(session.stop())) {
       storedOnly
           .values()
-          .forEach(listed -> parallel.start(0, () -> sync.remove(target, listed, report)));
+          .forEach(listed ->
+              parallel.start(/* sizeBytes= */ 0, () -> sync.remove(target, listed, report)));
       parallel.finish();
     }
     storedOnly.keySet().forEach(history::remove);
+    // The confirmations are used up, except for files that were spared as too recently missing.
     confirmed.removeIf(path -> !files.contains(path));
     deletionPending = false;
   }
 
-  /// Holds the missing files whose drive is disconnected. It also holds all other missing files if
-  /// there are too many of them, or if no file remains. A file whose content still exists under
-  /// another name was only renamed, so it isn't held or counted toward that limit.
+  /// Holds the missing files whose drive is disconnected. The other missing files count as
+  /// *losses*, unless their content still exists under another name, which means that they were
+  /// only renamed. All losses are held if there are too many of them, or if no file remains. A file
+  /// that the user has confirmed is never held here.
+  ///
+  /// @param storedOnly the stored files that are missing locally, by path
+  /// @param present the contents of the stored files that still exist locally
   private void holdSuspicious(Map<String, Listed> storedOnly, List<Content> present) {
     Drives drives = new Drives();
     Set<Content> stillPresentContents = new HashSet<>(present);

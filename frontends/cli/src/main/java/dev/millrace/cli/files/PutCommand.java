@@ -20,7 +20,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Stores files, folders and standard input.
+/// `millrace put` uploads local files, folders or standard input. A source that can't be read is
+/// reported, and the others are still uploaded.
 public final class PutCommand implements Command {
   private static final String STANDARD_INPUT = "-";
 
@@ -72,7 +73,10 @@ public final class PutCommand implements Command {
 
   /// One invocation of `put`.
   ///
+  /// @param links how to treat symbolic links
   /// @param filter the `--include` and `--exclude` patterns
+  /// @param requireFull whether an upload fails unless all of the copies that the bucket requires
+  ///   can be written now
   private record Put(
       Session session,
       ObjectName target,
@@ -90,6 +94,7 @@ public final class PutCommand implements Command {
       if (sources.isEmpty() && !found.isEmpty()) {
         report.failed(nothingMatchesError("the specified files"));
       }
+      // Fail before uploading anything if two sources would be stored under the same key.
       PutSource.checkDistinct(sources, target, this::tree);
       for (PutSource source : sources) {
         session.stop().check();
@@ -116,6 +121,8 @@ public final class PutCommand implements Command {
           what + ": nothing matches --include and --exclude: correct the patterns");
     }
 
+    /// Returns the files in a source folder. The filter sees their paths with `filterPrefix()` in
+    /// front, which is the folder's name unless only the folder's contents are uploaded.
     private LocalTree tree(PutSource folder) {
       return new LocalTree(
           folder.path(), session.home(), links, filter, filtered() ? folder.filterPrefix() : "");
@@ -131,7 +138,13 @@ public final class PutCommand implements Command {
       List<PutSource> found = new ArrayList<>();
       for (String source : typed) {
         if (source.equals(STANDARD_INPUT)) {
-          found.add(new PutSource(source, Path.of(source), false, false, target.path()));
+          found.add(
+              new PutSource(
+                  source,
+                  Path.of(source),
+                  /* folder= */ false,
+                  /* contentsOnly= */ false,
+                  /* key= */ target.path()));
           continue;
         }
         try {
@@ -152,7 +165,7 @@ public final class PutCommand implements Command {
                     session.terminal().in(),
                     target.bucket(),
                     new ObjectKey(source.key()),
-                    bytes -> report.showProgress(bytes, -1)));
+                    bytes -> report.showProgress(bytes, /* totalBytes= */ -1)));
         return;
       }
       Runnable transfer;
@@ -167,6 +180,8 @@ public final class PutCommand implements Command {
     }
 
     /// Does the local part of storing a source, and returns the action that contacts the store.
+    /// They are separate because a local failure skips only this source, whereas an exception from
+    /// the store ends the command.
     private Runnable prepare(PutSource source) {
       if (source.folder()) {
         LocalTree tree = tree(source);
@@ -189,6 +204,7 @@ public final class PutCommand implements Command {
     }
 
     private void send(LocalFile file, ObjectKey key) {
+      // For the progress display, -1 means that the size isn't known in advance.
       long total = file.expectedBytes().orElse(-1L);
       switch (uploads()
           .uploadFile(file, target.bucket(), key, bytes -> report.showProgress(bytes, total))) {

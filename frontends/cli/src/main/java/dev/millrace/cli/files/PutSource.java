@@ -21,24 +21,28 @@ import org.jspecify.annotations.Nullable;
 
 /// A local file or folder that `put` uploads, and the key or prefix that it goes to.
 ///
-/// @param typed as written on the command line
+/// @param typed the source as it was written on the command line
 /// @param folder whether it is a folder
 /// @param contentsOnly whether only the contents of the folder are stored, without the name of the
 ///   folder
 /// @param key the key of a file, or the common prefix of the keys of a folder's files
 record PutSource(String typed, Path path, boolean folder, boolean contentsOnly, String key) {
-  /// Reads a source from the command line.
+  /// Interprets a source from the command line, and works out where it is stored. As with rsync, a
+  /// trailing slash selects only a folder's contents. For example, the local file `a/x` is stored
+  /// as `lab/a/x` by `put a lab/`, and as `lab/x` by `put a/ lab/`. A target without a trailing
+  /// slash replaces the source's name: `put a lab/b` stores it as `lab/b/x`.
   ///
-  /// @throws MillraceException INVALID_KEY when its name is needed and can't be a part of a key;
-  ///   INVALID_ARGUMENT for a folder that belongs to a home or disk of Millrace
+  /// @throws MillraceException INVALID_KEY if the key needs the source's name, and that name isn't
+  ///   valid in a key; INVALID_ARGUMENT for a folder inside Millrace's own data directories
   static PutSource of(String typed, Path path, ObjectName target, SymlinkMode links) {
     if (!LinkOptions.isFolder(path, links)) {
+      // A path such as `/dev/stdin` or `/dev/fd/63` has no useful name to store the file under.
       if (target.folder() && SpecialFiles.isDescriptor(path)) {
         throw new UsageException(
             "'" + typed + "' has no name: specify a full key, such as " + target + "NAME");
       }
       String key = target.folder() ? target.path() + PathNames.lastName(path) : target.path();
-      return new PutSource(typed, path, false, false, key);
+      return new PutSource(typed, path, /* folder= */ false, /* contentsOnly= */ false, key);
     }
     DataFolderGuard.requireOutside(path);
     boolean contentsOnly =
@@ -56,11 +60,12 @@ record PutSource(String typed, Path path, boolean folder, boolean contentsOnly, 
     } else {
       prefix = target.path() + PathNames.lastName(path.toAbsolutePath().normalize()) + "/";
     }
-    return new PutSource(typed, path, true, contentsOnly, prefix);
+    return new PutSource(typed, path, /* folder= */ true, contentsOnly, prefix);
   }
 
-  /// Returns the prefix of the paths that filters are matched against. As in the store, paths start
-  /// with the source's name, unless only its contents are uploaded.
+  /// Returns the prefix to put before a file's path within this folder when matching it against
+  /// filters. For example, filters see the file `a/x` as `a/x` for the source `a`, but as `x` for
+  /// the source `a/`.
   ///
   /// @throws MillraceException INVALID_KEY if the source's name can't be part of a key
   String filterPrefix() {
@@ -69,14 +74,14 @@ record PutSource(String typed, Path path, boolean folder, boolean contentsOnly, 
 
   /// Whether a filter selects the file. For a folder this is true, and its files are checked later.
   ///
-  /// @throws MillraceException INVALID_KEY when its name can't be a part of a key
+  /// @throws MillraceException INVALID_KEY if the source's name can't be part of a key
   boolean passesFilter(KeyFilter filter) {
     return folder || filter.accepts(PathNames.lastName(path.toAbsolutePath().normalize()));
   }
 
-  /// Rejects two sources that would store a file under the same key. Usually the sources' names
-  /// decide this. The files in folders are compared only if there are several sources and one of
-  /// them is uploaded without its own name, as in `put a/ b/ lab/`.
+  /// Rejects two sources that would store a file under the same key. Usually it is enough to
+  /// compare the sources' own names. But if only a folder's contents are uploaded, as in `put a/ b/
+  /// lab/`, they can collide with any other source, so all files are compared.
   ///
   /// @param trees returns the files in a folder
   static void checkDistinct(
@@ -132,11 +137,17 @@ record PutSource(String typed, Path path, boolean folder, boolean contentsOnly, 
             .formatted(one, other, name));
   }
 
-  /// The keys of one source, in order.
+  /// A cursor over the keys of one source, in sorted order.
   private static final class Keys {
     private final PutSource source;
+
+    /// The folder's files, or null if the source is a single file.
     private final @Nullable LocalTree tree;
+
+    /// For a single file, whether its only key has been returned.
     private boolean begun;
+
+    // The current key, and the local path of its file for error messages.
     private String key;
     private String path;
 

@@ -35,6 +35,9 @@ final class ReferenceCopier implements AutoCloseable {
   private final boolean move;
   private final Progress progress;
   private final @Nullable JsonOut json;
+
+  /// The destinations written so far, which reveal when two sources map to the same key. They are
+  /// tracked only if the command has several sources.
   private final Set<ObjectRef> usedTargets = new HashSet<>();
 
   @GuardedBy("this")
@@ -48,7 +51,7 @@ final class ReferenceCopier implements AutoCloseable {
     this.session = session;
     this.files = session.files();
     this.move = move;
-    this.progress = session.progress(move ? "mv" : "cp", false);
+    this.progress = session.progress(move ? "mv" : "cp", /* forceShow= */ false);
     this.json = session.json() ? JsonOut.array(session.out()) : null;
   }
 
@@ -58,10 +61,12 @@ final class ReferenceCopier implements AutoCloseable {
   /// @param hasOtherSources whether other sources are being copied to the same target
   void copyAll(
       ObjectName source, SelectionOptions options, ObjectName target, boolean hasOtherSources) {
-    SelectedObjects selected = SelectedObjects.of(files, source, options, false);
+    SelectedObjects selected = SelectedObjects.of(files, source, options, /* allVersions= */ false);
     KeySelection selection = selected.selection();
     requireDistinctTarget(source, selection, target);
     Iterator<Listed> listing = selected.listOrFail(files);
+    // Before a move, find the share links and the analyses of recordings that refer to the source
+    // files. Afterwards, `movedTo` warns about the links, and makes the analyses follow the files.
     Optional<AffectedLinksAndAnalyses> affected =
         move
             ? Optional.of(new AffectedLinksAndAnalyses(session, source, options.recursive()))
@@ -72,7 +77,8 @@ final class ReferenceCopier implements AutoCloseable {
         // The key that this object gets in the target bucket.
         String key = selection.at(target.path(), listed.key().value());
         if (key.isEmpty() && listed.folderMarker()) {
-          // The folder becomes the top of a bucket, which needs no marker.
+          // This is the source folder's marker, the empty object that represents the folder. The
+          // folder's contents go to the top of a bucket, which needs no marker, so it isn't copied.
           if (move) {
             var _ = files.delete(source.bucket(), listed.key());
           }
@@ -92,7 +98,7 @@ final class ReferenceCopier implements AutoCloseable {
                 selected.ref(listed) + ": another source was stored as " + destination,
                 "copy it to another place");
           }
-          parallel.start(0, () -> copyOne(selected.ref(listed), destination));
+          parallel.start(/* sizeBytes= */ 0, () -> copyOne(selected.ref(listed), destination));
         } catch (MillraceException e) {
           reportOrThrow(e);
         }
@@ -157,6 +163,8 @@ final class ReferenceCopier implements AutoCloseable {
     }
   }
 
+  /// Reports a failure that concerns only one object, so that the command continues with the
+  /// others. Any other failure is thrown.
   private void reportOrThrow(MillraceException failure) {
     switch (failure.code()) {
       case NO_SUCH_KEY, NO_SUCH_VERSION, INVALID_KEY, INVALID_ARGUMENT, INPUT_CHANGED ->
@@ -169,7 +177,8 @@ final class ReferenceCopier implements AutoCloseable {
     count++;
     bytes += version.sizeBytes();
     session.warnIfUnderReplicated(version);
-    progress.update(bytes, -1, Printable.count(count, "object"));
+    // -1 means that the total size is unknown.
+    progress.update(bytes, /* totalBytes= */ -1, Printable.count(count, "object"));
     if (json != null) {
       json.element(JsonViews.version(version));
     }

@@ -25,7 +25,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/// Deletes objects according to their bucket's versioning setting, or permanently deletes versions.
+/// The `rm` command. To *delete* an object follows its bucket's versioning setting: with
+/// versioning, it adds a delete marker, and the object can be restored. To *destroy* a version
+/// removes it permanently.
 public final class RemoveCommand implements Command {
   @Override
   public void define(Syntax syntax) {
@@ -40,8 +42,8 @@ public final class RemoveCommand implements Command {
         .value("VERSION", "Permanently delete this version", "--version")
         .words(
             "BUCKET/KEY…",
-            1,
-            Syntax.ANY,
+            /* fewest= */ 1,
+            /* most= */ Syntax.ANY,
             "The files to delete. Quote names that contain the wildcards * or ?")
         .example("millrace rm lab/nci")
         .example("millrace rm --recursive lab/2026/")
@@ -72,18 +74,21 @@ public final class RemoveCommand implements Command {
     try (RemoveReport report =
         new RemoveReport(
             session,
-            oldVersionsOnly || versions || version.isPresent(),
+            /* destroysVersions= */ oldVersionsOnly || versions || version.isPresent(),
             arguments.flag("--dry-run"))) {
       Removals removals = new Removals(session, options, versions, report);
       session.forEachItem(
           ObjectName.parseAll(arguments.words()),
           name -> {
+            // Find the share links to these files first, to warn about them after the removal.
             var affected = new AffectedLinksAndAnalyses(session, name, options.recursive());
             if (version.isPresent()) {
               removals.destroy(name.ref(version));
             } else if (oldVersionsOnly) {
               new OldVersions(
-                      session, SelectedObjects.of(removals.files(), name, options, true), report)
+                      session,
+                      SelectedObjects.of(removals.files(), name, options, /* allVersions= */ true),
+                      report)
                   .destroy();
             } else {
               removals.remove(name);
@@ -94,6 +99,9 @@ public final class RemoveCommand implements Command {
     }
   }
 
+  /// Carries out the removals of one command.
+  ///
+  /// @param versions whether `--versions` was given, so that every selected version is destroyed
   private record Removals(
       Session session, SelectionOptions options, boolean versions, RemoveReport report) {
     private Files files() {
@@ -143,7 +151,7 @@ public final class RemoveCommand implements Command {
           if (report.dryRun()) {
             report.reportDryRun(listed.in(name.bucket())); // Keeps the listing's order.
           } else {
-            parallel.start(0, () -> removeListed(name, listed));
+            parallel.start(/* sizeBytes= */ 0, () -> removeListed(name, listed));
           }
         }
         parallel.finish();
@@ -155,10 +163,11 @@ public final class RemoveCommand implements Command {
 
     /// Records the deletion, so that the console knows which files to bring back when the folder is
     /// restored.
+    ///
+    /// @param period spans the times of the delete markers that were just created
     private void recordFolderDeletion(ObjectName name, TrashOperations.Period period) {
-      // `period` spans the times of the delete markers just created. The last scope is the name
-      // taken as a folder, or the folder in which its wildcards begin.
-      KeyScope folder = AffectedLinksAndAnalyses.scopes(name, true).getLast();
+      // Find the folder that the name refers to: `a/b/` for `a/b`, and `a/` for `a/b*`.
+      KeyScope folder = AffectedLinksAndAnalyses.scopes(name, /* recursive= */ true).getLast();
       try {
         var _ =
             session.call(
@@ -181,6 +190,7 @@ public final class RemoveCommand implements Command {
 
     private void delete(ObjectRef ref) {
       if (report.dryRun()) {
+        // A name that the user typed has no version yet. Look it up, which fails if it is missing.
         report.reportDryRun(ref.version().isPresent() ? ref : files().stat(ref).ref());
       } else {
         report.removed(files().delete(ref.bucket(), ref.key()));
@@ -189,6 +199,7 @@ public final class RemoveCommand implements Command {
 
     void destroy(ObjectRef ref) {
       if (report.dryRun()) {
+        // With `--versions`, `ref` comes from a listing. With `--version`, check that it exists.
         report.reportDryRun(versions ? ref : files().stat(ref).ref());
       } else {
         files().destroy(ref);

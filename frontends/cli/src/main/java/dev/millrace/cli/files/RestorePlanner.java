@@ -23,19 +23,22 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /// Decides what `millrace restore` does with each key, without changing anything. See
-/// `docs/design/files.md`.
+/// `docs/design/files.md`. The command returns files to their state at an earlier moment, the
+/// *restore time*.
 ///
-/// Each method gets the key's *history*: its versions and delete markers, newest first. The history
-/// is empty if they have been moved to another name. A `Past` describes what has happened to the
-/// key since the restore time:
+/// Each method gets the key's *history*, whose *entries* are its versions and delete markers,
+/// newest first. The history is empty if they have been moved to another name. A `Past` describes
+/// what has happened to the key since the restore time:
 ///
 /// - The *former names* of versions that were moved to this key.
 /// - The *departure* of a file that was moved away from this key. `existed()` says whether the key
 ///   had a file at the restore time, and `restored()` whether it has that content again.
-/// - The *gaps*, which are periods whose versions have been permanently deleted.
+/// - The *gaps*, which are periods whose versions have been permanently deleted. Each is stored
+///   under the id of the entry that follows it.
 ///
-/// The last argument of a `Message` step says whether the message is an error.
+/// A `Message` step prints a message, which is an error if its argument `fails` is true.
 ///
+/// @param selected the files that the user asked to restore
 /// @param suspended whether the bucket's versioning is suspended
 /// @param delete whether to remove files that didn't exist at the restore time
 /// @param isBack tests whether a moved file has been restored under the given former name
@@ -77,11 +80,13 @@ record RestorePlanner(
     }
     List<Listed> olderThanRestoreTime =
         history.stream().filter(it -> it.createdMillis() <= millis).toList();
+    // The entry that was current under this name at the restore time. Entries that were moved here
+    // later don't count.
     Optional<Listed> versionUnderThisName =
         olderThanRestoreTime.stream().filter(it -> formerName(past, it).isEmpty()).findFirst();
-    // Look for a gap that covers the restore time, among the entries that are newer than the one
-    // just found. If the key had a file of its own, ignore the gaps of entries that were moved here
-    // from other names.
+    // If a gap covers the restore time, the version of that time was destroyed (case 2). Check the
+    // gap before each entry that is newer than `versionUnderThisName`. If that is a file rather
+    // than a delete marker, skip the moved-in entries, whose gaps concern a different file.
     Optional<HistoryGap> gap =
         history.stream()
             .takeWhile(it -> !versionUnderThisName.equals(Optional.of(it)))
@@ -107,10 +112,13 @@ record RestorePlanner(
   /// moved. For example, `a.txt` was renamed to `b.txt` after the restore time, and this key is
   /// `b.txt`.
   ///
-  /// `b.txt` normally gets the content that `a.txt` had at the restore time. It is removed only if
-  /// `a.txt` has been restored, and only if `delete` is set or the moved file had been deleted
-  /// anyway. If the moved file was deleted and another file has taken its place, that other file
-  /// isn't overwritten.
+  /// - If `a.txt` has been restored, and either `delete` is set or the moved file has since been
+  ///   deleted, `b.txt` is treated as a file that didn't exist at the restore time.
+  /// - Otherwise, if the moved file was deleted and another file has taken the name `b.txt`, that
+  ///   other file is left alone.
+  /// - Otherwise, `b.txt` gets the content that `a.txt` had at the restore time.
+  ///
+  /// If `a.txt` hasn't been restored, a message tells the user where the file used to be.
   ///
   /// @param version the moved file's version at the restore time
   private List<RestoreStep> planForMovedInFile(List<Listed> history, Listed version, Past past) {
@@ -129,11 +137,12 @@ record RestorePlanner(
               version.key(),
               "the file was at %s at that time, and was not moved back: restore a folder that contains both locations"
                   .formatted(from),
-              delete || superseded));
+              /* fails= */ delete || superseded));
     }
     return steps;
   }
 
+  /// Plans to copy back a file that was moved away from `key`, unless `key` has that content again.
   private List<RestoreStep> copyBack(ObjectKey key, List<Listed> history, Departure departure) {
     if (departure.restored()) {
       return List.of();
@@ -148,8 +157,11 @@ record RestorePlanner(
     return unlessDestructive(
         key,
         history,
-        Optional.empty(),
-        new CopyBack(version.get(), key, !history.isEmpty() && !history.getFirst().deleteMarker()));
+        /* wanted= */ Optional.empty(),
+        new CopyBack(
+            version.get(),
+            key,
+            /* replaces= */ !history.isEmpty() && !history.getFirst().deleteMarker()));
   }
 
   /// Plans how to undo one account's changes to a key (`--by`).
@@ -157,13 +169,13 @@ record RestorePlanner(
   /// If the account moved a file to or from this key, the key is restored to its state at the
   /// restore time. That fails if other accounts have changed the file or the key too. If the
   /// account made no such move, the key returns to the entry before the account's newest changes.
-  /// `Undo.newest` is the number of history entries to undo.
   List<RestoreStep> undo(ObjectKey key, List<Listed> history, Past past, AccountChanges changes) {
     changes.markVisited(key);
     if (changes.wasMovedByUser(key, past)) {
       List<RestoreStep> steps = planRestoreAt(key, history, past, changes.sinceMillis());
-      // Even with no steps to take, the other accounts' changes must be checked if a file reached
-      // this key after the restore time and has been moved away again.
+      // Having no steps normally means that there is nothing to undo. The exception is a file that
+      // arrived at this key after the restore time and was moved away again (a departure whose
+      // `existed()` is false). Other accounts' changes to that file must still be checked.
       boolean nothingToDo =
           steps.isEmpty() && past.departure().map(Departure::existed).orElse(true);
       return !nothingToDo && changes.othersChanged(history, past)
@@ -199,14 +211,17 @@ record RestorePlanner(
       return steps;
     }
     AccountChanges.Undo undo = changes.planUndo(history, past);
-    undo.warning().ifPresent(why -> steps.add(new Message(key, why, false)));
+    undo.warning().ifPresent(why -> steps.add(new Message(key, why, /* fails= */ false)));
     undo.obstacle().ifPresent(why -> steps.addAll(fail(key, why)));
+    // `newest()` is the number of entries to undo. The entry after them is the one to return to.
     if (undo.newest() > 0) {
       Optional<Listed> wanted = history.stream().skip(undo.newest()).findFirst();
       if (wanted.isEmpty() && !delete && !history.getFirst().deleteMarker()) {
         steps.add(
             new Message(
-                key, "it has no version from before " + changes.user() + " changed it", false));
+                key,
+                "it has no version from before " + changes.user() + " changed it",
+                /* fails= */ false));
       }
       steps.addAll(
           wanted.filter(it -> !it.deleteMarker() && files.isLost(selected.ref(it))).isPresent()
@@ -233,7 +248,9 @@ record RestorePlanner(
     if (wanted.isPresent()) {
       return unlessDestructive(key, history, wanted, new Restore(wanted.get(), current));
     }
-    // The key should have no file. Keep the current one if it may be the only copy of older data.
+    // The key should have no file, but the current one is kept if it may be the only copy of older
+    // data. That is so if it was renamed here and its original is gone (`renamedFrom`), or if it
+    // was stored before Millrace began to record gaps (`UNRECORDED`).
     if (past.renamedFrom().isPresent()) {
       return fail(
           key,
@@ -250,9 +267,9 @@ record RestorePlanner(
   }
 
   /// Returns the step, or a failure if the step could destroy data. While versioning is suspended,
-  /// a new version permanently replaces the one with the id `null`, and a listing doesn't show
-  /// which version that is. The step is then allowed only if the key has no version other than the
-  /// wanted one.
+  /// a write permanently replaces the version that S3 calls the `null` version, and a listing
+  /// doesn't show which one that is. The step is then allowed only if the key has no version other
+  /// than the wanted one.
   private List<RestoreStep> unlessDestructive(
       ObjectKey key, List<Listed> history, Optional<Listed> wanted, RestoreStep step) {
     return suspended
@@ -277,7 +294,7 @@ record RestorePlanner(
   }
 
   private static List<RestoreStep> fail(ObjectKey key, String why) {
-    return List.of(new Message(key, why, true));
+    return List.of(new Message(key, why, /* fails= */ true));
   }
 
   /// Whether the current version's data is lost while the wanted version is still readable, so that
@@ -288,8 +305,9 @@ record RestorePlanner(
         && files.lost(List.of(now, selected.ref(wanted))).equals(List.of(now));
   }
 
-  /// Whether restoring a version would change nothing. Listings don't include metadata, so it is
-  /// fetched when the two versions have the same bytes.
+  /// Whether restoring `wanted` would change nothing, because `current` has the same bytes, file
+  /// attributes (`file()`), metadata and headers. Listings lack the last two, so they are fetched,
+  /// but only if the rest is equal.
   static boolean isSameFile(Files files, SelectedObjects selected, Listed current, Listed wanted) {
     Function<Listed, List<?>> description =
         version -> {

@@ -76,7 +76,8 @@ final class Sync {
     try (TransferReport report =
         TransferReport.ofSync(session, TransferReport.Direction.UPLOAD, settings.dryRun())) {
       var _ =
-          new FolderUpload(session, new Uploads(session, false), report, settings)
+          new FolderUpload(
+                  session, new Uploads(session, /* requireAllCopies= */ false), report, settings)
               .run(
                   first,
                   target.bucket(),
@@ -91,12 +92,13 @@ final class Sync {
               target,
               _ -> {},
               extra -> {
+                // Remove a stored file that has no local one, unless its drive is merely missing.
                 String path = extra.key().value().substring(target.path().length());
                 Optional<String> drive =
                     drives.missingDrive(PathNames.parse(source, SpecialFileNames.folder(path)));
                 drive.ifPresent(missingDrives::add);
                 if (drive.isEmpty() || allowMissingDrive) {
-                  parallel.start(0, () -> remove(target, extra, report));
+                  parallel.start(/* sizeBytes= */ 0, () -> remove(target, extra, report));
                 }
               });
           parallel.finish();
@@ -105,6 +107,7 @@ final class Sync {
       report.summarise();
     } finally {
       if (!settings.dryRun()) {
+        // Save the drives that were seen, and forget the missing ones if deleting was allowed.
         drives.save(allowMissingDrive ? missingDrives : Set.of());
       }
     }
@@ -142,9 +145,9 @@ final class Sync {
   /// `matched`. An object that has none is passed to `extra`, which means that `--delete` should
   /// remove it.
   ///
-  /// An object goes to neither callback, and a notice is printed, if the missing local file doesn't
-  /// show that it was deleted. That applies if the local entry was skipped, or if the object
-  /// couldn't be created locally, such as a symbolic link on Windows.
+  /// A missing local file doesn't always mean that the user deleted it. The local entry may have
+  /// been skipped, or the object may be impossible to create locally, like a symbolic link on
+  /// Windows. Such an object goes to neither callback, and a notice is printed.
   void compareStored(
       LocalTree tree, ObjectName target, Consumer<Listed> matched, Consumer<Listed> extra) {
     var names = new LocalNames(tree.root());
@@ -162,6 +165,8 @@ final class Sync {
     while (sides.hasNext()) {
       session.stop().check();
       switch (sides.next()) {
+        // Remember skipped entries, so that their stored objects are kept. An empty folder is also
+        // reported as skipped, but its stored files really are gone locally.
         case FolderDiff.Step.Skipped(Path path, String why) -> {
           if (!why.equals(LocalTree.EMPTY_FOLDER)) {
             skipped.add(path);
@@ -259,6 +264,7 @@ final class Sync {
         }
       }
       parallel.finish();
+      // Symbolic links are deferred until the files have been downloaded.
       download.makeLinks(report);
       if (delete && namesMayBeRewritten && report.failures() == 0) {
         reportRewrittenNames(source, target, report);
@@ -300,9 +306,9 @@ final class Sync {
         });
   }
 
-  /// Whether a download must wait for the `--delete` pass, because a local folder has the file's
-  /// path or one of its parent paths isn't a folder. This is always false without `--delete`, and
-  /// in a dry run.
+  /// Whether a download must wait for the `--delete` pass, because something local is in its way.
+  /// For `a/b`, that is either a folder `a/b`, or a file or link `a`. This is always false without
+  /// `--delete`, in a dry run, and for a path that isn't valid locally.
   private boolean isBlocked(FolderDiff.Step.Pair pair, Path target) {
     if (!delete
         || settings.dryRun()
@@ -324,6 +330,7 @@ final class Sync {
     return true;
   }
 
+  /// Runs the downloads that were postponed until after the `--delete` pass.
   private void download(
       List<FolderDiff.Step.Pair> pairs, ObjectName source, Path target, TransferReport report) {
     if (pairs.isEmpty()) {
@@ -345,8 +352,8 @@ final class Sync {
         || (!Files.isSymbolicLink(parent) && hasNoLinkAbove(parent, root));
   }
 
-  /// Removes a folder tree that contains only folders. A tree that contains an excluded file is
-  /// kept.
+  /// Removes a folder tree that contains only folders. A tree that still has a file is kept. That
+  /// happens if the user's filter excluded the file from the sync.
   private static void removeEmptyFolders(Path folder) {
     if (!Files.isDirectory(folder, LinkOption.NOFOLLOW_LINKS)) {
       return;
@@ -391,7 +398,8 @@ final class Sync {
       return;
     }
     LocalFile local = pair.local().get();
-    // The content is compared first. That may have to read the whole local file.
+    // Compare the content first, which may read the whole local file. If only the attributes
+    // differ, they are updated without a download.
     boolean same = LocalFileComparison.sameBytes(local, stored, settings.byTime(), session.stop());
     if (same && LocalFileComparison.sameAttributes(local, stored)) {
       report.unchanged();
@@ -459,7 +467,7 @@ final class Sync {
   }
 
   private LocalTree tree(Path folder, SymlinkMode links) {
-    return new LocalTree(folder, session.home(), links, settings.filter(), "");
+    return new LocalTree(folder, session.home(), links, settings.filter(), /* filterPrefix= */ "");
   }
 
   private FolderDiff diff(LocalTree tree, ObjectName stored) {

@@ -20,7 +20,9 @@ import java.util.Optional;
 /// Makes a folder in the store equal to a local folder, or the other way round. It copies what is
 /// missing or different, and removes something only with --delete.
 public final class SyncCommand implements Command {
+  /// The *settle* time is how long a watched file must stay unchanged before it is uploaded.
   private static final Duration DEFAULT_SETTLE = Duration.ofSeconds(10);
+
   private static final Duration MIN_SETTLE = Duration.ofSeconds(1);
   private static final Duration MAX_SETTLE = Duration.ofDays(7);
 
@@ -63,8 +65,8 @@ public final class SyncCommand implements Command {
     SelectionOptions.defineFilter(syntax)
         .words(
             "SOURCE TARGET",
-            2,
-            2,
+            /* fewest= */ 2,
+            /* most= */ 2,
             "A local folder and BUCKET[/FOLDER], in either order. The contents of SOURCE are copied into TARGET. Prefix the bucket with mr:// to avoid ambiguity")
         .example("millrace sync data mr://lab/data")
         .example("millrace sync --delete --exclude '*.tmp' data mr://lab/data")
@@ -80,7 +82,7 @@ public final class SyncCommand implements Command {
     FolderUpload.Settings settings =
         new FolderUpload.Settings(
             SelectionOptions.filter(arguments),
-            !arguments.flag("--checksum"),
+            /* byTime= */ !arguments.flag("--checksum"),
             arguments.flag("--dry-run"));
     boolean delete = arguments.flag("--delete");
     boolean watch = arguments.flag("--watch");
@@ -112,7 +114,7 @@ public final class SyncCommand implements Command {
                 safeguards(arguments));
         WatchReporter.run(new FolderWatch(session, options, Clock.system()), arguments, session);
       } else if (arguments.flag("--check")) {
-        new Sync(session, settings, false).check(local, links, stored);
+        new Sync(session, settings, /* delete= */ false).check(local, links, stored);
       } else {
         new Sync(session, settings, delete)
             .upload(local, links, stored, arguments.flag("--allow-missing-drive"));
@@ -132,6 +134,8 @@ public final class SyncCommand implements Command {
     }
   }
 
+  /// Rejects options that need another option, or that exclude each other. In each message, `%s`
+  /// stands for the offending option.
   private static void refuseConflicts(Arguments arguments) {
     if (!arguments.flag("--watch")) {
       arguments.rejectIfPresent(
@@ -171,7 +175,7 @@ public final class SyncCommand implements Command {
     if (maxDelete.orElse(0) < 0) {
       throw new UsageException("--max-delete is negative: use 0 to confirm every deletion");
     }
-    return new FolderWatch.Safeguards(KeyFilter.of(markers, List.of()), maxDelete);
+    return new FolderWatch.Safeguards(KeyFilter.of(markers, /* exclude= */ List.of()), maxDelete);
   }
 
   private static Duration settleTime(Arguments arguments) {
@@ -182,8 +186,8 @@ public final class SyncCommand implements Command {
     return settle;
   }
 
-  /// Whether the sync is an upload. The local side is the one without `mr://`, or else the one that
-  /// exists on this machine.
+  /// Whether the sync is an upload. If one argument starts with `mr://`, that one is in the store.
+  /// If neither does, the sync is an upload if the source exists on this machine.
   private static boolean isUpload(String source, String target, Session session) {
     boolean sourceStored = source.startsWith(ObjectName.SCHEME);
     boolean targetStored = target.startsWith(ObjectName.SCHEME);

@@ -21,6 +21,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Reports what `put`, `get` or `sync` does with each file, and the totals at the end. Thread-safe.
+///
+/// Text output normally shows only a progress bar, failures and the totals. A dry run also prints a
+/// line for each planned change. JSON output describes the individual files, and has no totals. A
+/// file's *time or mode* is its modification time or its Unix permissions.
 public final class TransferReport implements AutoCloseable {
   /// The direction of a transfer, with the verbs that the report uses for it.
   enum Direction {
@@ -42,6 +46,7 @@ public final class TransferReport implements AutoCloseable {
   private final boolean asJson;
 
   /// Whether each change is printed at once on a line of its own, instead of totals at the end.
+  /// This is for a `sync` that keeps watching a folder.
   private final boolean live;
 
   private final Progress progress;
@@ -78,33 +83,43 @@ public final class TransferReport implements AutoCloseable {
     this.session = session;
     this.direction = direction;
     this.dryRun = dryRun;
-    this.progress = session.progress(command, false);
+    this.progress = session.progress(command, /* forceShow= */ false);
     this.asJson = asJson;
     this.live = live;
     this.json = asJson && !live ? JsonOut.array(session.out()) : null;
   }
 
   static TransferReport ofPut(Session session) {
-    return new TransferReport(session, "put", Direction.UPLOAD, false, session.json(), false);
+    return new TransferReport(
+        session, "put", Direction.UPLOAD, /* dryRun= */ false, session.json(), /* live= */ false);
   }
 
   static TransferReport ofGet(Session session) {
-    return new TransferReport(session, "get", Direction.DOWNLOAD, false, session.json(), false);
+    return new TransferReport(
+        session, "get", Direction.DOWNLOAD, /* dryRun= */ false, session.json(), /* live= */ false);
   }
 
   /// @param dryRun whether the command only shows what it would do
   static TransferReport ofSync(Session session, Direction direction, boolean dryRun) {
-    return new TransferReport(session, "sync", direction, dryRun, session.json(), false);
+    return new TransferReport(
+        session, "sync", direction, dryRun, session.json(), /* live= */ false);
   }
 
   static TransferReport ofWatch(Session session) {
-    return new TransferReport(session, "sync", Direction.UPLOAD, false, session.json(), true);
+    return new TransferReport(
+        session, "sync", Direction.UPLOAD, /* dryRun= */ false, session.json(), /* live= */ true);
   }
 
   /// Creates a report that prints only failures, for a command that uses standard output for
   /// something else.
   public static TransferReport ofFailures(Session session) {
-    return new TransferReport(session, "get", Direction.DOWNLOAD, false, false, false);
+    return new TransferReport(
+        session,
+        "get",
+        Direction.DOWNLOAD,
+        /* dryRun= */ false,
+        /* asJson= */ false,
+        /* live= */ false);
   }
 
   /// Shows the progress of a single large file.
@@ -117,9 +132,10 @@ public final class TransferReport implements AutoCloseable {
     newVersion("stored", source, version);
   }
 
+  /// Records a finished download. The total size is unknown, which -1 tells the progress bar.
   synchronized void read(ObjectInfo version, long bytes, Path target) {
     copied(bytes);
-    progress.update(copiedBytes, -1, Printable.count(copiedCount, "file"));
+    progress.update(copiedBytes, /* totalBytes= */ -1, Printable.count(copiedCount, "file"));
     if (asJson) {
       Map<String, @Nullable Object> fields = JsonViews.ref(version.ref());
       fields.put("etag", version.etag());
@@ -135,8 +151,8 @@ public final class TransferReport implements AutoCloseable {
     printAction("wouldStore", direction.planned, bucket, key);
   }
 
-  /// Reports in a dry run that this object would be downloaded, or a file would get another time or
-  /// mode.
+  /// Reports in a dry run that this object would be downloaded, or that its local copy would get
+  /// another time or mode.
   synchronized void wouldRead(BucketName bucket, Listed listed) {
     copied(listed.sizeBytes());
     printAction("wouldRead", direction.planned, bucket + "/" + listed.key());
@@ -162,14 +178,14 @@ public final class TransferReport implements AutoCloseable {
     unchangedCount++;
   }
 
-  /// Records an object whose bytes were already stored, and of which only the time or mode was
-  /// updated.
+  /// Records an upload that changed only the object's time or mode, because the same bytes were
+  /// already stored.
   synchronized void updated(LocalFile file, ObjectInfo version) {
     updatedCount++;
     newVersion("updated", file.path().toString(), version);
   }
 
-  /// Records a local file of which only the time or mode was updated.
+  /// Records a download that changed only the local file's time or mode.
   synchronized void updated(Path target) {
     updatedCount++;
     if (asJson) {
@@ -204,7 +220,7 @@ public final class TransferReport implements AutoCloseable {
     return failedCount;
   }
 
-  /// Prints the totals, unless this was an upload in which every file failed.
+  /// Prints the totals, unless the output is JSON or this was an upload in which every file failed.
   synchronized void summarise() {
     progress.close();
     boolean allFailed =
@@ -233,6 +249,7 @@ public final class TransferReport implements AutoCloseable {
     copiedBytes += bytes;
   }
 
+  /// Reports that an upload created a version. `action` is `stored` or `updated`.
   @GuardedBy("this")
   private void newVersion(String action, String source, ObjectInfo version) {
     session.warnIfUnderReplicated(version);
@@ -271,10 +288,18 @@ public final class TransferReport implements AutoCloseable {
   @GuardedBy("this")
   private void showUploads() {
     if (!live) {
-      progress.update(copiedBytes, -1, copiedCount + " stored, " + unchangedCount + " unchanged");
+      progress.update(
+          copiedBytes,
+          /* totalBytes= */ -1,
+          copiedCount + " stored, " + unchangedCount + " unchanged");
     }
   }
 
+  /// Prints what happened, or would happen, to one file.
+  ///
+  /// @param action the value of the `action` field, used only for JSON output
+  /// @param text the words before the file's name, used only for text output. Callers other than a
+  ///   dry run call this only for JSON, so their `text` is never shown
   private void printAction(String action, String text, BucketName bucket, ObjectKey key) {
     if (!asJson) {
       session.line(text + Printable.of(bucket + "/" + key));

@@ -28,9 +28,9 @@ import java.util.TreeMap;
 /// Remembers which files `sync --watch` (the *watcher*) has uploaded. It is saved in the local data
 /// directory, so that it survives restarts. Not thread-safe.
 ///
-/// The file is a log of tab-separated lines, in which a later line overrides an earlier one. It is
-/// rewritten when most of its lines are obsolete. A line that is lost or damaged costs little: that
-/// file is simply compared with the store again.
+/// The history file is a log of tab-separated lines, in which a later line overrides an earlier
+/// one. It is rewritten when most of its lines are obsolete. A line that is lost or damaged costs
+/// little: the local file that it described is simply compared with its stored copy again.
 final class UploadHistory {
   private static final String HEADER = "millrace watch 1\n";
   private static final int NAME_LENGTH = 16;
@@ -51,7 +51,9 @@ final class UploadHistory {
   /// A local file as it was when it was stored.
   ///
   /// @param changeNanos the file's change time (`ctime`)
-  /// @param remainingChecks how many more times its content is to be compared with the store
+  /// @param etag the ETag (content hash) of the uploaded version
+  /// @param remainingChecks how many more times the watcher will read the file after its upload, to
+  ///   verify that the content hasn't changed
   /// @param drive the drive that held the file, as [dev.millrace.cli.local.Drives] identifies it
   record Entry(
       Stage stage,
@@ -61,14 +63,16 @@ final class UploadHistory {
       String etag,
       int remainingChecks,
       String drive) {
+    /// Whether the upload finished, and the file still has the same size and modification time.
     boolean matchesLocalFile(LocalFile file) {
       return stage != Stage.SENDING
           && sizeBytes == file.sizeBytes()
           && modified.equals(file.modified().toInstant());
     }
 
-    /// Whether a stored version has the content that the watcher uploaded. If the upload's outcome
-    /// is unknown, so is its ETag, and a matching size and modification time count too.
+    /// Whether a stored version has the content that the watcher uploaded. Normally the ETags must
+    /// be equal. In the `SENDING` stage the new upload's ETag isn't known yet, so a version with
+    /// the same size and modification time also matches.
     boolean matchesUpload(Listed stored) {
       return etag.equals(stored.etag())
           || (stage == Stage.SENDING
@@ -84,11 +88,14 @@ final class UploadHistory {
   private final Path file;
   private final Map<String, Entry> entries = new LinkedHashMap<>();
 
-  /// Facts about the watched folder as a whole: its `drive`, and the creation time of the
-  /// destination `bucket`.
+  /// Facts about the watched folder as a whole. The key `drive` identifies the folder's drive, so
+  /// that the watcher can notice if it is disconnected. The key `bucket` holds the destination
+  /// bucket's creation time, which reveals whether the bucket was deleted and created again.
   private final Map<String, String> properties = new TreeMap<>();
 
   private final StringBuilder unsaved = new StringBuilder();
+
+  /// The number of log lines, both saved and unsaved, including obsolete ones.
   private long lineCount;
 
   /// Whether the next save may append to the file. If not, it rewrites the file, which may be
@@ -100,6 +107,7 @@ final class UploadHistory {
     this.file = file;
     String text = read(file);
     if (text.startsWith(HEADER)) {
+      // Ignore an incomplete last line.
       text.substring(HEADER.length(), text.lastIndexOf('\n') + 1).lines().forEach(this::replay);
       appendable = text.endsWith("\n");
     }
@@ -131,6 +139,7 @@ final class UploadHistory {
   }
 
   private static String unescape(String text) {
+    // Protect `+`, which `URLDecoder` would turn into a space.
     return URLDecoder.decode(text.replace("+", "%2B"), UTF_8);
   }
 
@@ -143,6 +152,13 @@ final class UploadHistory {
     }
   }
 
+  /// Applies one line of the log, which has one of these forms:
+  ///
+  /// ```text
+  /// SET      name  value
+  /// REMOVED  path
+  /// <stage>  path  size  modifiedSeconds  modifiedNanos  changeNanos  etag  remainingChecks  drive
+  /// ```
   private void replay(String line) {
     lineCount++;
     String[] fields = line.split("\t", -1);
@@ -248,6 +264,8 @@ final class UploadHistory {
     }
   }
 
+  /// Replaces the history file with one that has no obsolete lines. If there are more than
+  /// `MAX_GONE_FILES` entries of files that are gone, the oldest of them are dropped.
   private void rewrite() throws IOException {
     var gone =
         entries.keySet().stream()

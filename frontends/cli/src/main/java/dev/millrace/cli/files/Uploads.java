@@ -28,7 +28,8 @@ public final class Uploads {
   private final StopSignal stop;
   private final boolean requireAllCopies;
 
-  /// @param requireAllCopies whether to fail an upload unless all of its copies can be written
+  /// @param requireAllCopies whether to fail an upload if the store can't write as many copies as
+  ///   the bucket's storage policy requires
   public Uploads(Session session, boolean requireAllCopies) {
     this.files = session.files();
     this.stop = session.stop();
@@ -43,7 +44,8 @@ public final class Uploads {
     record Refused(MillraceException why) implements Sent {}
   }
 
-  /// Stores a file in its current state. Throws failures of the store, and CANCELLED.
+  /// Stores a local file. If the file can't be read, this returns `Refused`. If the store fails, or
+  /// the command is interrupted (CANCELLED), it throws.
   public Sent uploadFile(LocalFile file, BucketName bucket, ObjectKey key, LongConsumer progress) {
     WatchedInput input;
     try {
@@ -58,6 +60,7 @@ public final class Uploads {
     } catch (IOException e) {
       return new Sent.Refused(LocalErrors.reading(file.path(), e));
     } catch (MillraceException e) {
+      // The input remembers if reading the file failed. If it didn't, the store is at fault.
       MillraceException why = input.failure().orElseThrow(() -> e);
       if (why.code() == ErrorCode.CANCELLED) {
         throw why;
@@ -93,10 +96,17 @@ public final class Uploads {
     try {
       return files.put(
           new PutRequest(
-                  bucket, key, metadata, condition, Optional.empty(), Optional.empty(), progress)
+                  bucket,
+                  key,
+                  metadata,
+                  condition,
+                  /* expectedBytes= */ Optional.empty(),
+                  /* expectedMd5= */ Optional.empty(),
+                  progress)
               .requiringFull(requireAllCopies),
           input);
     } catch (MillraceException e) {
+      // If reading the stream failed, report that cause instead of the store's resulting error.
       throw input.failure.orElse(e);
     }
   }
@@ -106,16 +116,16 @@ public final class Uploads {
     return new PutRequest(
             bucket,
             key,
-            Map.of(),
+            /* metadata= */ Map.of(),
             new Precondition.None(),
             expectedBytes,
-            Optional.empty(),
+            /* expectedMd5= */ Optional.empty(),
             progress)
         .requiringFull(requireAllCopies);
   }
 
-  /// Wraps standard input so that an interrupt ends it with a failure. An ordinary end of file
-  /// would store the truncated data.
+  /// Wraps standard input so that an interrupt (Ctrl-C) ends it with a failure. If the input just
+  /// ended normally, the truncated data would be stored as if it were complete.
   private static final class StoppableInput extends BlockInput {
     private final InputStream in;
     private final StopSignal stop;

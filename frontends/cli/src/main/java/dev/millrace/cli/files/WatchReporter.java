@@ -42,8 +42,8 @@ final class WatchReporter {
   /// The time between check-ins when the [Summary] has changed.
   private static final Duration CHANGE_INTERVAL = Duration.ofMinutes(1);
 
-  /// The pause after a failed check-in. It is shorter than the server's delay before an alert, so
-  /// that after a server outage the watcher checks in before it is reported.
+  /// The pause after a failed check-in. It is shorter than the server's delay before an alert. So
+  /// when the server returns from an outage, the watcher checks in before it is reported missing.
   private static final Duration RETRY_INTERVAL = Duration.ofSeconds(20);
 
   private static final Duration HUNG_AFTER = Duration.ofMinutes(5);
@@ -51,15 +51,24 @@ final class WatchReporter {
   private static final int MAX_PROBLEMS = 5;
 
   /// The parts of a status whose change is worth an early check-in.
+  ///
+  /// @param upload the time of the latest upload
+  /// @param waiting the path of the file that has waited longest to be uploaded
   private record Summary(Optional<Instant> upload, Optional<String> waiting, boolean hasProblems) {}
 
   private final Supplier<WatchStatus> watch;
+
+  /// The value of `--alert-after`: how long the server may go without a check-in before it raises
+  /// an alert.
   private final Optional<Duration> maxSilence;
+
   private final Consumer<WatcherReport> server;
   private final Consumer<String> warnings;
   private final Clock clock;
 
   private Optional<String> host = Optional.empty();
+
+  /// The summary that was sent with the last successful check-in.
   private Optional<Summary> reported = Optional.empty();
 
   /// The wait before the next attempt, or empty if the last check-in succeeded. Its initial value
@@ -178,7 +187,7 @@ final class WatchReporter {
     }
     sinceAttempt = Duration.ZERO;
     try {
-      server.accept(report(status, problems, false));
+      server.accept(report(status, problems, /* exiting= */ false));
       reported = Optional.of(summary);
       retryInterval = Optional.empty();
       warned = false;
@@ -188,9 +197,9 @@ final class WatchReporter {
   }
 
   private void noteFailure(MillraceException failure) {
-    // Retry soon and without a warning after an outage, an expired login or a locked store. The
-    // watcher itself reports outages and expired logins, and these conditions can end at any
-    // moment.
+    // An outage (any error that isn't the user's fault), an expired login or a locked store can end
+    // at any moment, so retry soon. Print no warning, because the watcher itself reports outages
+    // and expired logins.
     if (failure.code().kind() != ErrorCode.Kind.USER
         || failure.code() == ErrorCode.UNAUTHENTICATED
         || failure.code() == ErrorCode.HOME_IN_USE) {
@@ -215,7 +224,7 @@ final class WatchReporter {
     List<String> problems = problems(status);
     error.ifPresent(problems::addFirst);
     try {
-      server.accept(report(status, problems, true));
+      server.accept(report(status, problems, /* exiting= */ true));
     } catch (MillraceException _) {
       // The server will list the watcher as offline once its check-ins are overdue.
     }
@@ -232,8 +241,8 @@ final class WatchReporter {
   }
 
   private WatcherReport report(WatchStatus status, List<String> problems, boolean exiting) {
-    // Report each upload only once. Times are sent as ages, so a later change to this PC's clock
-    // would otherwise shift the recorded time.
+    // Report each upload only once. Its time is sent as an age ("5 minutes ago"). If it were sent
+    // again after this PC's clock had changed, the server would record a different time.
     Optional<Instant> upload =
         status.lastUpload().equals(reported.flatMap(Summary::upload))
             ? Optional.empty()

@@ -49,9 +49,9 @@ import org.jspecify.annotations.Nullable;
 /// what it has uploaded. A file that is unchanged since its upload is therefore never sent again
 /// just because someone removed or replaced the stored copy.
 ///
-/// Comparing normally means hashing the file. If the options allow it (`byTime`), the size and
-/// times are enough, unless the file is *distrusted*, which means that its content may have changed
-/// without them. A file's *change time* is its ctime.
+/// Comparing normally means hashing the file. With the option `byTime`, it can be enough to compare
+/// its size, modification time and *change time* (ctime). A *distrusted* file is hashed even then,
+/// because its content may have changed while its size and times stayed the same.
 ///
 /// If the store rejects a file, for example because it exceeds a quota, the error is reported and
 /// the other files continue. If the server or the network fails, the error is thrown. Transfers run
@@ -76,7 +76,10 @@ final class WatchUploads {
   private final Session session;
   private final FolderWatch.Options options;
   private final ObjectName target;
+
+  /// The watcher's in-memory state of each file, which decides when the file is due again.
   private final WatchedFiles files;
+
   private final UploadHistory history;
   private final TransferReport report;
   private final Clock clock;
@@ -110,7 +113,9 @@ final class WatchUploads {
     this.report = report;
     this.clock = clock;
     this.listener = listener;
-    this.upload = new FolderUpload(session, new Uploads(session, false), report, options.upload());
+    this.upload =
+        new FolderUpload(
+            session, new Uploads(session, /* requireAllCopies= */ false), report, options.upload());
   }
 
   /// Uploads files in parallel, oldest first. The newest file of each folder is the exception,
@@ -145,9 +150,9 @@ final class WatchUploads {
     }
   }
 
-  /// Uploads the files one at a time, skipping those that aren't `ready` when their turn comes.
-  /// Files whose uploads have often ended with a server failure go last, and the others oldest
-  /// first.
+  /// Uploads the files one at a time, skipping those that aren't `ready` when their turn comes. The
+  /// files are ordered by how many of their uploads in a row have ended with a server failure
+  /// (`outages`), fewest first, and then oldest first.
   void uploadInSequence(List<Due> batch, Predicate<Due> ready) {
     lookUpStoredFiles(batch);
     for (Due due :
@@ -184,14 +189,17 @@ final class WatchUploads {
   /// whole batch.
   private void lookUpStoredFiles(List<Due> batch) {
     resetIfBucketReplaced();
+    // Remember the watched folder's drive, so that the watcher can notice if it is disconnected.
     history.setProperty("drive", drives.driveOf(options.source()));
     TreeSet<String> paths = new TreeSet<>(KeyOrder::compare);
     batch.forEach(due -> paths.add(due.path()));
+    // Go up from the first path's folder until it contains the last path, and so all the others.
     String folder = SpecialFileNames.folder(paths.first());
     while (!paths.last().startsWith(folder)) {
       folder = SpecialFileNames.folder(folder.substring(0, folder.length() - 1));
     }
     String prefix = target.path() + folder;
+    // If the folder's name is too long to be the prefix of a key, list the whole target instead.
     StoredListing listing =
         StoredListing.all(
             session.files(),
@@ -205,6 +213,7 @@ final class WatchUploads {
         stored.put(path, listed);
         versions.add(listed.in(target.bucket()));
       } else if (paths.higher(path) == null) {
+        // The listing has passed the batch's last file.
         break;
       }
     }
@@ -259,15 +268,16 @@ final class WatchUploads {
       this.growth = files.growth(path);
       if (SpecialFileNames.isTemporary(path)
           && historyEntry.filter(entry -> entry.matchesLocalFile(file)).isEmpty()) {
-        // Record a file with a temporary name in the history before sending it. Its stored copy
-        // must be cleaned up later, even if the response to this upload is lost.
+        // A temporary file, such as a database journal, is recorded in the history before it is
+        // sent. Its stored copy must be cleaned up later, even if the response to this upload is
+        // lost. The entry keeps the stored version's ETag only if the watcher uploaded that one.
         String etag =
             current
                 .filter(
                     listed -> historyEntry.isPresent() && historyEntry.get().matchesUpload(listed))
                 .map(Listed::etag)
                 .orElse("");
-        history.put(path, entry(Stage.SENDING, etag, 0));
+        history.put(path, entry(Stage.SENDING, etag, /* remainingChecks= */ 0));
         var _ = history.save();
       }
     }
@@ -280,6 +290,7 @@ final class WatchUploads {
         if (session.stop().requested()) {
           throw e;
         }
+        // A `USER` error concerns only this file. Any other is a failure of the server or network.
         if (e.code().kind() != ErrorCode.Kind.USER) {
           results.add(() -> files.recordOutage(path, clock.nanoTime()));
           throw e;
@@ -299,12 +310,13 @@ final class WatchUploads {
     /// copy, a conflict is reported. A stored copy whose data has been lost is not a conflict, and
     /// is always uploaded again.
     private void compareAndStore(ObjectKey key) {
-      // `readable` is the stored version, unless its data is lost. `unchanged` is the history
-      // entry, if the local file hasn't changed since. `same` is the readable version, if it has
-      // the local file's content.
+      // The stored version, unless its data is lost.
       Optional<Listed> readable =
           current.filter(listed -> !lost.contains(listed.in(target.bucket())));
+      // The history entry, if the local file hasn't changed since.
       Optional<Entry> unchanged = historyEntry.filter(this::isUnchangedSince);
+      // The readable version, if it has the local file's content. For an unchanged file, the
+      // history entry can answer that.
       Optional<Listed> same =
           readable.filter(listed ->
               unchanged
@@ -333,15 +345,16 @@ final class WatchUploads {
           return;
         }
       }
+      // If `same` is present, only the attributes differ, and the bytes needn't be sent again.
       switch (upload.store(file, target.bucket(), key, same, _ -> listener.progressed())) {
         case Uploads.Sent.Refused refused -> failed(refused.why());
         case Uploads.Sent.Stored sent -> uploaded(sent.version().etag());
       }
     }
 
-    /// Whether the local file still has the content that a history entry describes. The file is
-    /// hashed, unless times may be trusted, its change time is the same, and it has no
-    /// verifications left.
+    /// Whether the local file still has the content that a history entry describes. Its size and
+    /// modification time must match. So must its hash, unless the times can be trusted, the change
+    /// time matches too, and the file has no `remainingChecks`.
     private boolean isUnchangedSince(Entry entry) {
       boolean trusted =
           options.upload().byTime()
@@ -351,10 +364,10 @@ final class WatchUploads {
       return entry.matchesLocalFile(file) && (trusted || hasDigest(entry.etag()));
     }
 
-    /// Whether the stored file has the same content as the local one. Equal size and modification
-    /// time are enough only if the file isn't in the history, and its change time is earlier than
-    /// the time of the stored version. Otherwise the file is hashed. At worst, a wrong clock causes
-    /// an unnecessary hash.
+    /// Whether the stored file has the same content as the local one. The file is normally hashed.
+    /// If the times can be trusted, equal size and modification time are enough for a file that
+    /// isn't in the history and last changed before the version was stored. At worst, a wrong clock
+    /// causes an unnecessary hash.
     private boolean hasSameBytes(Listed listed) {
       boolean trusted =
           options.upload().byTime()
@@ -401,6 +414,7 @@ final class WatchUploads {
       return md5.equals(etag);
     }
 
+    /// Records a successful upload, and whether the file was only appended to since the last one.
     private void uploaded(String etag) {
       listener.uploaded();
       long tail = tailChecksum(file.sizeBytes());
@@ -438,8 +452,11 @@ final class WatchUploads {
       files.recordStored(path, remainingChecks, clock.nanoTime());
     }
 
+    /// Records that someone replaced or removed the stored copy, and tells the user once.
+    ///
+    /// @param etag the ETag of the earlier upload, which has the local file's content
     private void conflict(String etag) {
-      history.put(path, entry(Stage.STORED, etag, 0));
+      history.put(path, entry(Stage.STORED, etag, /* remainingChecks= */ 0));
       // With --delete, deleting the local file would also delete the replacement.
       String remedy =
           options.delete() && current.isPresent()

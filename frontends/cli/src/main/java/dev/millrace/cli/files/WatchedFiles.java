@@ -18,21 +18,30 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Decides for `sync --watch`, from repeated scans of a folder, which files are due for upload or
-/// verification. A *marker* is a file that announces that an instrument's run is complete, so it is
-/// uploaded only after the other files in its folder. Not thread-safe.
+/// Decides which files `sync --watch` should upload or verify. That command repeatedly scans a
+/// local folder, such as one that a laboratory instrument writes to. For each scan it calls
+/// [#beginScan], then [#observe] for every file, and then [#endScan]. It reports the outcome of
+/// each upload through the `record...` methods. Not thread-safe.
 ///
 /// A file is uploaded once it has *settled*, which means that its size, modification time, change
 /// time and mode have stayed the same in all scans for at least the *settle time*. File times are
 /// never compared with the clock, because an instrument's or file server's clock may be wrong.
 /// Inode numbers are ignored, because some network file systems don't keep them stable.
 ///
+/// A *marker* is a file that announces that an instrument's run is complete, so it is uploaded only
+/// after the other files in its folder.
+///
 /// A file that is appended to again and again would be uploaded whole after each pause, so its
-/// uploads are spaced out. After an append, the next upload happens at the earlier of two times:
-/// when the file has been quiet for twice as long as its last pause, or when a backoff interval has
-/// passed. That interval doubles with each upload. For example, with a settle time of 10 s, a file
-/// that grows every 22 s is stored at intervals of about 40 s, 80 s, 160 s and so on. It is stored
-/// a final time about 45 s after its last write.
+/// uploads are spaced out. After an append, the file is uploaded as soon as it has settled and one
+/// of these is true:
+///
+/// - A backoff interval has passed since its last upload. The interval starts at four times the
+///   settle time, and doubles with each upload.
+/// - It has been unchanged for twice as long as the pause between its last two changes, which
+///   suggests that it is finished.
+///
+/// For example, with a settle time of 10 s, a file that grows every 22 s is stored at intervals of
+/// about 40 s, 80 s, 160 s and so on. It is stored a final time about 44 s after its last write.
 final class WatchedFiles {
   /// How many times an uploaded file is read again to verify that its content hasn't changed: once
   /// soon after its upload, and once later.
@@ -41,10 +50,15 @@ final class WatchedFiles {
   /// The delay before an uploaded file's first verification, as a multiple of the settle time.
   private static final int FIRST_CHECK_SETTLES = 6;
 
+  /// The minimum delay between the first verification and the last.
   private static final long LAST_CHECK_NANOS = Duration.ofHours(1).toNanos();
+
   private static final long MAX_RETRY_NANOS = Duration.ofMinutes(5).toNanos();
   private static final long CONFLICT_RETRY_NANOS = Duration.ofMinutes(10).toNanos();
+
+  /// The longest time for which a growing file must stay unchanged before it is uploaded.
   private static final long MAX_QUIET_NANOS = Duration.ofMinutes(10).toNanos();
+
   private static final long MAX_APPEND_INTERVAL_NANOS = Duration.ofHours(6).toNanos();
 
   /// The time after which a file is overdue, as a multiple of the settle time. A file that keeps
@@ -59,7 +73,9 @@ final class WatchedFiles {
 
   enum Action {
     NONE,
+    /// Compare the file with the store, and upload it if necessary.
     UPLOAD,
+    /// Read the file again, to check that it still has the content that was uploaded.
     VERIFY,
     /// Verify the file right away, because a marker for its folder is about to be stored.
     VERIFY_NOW
@@ -67,14 +83,17 @@ final class WatchedFiles {
 
   /// What an upload needs to know about a due file.
   ///
-  /// @param distrusted whether its content may have changed although its size and times have not
+  /// @param changeNanos the file's change time (ctime)
+  /// @param distrusted whether its content may differ from the stored copy although its size and
+  ///   times are unchanged
   /// @param outages how many of its uploads in a row have ended with a failure of the server
   record Due(String path, LocalFile file, long changeNanos, boolean distrusted, int outages) {}
 
   /// The upload history of a file that may be growing.
   ///
   /// @param tailChecksum a checksum of the last bytes that were stored
-  /// @param intervalNanos the minimum time between uploads, or 0 if the last one wasn't an append
+  /// @param storedNanos when the last upload happened
+  /// @param intervalNanos the current backoff interval, or 0 if the last upload wasn't an append
   record Growth(long sizeBytes, long tailChecksum, long storedNanos, long intervalNanos) {}
 
   /// What is known about one file. `modified` and `changeNanos` (the ctime) are the file's own
@@ -98,13 +117,13 @@ final class WatchedFiles {
 
     @Nullable Growth growth;
 
-    /// What to do with a stored file at `actionNanos`.
+    /// What to do at time `actionNanos`. It applies only while `pending` is null.
     Action action = Action.NONE;
 
     long actionNanos;
 
-    /// Whether a marker has just appeared in the file's folder or above it. The next scan then
-    /// brings forward any verification that is still outstanding.
+    /// Whether a marker has just appeared in the file's folder or above it. If the file has a
+    /// verification scheduled, the next scan then makes it due immediately.
     boolean beforeMarker;
 
     boolean matches(LocalFile file) {
@@ -128,9 +147,12 @@ final class WatchedFiles {
     /// The current backoff delay after failed uploads, or 0 if none has failed.
     long retryNanos;
 
+    // `outages` and `distrusted` are explained in `Due`.
     int outages;
     boolean marker;
     boolean distrusted;
+
+    /// The error message of the last attempt, or null if none has failed since the file changed.
     @Nullable String failure;
   }
 
@@ -148,10 +170,15 @@ final class WatchedFiles {
   private final NavigableMap<String, String> conflicts = new TreeMap<>();
 
   private final Set<String> foldersWithNewMarkers = new HashSet<>();
+
+  /// Matches the names of markers in addition to the built-in ones.
   private final KeyFilter extraMarkers;
+
   private final long settleNanos;
   private long scanNumber;
   private long scanStartNanos;
+
+  /// The number of files that the current scan has found so far.
   private int seenCount;
 
   /// Each stored file's change time is read once in this many scans.
@@ -180,6 +207,7 @@ final class WatchedFiles {
       state.lastScan = scanNumber;
       return action(state);
     }
+    // The file is new or has changed, so nothing is due until it settles.
     state.lastScan = scanNumber;
     state.sizeBytes = file.sizeBytes();
     state.modified = file.modified();
@@ -239,6 +267,7 @@ final class WatchedFiles {
     pending.failure = null;
   }
 
+  /// Returns the file's `Pending` state, first adding the file to `waiting` if it isn't there yet.
   private Pending pending(String path, State state, long nowNanos) {
     if (state.pending == null) {
       state.pending = new Pending();
@@ -278,9 +307,9 @@ final class WatchedFiles {
     return gone;
   }
 
-  /// Prepares a file if it lies below the folder of a new marker, which means that the file is
-  /// finished. Its upload is no longer delayed in case it grows. It is also verified now, in case
-  /// its content changed although its times did not.
+  /// Treats a file as finished if a new marker has appeared in its folder or above it. A waiting
+  /// file then only has to settle, without the extra delay for growing files. A stored file gets
+  /// its scheduled verification in the next scan.
   private void prepareForMarker(String path, State state) {
     // Try each enclosing folder in turn: for `a/b/c`, the root, `a/` and `a/b/`.
     int end = 0;
@@ -320,12 +349,12 @@ final class WatchedFiles {
   }
 
   /// Returns a file in or below the marker's folder that must be dealt with before this marker may
-  /// be stored. The following files block a marker:
+  /// be stored. Age is judged by modification time. The following files block a marker:
   ///
-  /// - A waiting file that is older than the marker.
-  /// - A waiting file that isn't itself a marker, and has the same modification time.
-  /// - A waiting file that isn't itself a marker, and is newer. It blocks only until
-  ///   `OVERDUE_SETTLES` times the settle time has passed since the marker last changed.
+  /// - Any waiting file that is older than the marker, including another marker.
+  /// - A waiting ordinary file that is exactly as old as the marker.
+  /// - A waiting ordinary file that is newer, but only until the marker has been unchanged for
+  ///   `OVERDUE_SETTLES` times the settle time.
   /// - A file with a temporary name that has just disappeared, and whose stored copy must still be
   ///   cleaned up.
   Optional<String> fileBlockingMarker(String marker) {
@@ -379,7 +408,9 @@ final class WatchedFiles {
     return Optional.ofNullable(state(path).growth);
   }
 
-  /// Records that the watcher has created a version of the file, for the backoff of growing files.
+  /// Records an upload, and updates the file's backoff interval.
+  ///
+  /// @param appended whether the file had only grown at its end since the previous upload
   void recordUpload(String path, long tailChecksum, boolean appended, long nowNanos) {
     State state = state(path);
     long intervalNanos = 0;
@@ -423,6 +454,7 @@ final class WatchedFiles {
     }
   }
 
+  /// Ends the file's wait for an upload, and sets the next action to take on it.
   private void schedule(String path, Action action, long atNanos) {
     State state = state(path);
     state.pending = null;
@@ -476,6 +508,8 @@ final class WatchedFiles {
         .toList();
   }
 
+  /// Returns the file that has been waiting longest. `nowNanos` and `now` are the current time on
+  /// the monotonic clock and the wall clock, and are used to convert between the two.
   Optional<WatchStatus.Waiting> oldestWaiting(long nowNanos, Instant now) {
     WatchStatus.Waiting oldest = null;
     for (Map.Entry<String, State> entry : waiting.entrySet()) {

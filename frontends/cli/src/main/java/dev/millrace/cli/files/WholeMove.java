@@ -119,7 +119,7 @@ final class WholeMove {
   /// folder with that name. A wildcard selects each matching file.
   private List<Renamed> renames(ObjectName source, ObjectName target, SelectionOptions options) {
     Files files = session.files();
-    SelectedObjects selected = SelectedObjects.of(files, source, options, true);
+    SelectedObjects selected = SelectedObjects.of(files, source, options, /* allVersions= */ true);
     KeySelection selection = selected.selection();
     List<String> paths = new ArrayList<>();
     if (selection.wildcards()) {
@@ -130,7 +130,8 @@ final class WholeMove {
         }
       }
     } else {
-      // Try the name as typed. With --recursive, `a` may also mean the folder `a/`.
+      // Always try the name as typed. With --recursive, `a` may also mean the folder `a/`, so only
+      // then does `limit` keep the second candidate.
       Stream.of(source.path(), source.path() + "/")
           .limit(options.recursive() && !source.folder() ? 2 : 1)
           .filter(path -> exists(files, new KeyScope(source.bucket(), path)))
@@ -144,9 +145,18 @@ final class WholeMove {
         .toList();
   }
 
+  /// Whether a file or folder exists, even if only as deleted versions. The listing is by prefix,
+  /// so `covers` is needed to rule out a longer name, such as `ab` for the file `a`.
   private static boolean exists(Files files, KeyScope scope) {
     return files
-        .list(new ListRequest(scope.bucket(), scope.path(), "", true, Optional.empty(), 1))
+        .list(
+            new ListRequest(
+                scope.bucket(),
+                scope.path(),
+                /* delimiter= */ "",
+                /* allVersions= */ true,
+                /* after= */ Optional.empty(),
+                /* limit= */ 1))
         .entries()
         .stream()
         .anyMatch(it -> scope.covers(KeyScope.of(scope.bucket(), it.key())));
@@ -184,7 +194,8 @@ final class WholeMove {
   }
 
   private MoveOperations.Progress move(Request request) {
-    try (Progress shown = session.progress("mv", false)) {
+    try (Progress shown = session.progress("mv", /* forceShow= */ false)) {
+      // The progress bar shows only a count of files: 0 bytes, of an unknown total (-1).
       return session
           .millrace()
           .move(

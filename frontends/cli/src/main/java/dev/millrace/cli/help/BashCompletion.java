@@ -18,9 +18,13 @@ import java.util.stream.Collectors;
 ///
 /// The function `_millrace` scans the line typed so far to find the command, the program and any
 /// option that awaits a value. It then calls the matching table, and offers what the variables say.
+/// A *program* is what the command `run` runs: in `millrace run compress --level`, the command is
+/// `run` and the program is `compress`.
 public final class BashCompletion {
   /// The start of the script. It defines `_millrace_ask`, which gets bucket names, keys or job ids
-  /// from a running node, and prints nothing if no node is running.
+  /// from a running node, and prints nothing if no node is running. The file `$home/node` begins
+  /// with the node's process ID, and `kill -0` tests whether that process exists. `$millrace` is
+  /// the executable as the user typed it.
   private static final String HEAD =
       """
       # Completion of millrace for bash, made by 'millrace completion bash'. In ~/.bashrc:
@@ -44,8 +48,14 @@ public final class BashCompletion {
   /// 2. The value within the word, as in `--level=VALUE`.
   /// 3. An option name if the word begins with `-`, and otherwise a command or an argument.
   ///
-  /// Bash replaces only the text after the word's last `:`, so the text up to there is finally
-  /// removed from each completion. No space is added after a sole completion that ends with `/`.
+  /// In the script, `typed` holds the words, and `current` is the one being completed. The loop
+  /// stops before `current`, unless it skips `current` as the value of the option in `previous`. So
+  /// `i == ${#typed[@]}` afterwards means case 1. A shell command (`--exec`) takes the program's
+  /// place. Once a program is known, `${words/programs /}` stops offering program names.
+  ///
+  /// Bash replaces only the text after the word's last `:`, so the text up to there is removed from
+  /// each completion: `mr://lab/a` becomes `//lab/a`. The last line keeps bash from adding a space
+  /// after a sole completion that ends with `/`.
   private static final String BODY =
       """
       # Takes the lines on standard input as replies.
@@ -141,6 +151,8 @@ public final class BashCompletion {
     return bash.script.toString();
   }
 
+  /// Appends the three tables. Before them come three variables, with the names of all commands, of
+  /// all programs, and of the global options (`millrace_common`).
   private void tables(Manual manual) {
     set("millrace_commands", manual.commands().stream().map(CommandPage::name).toList());
     set("millrace_programs", manual.programs().stream().map(ProgramPage::name).toList());
@@ -205,6 +217,9 @@ public final class BashCompletion {
     script.append("    *) return 1 ;;\n  esac\n}\n\n");
   }
 
+  /// Appends the case for an option, unless it is a flag and so takes no value.
+  ///
+  /// @param head the `COMMAND:PROGRAM:` part of the case's pattern
   private void addValueCase(String head, OptionLine option) {
     if (option.value().isEmpty()) {
       return;
@@ -217,10 +232,11 @@ public final class BashCompletion {
     script.append("      ;;\n");
   }
 
+  /// Returns the value of `words` for usage text, such as `files names` for `INPUT…`.
   private static List<String> kinds(String label) {
     Set<WordKind> kinds = WordKind.of(label);
-    // Programs must come first, because the script removes `programs ` by matching the space after
-    // it.
+    // Put `programs` first. The script removes that word together with the space after it, which
+    // would fail if it were the last word.
     List<String> words = new ArrayList<>();
     if (kinds.remove(WordKind.PROGRAMS)) {
       words.add(WordKind.PROGRAMS.word());
@@ -237,6 +253,7 @@ public final class BashCompletion {
     script.append(variable).append("='").append(String.join(" ", words)).append("'\n");
   }
 
+  /// Like [#set], but indented for the body of a case.
   private void assign(String variable, List<String> words) {
     script.append("      ");
     set(variable, words);

@@ -3,7 +3,11 @@ package dev.millrace.cli.help;
 import java.util.HexFormat;
 import java.util.List;
 
-/// The manual page `millrace(1)`, in roff with the macros of man(7).
+/// Generates the manual page `millrace(1)` in roff, the markup language that `man` displays.
+///
+/// A line that starts with a dot calls a macro of man(7). `TH` sets the title, `SH` and `SS` start
+/// a section and a subsection, `PP` starts a paragraph, and `TP` starts a labelled list item.
+/// Within text, `\fB`, `\fI` and `\fR` switch to bold, italic and regular type.
 public final class ManPage {
   private static final int LINE_CHARS = 78;
 
@@ -46,6 +50,7 @@ public final class ManPage {
   private void command(CommandPage command) {
     macro("SS", command.usage().substring("millrace ".length()));
     text(escaped(command.summary()) + ".");
+    // `words` are the positional arguments, such as `FILE… BUCKET/KEY`.
     if (!command.words().isEmpty()) {
       item(command.words(), command.wordsText());
     }
@@ -99,6 +104,7 @@ public final class ManPage {
     text(escaped(text));
   }
 
+  /// Adds a command line, indented (`RS` to `RE`) and without line wrapping (`nf` to `fi`).
   private void example(String line) {
     macro("PP");
     macro("RS", "4");
@@ -141,6 +147,8 @@ public final class ManPage {
     return '"' + escaped(argument).replace("\"", "\\(dq") + '"';
   }
 
+  /// Escapes the characters that roff would interpret, or would print as typographic look-alikes
+  /// that can't be pasted into a shell. A non-ASCII character is written as its code point.
   private static String escaped(String text) {
     StringBuilder escaped = new StringBuilder();
     text.codePoints()

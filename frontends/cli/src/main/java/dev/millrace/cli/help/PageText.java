@@ -30,6 +30,8 @@ public final class PageText {
     PageText text = new PageText();
     text.page.append("Usage: ").append(command.usage()).append('\n');
     text.page.append(command.summary()).append('\n');
+    // Group the lines by their heading, where "" is the first group, which has none. It starts with
+    // the positional arguments (`words`).
     Map<String, List<Line>> groups = new LinkedHashMap<>();
     if (!command.words().isEmpty()) {
       groups
@@ -52,7 +54,7 @@ public final class PageText {
     return text.page.toString();
   }
 
-  /// The page of a program.
+  /// Formats the help page of a program that `millrace run` can run.
   public static String of(ProgramPage program) {
     PageText text = new PageText();
     text.page.append("Usage: millrace run ").append(program.usage()).append(" INPUT… [-o OUT]\n");
@@ -78,7 +80,7 @@ public final class PageText {
     return text.page.toString();
   }
 
-  /// One line for each program.
+  /// Formats the list of programs, with one line for each.
   public static String programs(List<ProgramPage> programs) {
     PageText text = new PageText();
     List<Line> lines = new ArrayList<>();
@@ -100,6 +102,7 @@ public final class PageText {
     }
   }
 
+  /// Appends labels and their explanations in two aligned columns.
   private void lines(List<Line> lines) {
     int column =
         lines.stream()
@@ -111,10 +114,11 @@ public final class PageText {
   }
 
   private void paragraph(String text) {
-    wrap(text, 0);
+    wrap(text, /* indent= */ 0);
   }
 
-  /// Appends a label and its explanation.
+  /// Appends a label and its explanation. There are two spaces before and after the label column,
+  /// so the explanation starts at `column + 4`.
   ///
   /// @param column the width of the labels
   private void append(Line line, int column) {
@@ -127,6 +131,8 @@ public final class PageText {
     wrap(line.text(), column + 4);
   }
 
+  /// Appends text, wrapped at `WIDTH`. The current line must already have `indent` characters, and
+  /// further lines are indented as far.
   private void wrap(String text, int indent) {
     int at = indent;
     for (String word : text.split(" ", -1)) {

@@ -7,7 +7,19 @@ import java.util.stream.Collectors;
 /// Generates the zsh completion script, which consists of `_arguments` specifications built from
 /// the [Manual]. Buckets and keys are completed only while a node is running, because the script
 /// asks the node for them.
+///
+/// A *label* is the usage text for an argument, such as `ls|rm BUCKET`. Its lower-case words are
+/// literal choices. Its upper-case placeholders determine the [WordKind]s to complete, such as
+/// local files, jobs, or *names* (buckets and stored files).
+///
+/// In zsh, `1:TEXT:ACTION` specifies the first argument, and `*:TEXT:ACTION` all further ones.
+/// `*::TEXT:->STATE` instead sets `$state`, and reduces `$words` to the words that remain, so that
+/// the script can go on to complete them itself.
 public final class ZshCompletion {
+  /// The start of the script. `_millrace_ask names` (or `jobs`) reads the node's process id from
+  /// the file `node` in its home. If that process is alive, it runs `millrace completion` to get
+  /// the candidates that begin with `$PREFIX`, the text typed so far. `$millrace` is the command as
+  /// the user typed it, and is set by the main function.
   private static final String HEAD =
       """
       #compdef millrace
@@ -59,7 +71,8 @@ public final class ZshCompletion {
     script.append("  )\n  _describe ").append(what).append(" all\n}\n");
   }
 
-  /// Generates `_millrace_of_program`, which completes the words after `millrace run PROGRAM`.
+  /// Generates `_millrace_of_program`, which completes the words after `millrace run PROGRAM`. In
+  /// it, `$words[1]` is the program's name, and `$common` holds the options of every command.
   private void program(List<ProgramPage> programs) {
     script.append("# What stands after a program's name.\n_millrace_of_program() {\n");
     script.append("  case $words[1] in\n");
@@ -79,7 +92,8 @@ public final class ZshCompletion {
   }
 
   /// Generates the main function, `_millrace`, which completes a command's name, and then that
-  /// command's options and arguments.
+  /// command's options and arguments. The array `common` holds the options that all commands share,
+  /// and `own` holds the specifications for the chosen command.
   private void commands(Manual manual) {
     script.append("_millrace() {\n  local millrace=$words[1] curcontext=$curcontext state\n");
     script.append("  local -a common=(\n");
@@ -102,6 +116,8 @@ public final class ZshCompletion {
       script.append("      ;;\n");
     }
     script.append("  esac\n}\n\n");
+    // If zsh has autoloaded this file as the function `_millrace`, complete right away. The second
+    // line registers the function, for when the script is sourced.
     script.append("[[ ${funcstack[1]} != _millrace ]] || _millrace \"$@\"\n");
     script.append("(( ! $+functions[compdef] )) || compdef _millrace millrace ./millrace\n");
   }
@@ -127,9 +143,14 @@ public final class ZshCompletion {
     specs(option).forEach(spec -> script.append(indent).append(quoted(spec)).append('\n'));
   }
 
-  /// Returns an `_arguments` specification for each name of the option. Unless the option is
-  /// repeatable, each name excludes the others. An example is `(-o --output)--output=[Where to
-  /// write]:FILE:_files`.
+  /// Returns an `_arguments` specification for each name of the option, such as:
+  ///
+  /// ```
+  /// (-o --output)--output=[Where to write]:FILE:_files
+  /// ```
+  ///
+  /// The names in parentheses are no longer offered once this option has been typed. A repeatable
+  /// option has `*` there instead.
   private static List<String> specs(OptionLine option) {
     String others = option.repeatable() ? "*" : "(" + String.join(" ", option.names()) + ")";
     boolean valued = !option.value().isEmpty();
@@ -170,10 +191,12 @@ public final class ZshCompletion {
         .orElse(" ");
   }
 
+  /// Returns the `name:description` entry for a command or program, as `_describe` expects it.
   private static String spec(String name, String text) {
     return name + ":" + text.replace("\\", "\\\\").replace(":", "\\:");
   }
 
+  /// Escapes the characters that are special in an `_arguments` specification.
   private static String escaped(String text) {
     return text.codePoints()
         .mapToObj(code ->

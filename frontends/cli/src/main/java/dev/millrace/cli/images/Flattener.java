@@ -32,9 +32,11 @@ import org.apache.commons.compress.archivers.tar.TarConstants;
 /// Merges the layers of a container image into the single tar archive that Millrace stores, without
 /// unpacking anything.
 ///
-/// The first pass over the layers builds a [LayerTree], and the second copies the files that remain
-/// in it. Both passes verify each layer's digests. The same image always gives the same bytes.
-/// Owners, devices, extended attributes and set-user-ID bits are dropped.
+/// Each layer is a tar archive that may add files, or replace or delete those of earlier layers.
+/// The first pass over the layers builds a [LayerTree] of the paths that remain at the end, and the
+/// second copies their content. Both passes verify the digests of each layer that they read. The
+/// same image always gives the same bytes. Owners, devices, extended attributes and set-user-ID
+/// bits are dropped.
 ///
 /// The archive contains the image's settings, its original configuration, and then the merged file
 /// system under `rootfs/`: first the folders, then the files, and last the symbolic links.
@@ -51,6 +53,7 @@ final class Flattener {
     void at(long bytes, long totalBytes);
   }
 
+  /// Handles one entry of a layer. `position` is the entry's index within that layer.
   private interface EntryAction {
     void accept(Entry entry, int position, TarScanner content) throws IOException;
   }
@@ -62,7 +65,11 @@ final class Flattener {
   private final List<Blob> layers;
   private final Listener listener;
   private final long totalBytes;
+
+  /// The compressed bytes that have been read or skipped in both passes, for the progress report.
   private long readBytes;
+
+  /// The bytes that the current pass has decompressed, which must not exceed [#MAX_BYTES].
   private long uncompressedBytes;
 
   Flattener(ImageConfig config, List<Blob> layers, Listener listener) {
@@ -123,11 +130,22 @@ final class Flattener {
 
   private static void addFile(TarArchiveOutputStream tar, String name, byte[] content)
       throws IOException {
-    tar.putArchiveEntry(header(name, new Inode(EntryType.FILE, 0644, 0, "", 0, 0), content.length));
+    tar.putArchiveEntry(
+        header(
+            name,
+            new Inode(
+                EntryType.FILE,
+                /* mode= */ 0644,
+                /* modifiedSeconds= */ 0,
+                /* target= */ "",
+                /* layer= */ 0,
+                /* position= */ 0),
+            content.length));
     tar.write(content);
     tar.closeArchiveEntry();
   }
 
+  /// Writes all entries of a type that has no content: folders or symbolic links.
   private static void addAll(TarArchiveOutputStream tar, LayerTree tree, EntryType type)
       throws IOException {
     try {
@@ -186,9 +204,15 @@ final class Flattener {
               tar.putArchiveEntry(header(first, file.inode(), entry.sizeBytes()));
               content.copyTo(tar);
               tar.closeArchiveEntry();
+              // The file's other paths become hard links to the first.
               var link =
                   new Inode(
-                      EntryType.HARD_LINK, entry.mode(), entry.modifiedSeconds(), first, 0, 0);
+                      EntryType.HARD_LINK,
+                      entry.mode(),
+                      entry.modifiedSeconds(),
+                      /* target= */ first,
+                      /* layer= */ 0,
+                      /* position= */ 0);
               for (String path : file.paths().subList(1, file.paths().size())) {
                 tar.putArchiveEntry(header(path, link, 0));
                 tar.closeArchiveEntry();
@@ -212,6 +236,7 @@ final class Flattener {
         };
     var header = new TarArchiveEntry(folder ? path + "/" : path, flag);
     header.setMode((inode.mode() & PERMISSIONS) | (folder ? 0700 : 0400));
+    // In a tar header, the time field is as wide as the size field, so it has the same maximum.
     long seconds = Math.clamp(inode.modifiedSeconds(), 0, TarConstants.MAXSIZE);
     header.setModTime(FileTime.from(seconds, TimeUnit.SECONDS));
     header.setLinkName(inode.target());
@@ -225,6 +250,7 @@ final class Flattener {
       var scanner = new TarScanner(layer);
       int position = 0;
       for (Entry entry; (entry = scanner.next()) != null; ) {
+        // Check the entry's declared size before reading it. The cap prevents an overflow.
         checkSize(uncompressedBytes + Math.min(entry.sizeBytes(), MAX_BYTES));
         action.accept(entry, position++, scanner);
       }
@@ -252,6 +278,7 @@ final class Flattener {
       }
     }
 
+    /// Wraps the compressed stream so that its bytes are hashed, and added to `readBytes`.
     private InputStream counted(InputStream in) {
       return new DigestInputStream(in, compressed) {
         @Override
@@ -279,6 +306,7 @@ final class Flattener {
       }
     }
 
+    /// Reads the rest of the layer, and checks the digests of its compressed and uncompressed form.
     void verify(String uncompressedDigest) throws IOException {
       transferTo(OutputStream.nullOutputStream());
       raw.transferTo(OutputStream.nullOutputStream());

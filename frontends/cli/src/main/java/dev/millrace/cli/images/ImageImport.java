@@ -42,7 +42,7 @@ public final class ImageImport {
   /// The limit on the uncompressed size of an archive, which may hold several images.
   private static final long MAX_ARCHIVE_BYTES = 2 * Flattener.MAX_BYTES;
 
-  /// A SIF file has this text after its launch script of 32 bytes.
+  /// A SIF file (a Singularity or Apptainer image) has this text after its 32-byte launch script.
   private static final String SIF_MAGIC = "SIF_MAGIC";
 
   private static final int SIF_MAGIC_OFFSET = 32;
@@ -92,6 +92,7 @@ public final class ImageImport {
   /// Rejects a source whose name shows that it is a Singularity or Apptainer (SIF) image, which
   /// isn't supported.
   public static void refuseSif(String source) {
+    // Match one of Singularity's URL schemes, or a SIF extension on anything but a `docker://` URL.
     if (source.matches("(?is)(library|shub|oras)://.*|(?!docker://).*\\.(sif|simg)")) {
       throw withSourceName(source, ImageErrors.sif());
     }
@@ -115,8 +116,9 @@ public final class ImageImport {
       for (Entry entry; (entry = tar.next()) != null; ) {
         stop.check();
         String name = entry.name().replaceFirst("^\\./", "");
-        // The first telling entry decides. A top-level `bin/` means a conda environment or venv.
-        // A stored image's first entry, or a name that is a SHA-256 digest, means an image.
+        // Stop at the first entry that settles the question. A top-level `bin/` means a conda
+        // environment or venv. An image has entries that are named by a SHA-256 digest or, if it
+        // came from a Millrace store, begins with `ImageSettings.ENTRY`.
         if (name.startsWith("bin/")) {
           return false;
         }
@@ -189,9 +191,10 @@ public final class ImageImport {
     if (!config.platform().equals(platform)) {
       throw ImageIndex.wrongPlatform(List.of(config.platform()), platform);
     }
-    decompress(path, OutputStream.nullOutputStream()); // This verifies its checksum.
+    // Decompress the file only to verify its checksum, and then copy it unchanged.
+    decompress(path, OutputStream.nullOutputStream());
     Files.copy(path, sink);
-    return config.info(List.of(), List.of());
+    return config.info(/* digests= */ List.of(), /* references= */ List.of());
   }
 
   private ImageInfo readArchive(Path path, Optional<String> imageName, OutputStream sink)
@@ -214,7 +217,7 @@ public final class ImageImport {
     byte[] buffer = new byte[Compression.BUFFER_BYTES];
     try (InputStream file = Files.newInputStream(path);
         InputStream content = Compression.decompress(file);
-        Progress progress = session.progress("decompress", false)) {
+        Progress progress = session.progress("decompress", /* forceShow= */ false)) {
       long bytes = 0;
       for (int count; (count = content.readNBytes(buffer, 0, buffer.length)) > 0; ) {
         session.stop().check();
@@ -228,7 +231,8 @@ public final class ImageImport {
         } catch (IOException e) {
           throw LocalErrors.writing(EncryptedTempFile.systemFolder(), e);
         }
-        progress.update(bytes, -1, "");
+        // -1 means that the total is unknown.
+        progress.update(bytes, /* totalBytes= */ -1, /* note= */ "");
       }
     } catch (IOException _) {
       throw ImageErrors.damaged("the archive can't be decompressed");
@@ -241,11 +245,11 @@ public final class ImageImport {
   }
 
   private ImageInfo flatten(Image image, OutputStream sink) {
-    try (Progress progress = session.progress("flatten", false)) {
+    try (Progress progress = session.progress("flatten", /* forceShow= */ false)) {
       Flattener.Listener listener =
           (bytes, totalBytes) -> {
             session.stop().check();
-            progress.update(bytes, totalBytes, "");
+            progress.update(bytes, totalBytes, /* note= */ "");
           };
       new Flattener(image.config(), image.layers(), listener).write(sink);
       return image.info();

@@ -21,11 +21,18 @@ import java.util.stream.Stream;
 ///
 /// It visits every manifest. An image is *suitable* if it is for the wanted platform, and matches
 /// `--image` if that was given. Exactly one image must be suitable, although it may be listed under
-/// several names. The names and platforms of the others are collected for error messages.
+/// several names. The names and platforms that are found are collected for error messages.
+///
+/// In these formats, a *manifest* is a JSON file that refers to one image's configuration and
+/// layers, and an *index* lists manifests or further indexes. Each such reference is a
+/// *descriptor*, which identifies a file (a *blob*) by its digest.
 final class ImageIndex {
   private static final int MAX_MANIFESTS = 500;
   private static final int MAX_NESTING = 4;
+
+  /// The maximum number of names or platforms that an error message lists.
   private static final int MAX_LISTED = 10;
+
   private static final int MAX_PLATFORM_CHARS = 40;
 
   /// An image whose layers have not been read yet.
@@ -34,13 +41,17 @@ final class ImageIndex {
   private final ImageFiles files;
   private final String platform;
   private final Optional<String> requestedImage;
+
+  /// The name or ID of each image for the wanted platform, whether or not it matches `--image`.
   private final Set<String> allNames = new LinkedHashSet<>();
+
   private final Set<String> otherPlatforms = new LinkedHashSet<>();
 
   /// The suitable images by their IDs.
   private final Map<String, ImageInfo> suitable = new LinkedHashMap<>();
 
-  /// The first suitable image. Its entry in `suitable` also has the names that were found later.
+  /// The first suitable image. Its `info` lacks any names under which the image was found again
+  /// later, so `choose` takes the info from `suitable` instead.
   private Optional<Image> first = Optional.empty();
 
   private int manifestCount;
@@ -54,7 +65,8 @@ final class ImageIndex {
   }
 
   Image choose() throws IOException {
-    // Docker 25 and later write both files, and only the index has the manifests' digests.
+    // Docker 25 and later write both `index.json` (OCI) and `manifest.json` (`docker save`). The
+    // index is preferred, because only it has the manifests' digests.
     Optional<Blob> index = files.find("index.json");
     if (index.isPresent()) {
       for (JsonValue entry : JsonValue.parse(index.get().read()).get("manifests").items()) {
@@ -64,7 +76,7 @@ final class ImageIndex {
                 .map(key -> annotations.get(key).text())
                 .filter(name -> !name.isEmpty())
                 .toList();
-        readOci(entry, names, List.of());
+        readOci(entry, names, /* parents= */ List.of());
       }
     }
     if (manifestCount == 0) {
@@ -89,6 +101,8 @@ final class ImageIndex {
     throw ImageErrors.damaged("it holds no container image");
   }
 
+  /// Reads `manifest.json`. It is an array of images if `docker save` wrote it, and a single object
+  /// in skopeo's `dir:` format.
   private void readDockerSave() throws IOException {
     byte[] bytes = files.require("manifest.json").read();
     JsonValue manifest = JsonValue.parse(bytes);
@@ -99,7 +113,7 @@ final class ImageIndex {
         addCandidate(
             blobs.find(manifest.get("config")),
             () -> layers(manifest, blobs),
-            List.of(),
+            /* names= */ List.of(),
             List.of(Blob.digestOf(bytes)));
       }
       return;
@@ -114,7 +128,7 @@ final class ImageIndex {
           hex.matches("[0-9a-f]{64}") ? config.withExpectedDigest("sha256:" + hex) : config,
           () -> requireAll(entry.get("Layers").texts()),
           entry.get("RepoTags").texts(),
-          List.of());
+          /* digests= */ List.of());
     }
   }
 
@@ -145,7 +159,8 @@ final class ImageIndex {
       }
       return;
     }
-    // `docker save` keeps the whole index, but only the platforms that were pulled.
+    // This is a nested index. `docker save` keeps all its entries, but includes the files of only
+    // the platforms that were pulled.
     List<JsonValue> pulledEntries = new ArrayList<>();
     for (JsonValue child : json.get("manifests").items()) {
       if (files.find(ociName(child)).isPresent()) {
@@ -190,10 +205,15 @@ final class ImageIndex {
     return layers;
   }
 
+  /// Records an image that was found, and adds it to `suitable` if it qualifies.
+  ///
+  /// @param layers finds the image's layer files, and is called only for the first suitable image
+  /// @param digests the digests of the image's manifest and of the indexes that lead to it
   private void addCandidate(
       Blob configFile, Layers layers, List<String> names, List<String> digests) throws IOException {
     ImageConfig config = ImageConfig.parse(configFile.read());
-    // An OCI name can be a bare tag such as `latest`, which is not a reference.
+    // Keep the names that are image references, such as `ubuntu:24.04`. An OCI name can also be a
+    // bare tag such as `latest`.
     List<String> references =
         names.stream()
             .filter(name -> name.contains("/") || name.contains(":"))
@@ -230,6 +250,7 @@ final class ImageIndex {
   /// Whether a manifest describes a container image, and not a signature or another artifact.
   static boolean isImage(JsonValue manifest) {
     String type = manifest.get("config").get("mediaType").text();
+    // SIF, the image format of Singularity and Apptainer, gets an error message of its own.
     if (type.contains("sylabs.sif")) {
       throw ImageErrors.sif();
     }

@@ -45,14 +45,24 @@ final class LayerTree {
   /// The whiteout that hides everything that earlier layers put in its folder.
   private static final String OPAQUE = ".wh..wh..opq";
 
-  /// The prefix of bookkeeping files from AUFS. Old images have hard links to them.
+  /// The prefix of bookkeeping files from AUFS, a layered file system that Docker once used. They
+  /// aren't whiteouts, and are kept in the tree because old images have hard links to them.
   private static final String AUFS = ".wh..wh.";
 
-  private static final Inode IMPLIED_FOLDER = new Inode(EntryType.FOLDER, 0755, 0, "", -1, -1);
+  /// Stands for a folder that appears in a path, but has no entry of its own in any layer.
+  private static final Inode IMPLIED_FOLDER =
+      new Inode(
+          EntryType.FOLDER,
+          /* mode= */ 0755,
+          /* modifiedSeconds= */ 0,
+          /* target= */ "",
+          /* layer= */ -1,
+          /* position= */ -1);
 
   /// The file, folder or link that a name refers to. Hard links share an inode, so they keep the
   /// old content when one of the other names is replaced or deleted.
   ///
+  /// @param target the target of a symbolic link, and otherwise empty
   /// @param layer the layer that holds the content
   /// @param position the number of entries before the content in that layer
   record Inode(
@@ -121,6 +131,7 @@ final class LayerTree {
     if (hidden.isEmpty() || hidden.equals(".") || hidden.equals("..")) {
       throw ImageErrors.entry(entry.name(), "is not a valid whiteout");
     }
+    // An opaque whiteout applies to all of the folder's children, and any other to just one.
     if (folder != null) {
       removeEarlierLayers(
           name.equals(OPAQUE)
@@ -174,9 +185,10 @@ final class LayerTree {
 
   /// Splits a path into names, and follows the symbolic links in all of them but the last.
   ///
-  /// Names move one at a time from `pending` to `resolved`. When a name is a link, the names of its
-  /// target are pushed onto the front of `pending` instead. A `..` in the path itself must not lead
-  /// above the root, whereas one in a link's target stops there, as it would in the container.
+  /// The first loop applies each `..` in the path itself, and fails if one leads above the root.
+  /// The second moves names one at a time from `pending` to `resolved`. When a name is a link, the
+  /// names of its target are pushed onto the front of `pending` instead. A `..` in a link's target
+  /// stops at the root, as it would in the container.
   private List<String> resolveParents(Entry entry, String path) {
     Deque<String> pending = new ArrayDeque<>();
     for (String name : split(entry, path)) {
@@ -221,6 +233,7 @@ final class LayerTree {
       throw tooLong(entry);
     }
     String[] parts = path.split("/", -1);
+    // Count one step for each name, and extra steps for the time that long names take.
     countSteps(parts.length + path.length() / MAX_NAME_BYTES);
     List<String> names = new ArrayList<>();
     for (String name : parts) {

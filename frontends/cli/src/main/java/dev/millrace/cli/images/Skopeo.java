@@ -25,10 +25,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// Downloads one image from a registry by running skopeo. Not thread-safe.
+/// Downloads one container image from a registry by running the tool skopeo. Not thread-safe.
 ///
 /// The tag is resolved once, and everything else is fetched by digest, so a tag that moves during
-/// the download can't mix two images. The limits are checked before any layer is downloaded.
+/// the download can't mix two images. The limits on the number and size of layers are checked
+/// before any layer is downloaded. The exception is an image in Docker's legacy format (schema 1),
+/// which is copied by its original reference, and whose size is checked only during the download.
 final class Skopeo {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
   private static final int MAX_MESSAGE_BYTES = (int) (64 * ByteUnits.KIB);
@@ -84,12 +86,13 @@ final class Skopeo {
     String source = reference.digest().map(this::byDigest).orElse(reference.toString());
     byte[] raw = inspect(source);
     JsonValue manifest = JsonValue.parse(raw);
+    // The digests that identify the image. The last one added is that of the platform's manifest.
     List<String> digests = new ArrayList<>(reference.digest().stream().toList());
     List<String> copyArguments = new ArrayList<>(List.of("copy", "--quiet", "--remove-signatures"));
     boolean legacy = manifest.get("schemaVersion").number() == 1;
     if (legacy) {
       // A schema 1 manifest has no configuration, and its digest leaves out the embedded signature,
-      // so have skopeo convert it.
+      // so have skopeo convert it to schema 2.
       copyArguments.add("--format=v2s2");
     } else {
       digests.add(Blob.digestOf(raw));
@@ -112,8 +115,9 @@ final class Skopeo {
     Path folder = workFolder.resolve("image");
     options.forEach(option -> copyArguments.add("--src-" + option));
     copyArguments.addAll(List.of(ImageReference.SCHEME + source, "dir:" + folder));
+    // A legacy manifest gives no sizes, and -1 tells the progress bar that the total is unknown.
     long totalBytes = legacy ? -1 : sizes.stream().mapToLong(Long::longValue).sum();
-    try (Progress progress = session.progress("pull", false)) {
+    try (Progress progress = session.progress("pull", /* forceShow= */ false)) {
       run(
           copyArguments,
           () -> {
@@ -135,6 +139,8 @@ final class Skopeo {
         config.info(digests, List.of(reference.toString())));
   }
 
+  /// Returns the digest of the platform's manifest in a multi-platform index. If there is none, the
+  /// error lists the platforms that the index does have, which are collected in `others`.
   private static String forPlatform(JsonValue index, String platform) {
     Set<String> others = new LinkedHashSet<>();
     List<JsonValue> found =
@@ -165,7 +171,8 @@ final class Skopeo {
     arguments.add(ImageReference.SCHEME + source);
     run(arguments, () -> {});
     byte[] bytes = ImageFiles.inFolder(workFolder).require("output").read();
-    // `skopeo inspect` doesn't verify a manifest that it fetched by digest.
+    // `skopeo inspect` doesn't verify a manifest that it fetched by digest, so do that here. Skip a
+    // configuration, and a schema 1 manifest, whose digest doesn't cover all of its bytes.
     if (flags.length == 0 && JsonValue.parse(bytes).get("schemaVersion").number() != 1) {
       Blob.verify("manifest", ImageReference.parse(source).digest(), Blob.digestOf(bytes));
     }

@@ -33,7 +33,8 @@ import org.jspecify.annotations.Nullable;
 /// | 345 | 155 | name prefix |
 ///
 /// An entry may be preceded by *extended headers*, whose content overrides its fields: PAX records
-/// (type `x`), a GNU long name (`L`), or a GNU long link target (`K`).
+/// (type `x`), a GNU long name (`L`), or a GNU long link target (`K`). The overrides are collected
+/// in a map named `extended`, under their PAX names.
 final class TarScanner {
   private static final int BLOCK_BYTES = 512;
   private static final int MAX_EXTENDED_BYTES = (int) ByteUnits.MIB;
@@ -62,7 +63,9 @@ final class TarScanner {
   /// The stream position after the current entry's content, even if that hasn't been read yet.
   private long offset;
 
+  /// How much of the current entry's content hasn't been read yet.
   private long unreadBytes;
+
   private boolean oversized;
 
   TarScanner(InputStream in) {
@@ -86,10 +89,11 @@ final class TarScanner {
     for (int headers = 0; headers <= MAX_EXTENDED_HEADERS; headers++) {
       in.skipNBytes(unreadBytes);
       unreadBytes = 0;
-      // Skip the padding up to the next block boundary.
+      // Skip the padding up to the next block boundary. `-offset & 511` is the distance to it.
       offset += in.readNBytes(buffer, 0, (int) (-offset & (BLOCK_BYTES - 1)));
       byte[] header = in.readNBytes(BLOCK_BYTES);
       offset += header.length;
+      // A block of zeros is the end marker. This also matches the empty read at the stream's end.
       if (Arrays.equals(header, new byte[header.length])) {
         return null;
       }
@@ -127,6 +131,9 @@ final class TarScanner {
     if (name.contains("\0") || target.contains("\0")) {
       throw ImageErrors.entry(name, "has a NUL character in its name or target");
     }
+    // The oldest tar format has no type (0), and marks a folder only by a final slash. `7` is a
+    // "contiguous" file, `3` and `4` are devices, and `6` is a pipe. PAX records can mark any entry
+    // as sparse (see `readPax`).
     EntryType type =
         switch (extended.containsKey("sparse") ? 'S' : (char) header[156]) {
           case 0 -> name.endsWith("/") ? EntryType.FOLDER : EntryType.FILE;
@@ -144,6 +151,7 @@ final class TarScanner {
     if (sizeBytes < 0) {
       throw ImageErrors.entry(name, "has a negative size");
     }
+    // A PAX time can have a fraction of a second, which is dropped.
     String time = extended.get("mtime");
     long seconds = time == null ? number(header, 136, 12) : Long.parseLong(time.split("\\.", 2)[0]);
     return new Entry(
@@ -171,12 +179,14 @@ final class TarScanner {
   }
 
   /// Parses a PAX extended header into `extended`. Each record has the form `LENGTH KEY=VALUE\n`,
-  /// where the length covers the whole record.
+  /// where the length covers the whole record, as in `14 path=a.txt\n`. Any `GNU.sparse.` key is
+  /// stored as `sparse`, so that the entry is rejected.
   private static void readPax(String records, Map<String, String> extended) {
     for (int start = 0; start < records.length(); ) {
       int space = records.indexOf(' ', start);
       int equals = records.indexOf('=', start);
       long end = space < 0 ? 0 : (long) start + Integer.parseInt(records, start, space, 10);
+      // The record needs a space and then an `=` before its last character, and must fit the text.
       if (space < 0 || equals < space || equals >= end - 1 || end > records.length()) {
         throw ImageErrors.damaged("a tar header has an invalid PAX record");
       }

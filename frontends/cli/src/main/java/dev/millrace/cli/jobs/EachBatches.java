@@ -47,7 +47,9 @@ final class EachBatches {
     long nameBytes = 0;
     int groups = 0;
     for (List<Input> group : groups(inputs, companions)) {
-      // Start a new batch at either limit. Each group counts as if it had all of its companions.
+      // Start a new batch when this one has reached the number of files that a job can publish
+      // (`FILES`), or the limit on names. Each group counts as `groupSize()` files: its main input
+      // and every possible companion, even if some of them don't exist.
       if (groups == PublishFiles.FILES / companions.groupSize() || nameBytes >= MAX_NAME_BYTES) {
         batches.add(request(fullRequest, batch));
         batch.clear();
@@ -57,8 +59,8 @@ final class EachBatches {
       batch.addAll(group);
       groups++;
       Input main = group.getFirst();
-      // One estimate covers both the input's names (key and label) and the output's name (output
-      // folder and label).
+      // The job stores a key and a label for each input, and names each output with the output
+      // folder and the label. Count the longer of the two, so that one total covers both limits.
       long bytes = Math.max(folderBytes, main.ref().key().utf8().length);
       nameBytes += (bytes + main.label().getBytes(UTF_8).length) * companions.groupSize();
     }
@@ -66,8 +68,8 @@ final class EachBatches {
     return batches;
   }
 
-  /// Groups each main input with its companion files (see `--companion`), which must be in the same
-  /// job.
+  /// Groups each main input with its *companions*: related files, such as its index, that
+  /// `--companion` selects and that must be in the same job. The main input comes first.
   private static List<List<Input>> groups(List<Input> inputs, CompanionRule companions) {
     Map<String, Input> byLabel =
         inputs.stream().collect(Collectors.toMap(Input::label, input -> input));
@@ -81,6 +83,8 @@ final class EachBatches {
         .toList();
   }
 
+  /// Lists the files that the request names, followed by those under its prefixes. Folder markers
+  /// are left out, and so are files that a prefix's selection (`only`) excludes.
   private static List<Input> inputs(JobRequest fullRequest, Files files) {
     List<Input> inputs = new ArrayList<>();
     for (int i = 0; i < fullRequest.inputs().size(); i++) {
@@ -137,6 +141,6 @@ final class EachBatches {
         fullRequest.outputKey(),
         fullRequest.options(),
         fullRequest.reuse(),
-        List.of());
+        /* prefixes= */ List.of());
   }
 }

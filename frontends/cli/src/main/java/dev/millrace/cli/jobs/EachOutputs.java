@@ -40,18 +40,18 @@ import java.util.stream.Collectors;
 /// The local output folder of `run --each`, which receives one output per input. An *output* is the
 /// result for one input, and is either a file or a folder of files.
 ///
-/// The job writes its outputs to the system bucket for uploaded inputs. The prefix there stays the
-/// same when the command is repeated, so the node can tell which outputs are up to date. The
-/// outputs that the local folder lacks are then downloaded, and outdated files from earlier runs
-/// ([WrittenFiles]) are removed. Outputs whose inputs no longer exist (*orphans*) are reported, or
-/// removed with `--prune`.
+/// The job first writes its outputs to the store, in the system bucket that also holds uploaded
+/// inputs. Their key prefix stays the same when the command is repeated, so the node can tell which
+/// outputs are up to date. This class then downloads the outputs that the local folder lacks, and
+/// removes outdated files from earlier runs, which a manifest ([WrittenFiles]) keeps track of.
+/// Outputs whose inputs no longer exist (*orphans*) are reported, or removed with `--prune`.
 final class EachOutputs implements RunOutput {
   private final Path folder;
   private final KeyFolder target;
   private final ObjectName storedPrefix;
   private final InputNames inputs;
 
-  /// Maps each output to the name of its input.
+  /// Maps each output's path, relative to `folder`, to the name of its input.
   private final Map<String, String> outputs;
 
   private final boolean outputsAreFolders;
@@ -83,7 +83,7 @@ final class EachOutputs implements RunOutput {
     return typed.filter(word -> !word.startsWith(ObjectName.SCHEME)).map(session::path);
   }
 
-  /// Creates the folder, after checking that no output would also be an input.
+  /// Prepares to receive outputs in `folder`, after checking that no output would also be an input.
   ///
   /// @param outputsAreFolders whether the program's result for each input is a set of files
   static EachOutputs open(
@@ -95,9 +95,12 @@ final class EachOutputs implements RunOutput {
       Session session) {
     InputNames names = inputs.names();
     Map<String, String> outputs = names.byOutput(program);
+    // Skip the names that this platform forbids as paths. The download reports those.
     outputs.keySet().stream()
         .filter(output -> LocalNames.forbiddenReason(folder, output).isEmpty())
         .forEach(output -> inputs.refuseAsOutput(PathNames.parse(folder, output)));
+    // The prefix is a hash of the program, the output folder and Millrace's data directory, so a
+    // repeated command gets the same one.
     Path absolute = folder.toAbsolutePath().normalize();
     String job =
         String.join("\0", program.toString(), absolute.toString(), session.home().toString());
@@ -117,6 +120,7 @@ final class EachOutputs implements RunOutput {
       Published.await(jobs, id);
     } catch (MillraceException e) {
       if (e.code() == ErrorCode.JOB_FAILED) {
+        // Download the outputs of the inputs that succeeded.
         jobFailed();
         download(jobs.progress(id).job().spec().outputKey() + "/", session);
       }
@@ -125,8 +129,9 @@ final class EachOutputs implements RunOutput {
     download(jobs.progress(id).job().spec().outputKey() + "/", session);
   }
 
-  /// Records that a job has failed. An output for which no files were stored may then belong to an
-  /// input that failed, so the local files from earlier runs are kept for that output.
+  /// Records that a job has failed. Normally, if the job stored no files for an output, that
+  /// output's local files from earlier runs are removed. After a failure they are kept, because the
+  /// program may just have failed on that input.
   void jobFailed() {
     someFailed = true;
   }
@@ -141,7 +146,8 @@ final class EachOutputs implements RunOutput {
     current.keySet().forEach(written::add);
     removeOutdated(written, current.keySet());
     handleOrphans(written, session);
-    written.save(); // Save first, so an interrupt leaves no untracked file.
+    // Save the manifest before downloading, so that an interrupt leaves no file that it lacks.
+    written.save();
     var names = new LocalNames(folder);
     FolderDownload download = new FolderDownload(session, target);
     try (TransferReport report = TransferReport.ofFailures(session);
@@ -155,7 +161,8 @@ final class EachOutputs implements RunOutput {
     }
   }
 
-  /// Returns the stored output files of the current inputs, in key order.
+  /// Returns the stored output files of the current inputs, in key order. Each file's manifest
+  /// entry is mapped to its entry in the bucket listing.
   private Map<Written, Listed> currentOutputFiles(String prefix, Session session) {
     Map<Written, Listed> current = new LinkedHashMap<>();
     StoredListing listing = StoredListing.all(session.files(), storedPrefix.bucket(), prefix);
@@ -212,6 +219,7 @@ final class EachOutputs implements RunOutput {
     }
     Path file = PathNames.parse(folder, path);
     return SpecialFiles.isFile(file)
-        && LocalFileComparison.sameBytes(LocalFile.at(file), listed, false, session.stop());
+        && LocalFileComparison.sameBytes(
+            LocalFile.at(file), listed, /* byTime= */ false, session.stop());
   }
 }

@@ -21,7 +21,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/// The options of `run` for shell commands (`--exec`). A few also apply to *instructions*, which
+/// Defines and parses the options of `millrace run` for shell commands (`--exec`). Commands that
+/// create rules (folder automations) share most of them. A few also apply to *instructions*, which
 /// are built-in programs and plug-ins.
 public final class ExecutableOptions {
   public static final String EXEC = "--exec";
@@ -36,7 +37,8 @@ public final class ExecutableOptions {
 
   static final String AS_FILE = "--as-file";
 
-  /// Only `run` has this option.
+  /// Runs the command once per row of a CSV file. Only `run` has this option, so it isn't declared
+  /// in [#define].
   static final String ROWS = "--rows";
 
   private static final String ENVIRONMENT = "--environment";
@@ -46,6 +48,7 @@ public final class ExecutableOptions {
   private static final String KEY_SEPARATOR = "--key-separator";
   private static final String KEEP_BRACES = "--keep-braces";
 
+  /// The options that require `--exec`, other than those for splitting the input (`CutOptions`).
   private static final List<String> OTHER_EXEC_OPTIONS =
       List.of(
           "--reduce",
@@ -75,6 +78,8 @@ public final class ExecutableOptions {
     this.arguments = arguments;
   }
 
+  /// Declares the options with their help texts. A `flag` has no value, a `value` option has one,
+  /// and a `values` option can be repeated. `group` sets the help heading for the options after it.
   static void define(Syntax syntax) {
     syntax
         .value("CMD", "Run this shell command on each piece of the input", EXEC)
@@ -154,8 +159,8 @@ public final class ExecutableOptions {
     define(syntax);
     syntax.words(
         "INPUT… [-o OUT]",
-        1,
-        Syntax.ANY,
+        /* fewest= */ 1,
+        /* most= */ Syntax.ANY,
         "Local files, - for standard input, mr://BUCKET/KEY, or mr://BUCKET/PREFIX/ for a stored folder. The input is split into pieces, and each task receives one piece on standard input. The result is the standard output of all tasks, joined in input order");
     syntax
         .example("millrace run --exec 'sed -n /error/p' mr://lab/logs/ -o errors.txt")
@@ -187,8 +192,8 @@ public final class ExecutableOptions {
     return files;
   }
 
-  /// Builds the program without its shipped files and environment, which must first be uploaded or
-  /// looked up.
+  /// Builds the program as far as that is possible without the server. It lacks the `--ship` files,
+  /// which must be uploaded, and the `--environment`, which must be looked up.
   Executable bareProgram() {
     String command = arguments.value(EXEC).orElseThrow();
     Cut cut = CutOptions.parse(arguments);
@@ -216,6 +221,7 @@ public final class ExecutableOptions {
   }
 
   private ProgramSettings settings() {
+    // `flag` tests whether an option was given, even if it is one that takes a value.
     if (arguments.flag(COMPANION) && !arguments.flag(RunArguments.EACH)) {
       throw new UsageException(
           "option '" + COMPANION + "' works only with --each: add that option");
@@ -278,6 +284,6 @@ public final class ExecutableOptions {
     }
     long outputBytes = arguments.sizeBytes(MAX_OUTPUT).orElse(TaskLimits.USUAL.outputBytes());
     TaskLimits limits = UsageException.parsing(() -> TaskLimits.USUAL.withOutput(outputBytes));
-    return new JobOptions(limits, false, Priority.NORMAL);
+    return new JobOptions(limits, /* unsandboxed= */ false, Priority.NORMAL);
   }
 }

@@ -43,12 +43,13 @@ import org.jspecify.annotations.Nullable;
 public final class InputsCommand implements Command {
   @Override
   public void define(Syntax syntax) {
+    // The action "" is the default, which lists the copies.
     syntax
         .actions("", "free")
         .words(
             "[free]",
-            0,
-            1,
+            /* fewest= */ 0,
+            /* most= */ 1,
             "Use 'free' to delete the uploaded copies that aren't needed by a running job or a rule")
         .example("millrace inputs")
         .example("millrace inputs free");
@@ -63,7 +64,11 @@ public final class InputsCommand implements Command {
     }
   }
 
+  /// One version of an uploaded file, in one of two system buckets: `INPUTS` holds job inputs, and
+  /// `PROGRAMS` holds shipped files.
   private record Copy(BucketName bucket, Listed listed) {
+    /// Returns an input's original local path. A shipped file is stored under its hash, so only its
+    /// key can be shown.
     String name() {
       return bucket.equals(BucketName.INPUTS)
           ? UploadedInputKey.localPathOf(listed.key())
@@ -72,8 +77,16 @@ public final class InputsCommand implements Command {
   }
 
   /// Lists all versions of the uploaded copies, because each version counts towards the quota.
+  /// Files that never expire, such as stored software environments, are omitted.
   private static Stream<Copy> copies(Session session, BucketName bucket) {
-    var request = new ListRequest(bucket, "", "", true, Optional.empty(), Limits.PAGE_ENTRIES);
+    var request =
+        new ListRequest(
+            bucket,
+            /* prefix= */ "",
+            /* delimiter= */ "",
+            /* allVersions= */ true,
+            /* after= */ Optional.empty(),
+            Limits.PAGE_ENTRIES);
     var listing = new StoredListing(session.files(), request);
     return listing.stream()
         .map(item -> item.listed().orElseThrow())
@@ -82,13 +95,14 @@ public final class InputsCommand implements Command {
   }
 
   /// Returns the shipped files that no rule or unfinished job needs. If one file in a top-level
-  /// folder is needed, the whole folder is kept. A Python session puts all its files in one folder,
-  /// and its later jobs may need files that its current jobs don't use.
+  /// folder is needed, the whole folder is kept. That is because a Python program that submits jobs
+  /// ships all its files to one folder, and may later submit a job that needs the other files.
   private static Stream<Copy> unusedShipped(Session session) {
     List<Copy> shipped = copies(session, BucketName.PROGRAMS).toList();
     if (shipped.isEmpty()) {
       return Stream.empty();
     }
+    // A rule that runs a job stores the job's request as JSON in its definition.
     Stream<Program> rulePrograms =
         session
             .call(RuleOperations.LIST_RULES, new RuleOperations.RuleFilter(Optional.empty()))
@@ -99,7 +113,7 @@ public final class InputsCommand implements Command {
             .flatMap(rule -> rule.definition().job().stream())
             .map(json -> JobJson.request(JsonObject.parse(json.getBytes(UTF_8))).program());
     Stream<Program> jobPrograms =
-        session.jobs().stream(new JobFilter(Optional.empty(), true))
+        session.jobs().stream(new JobFilter(/* owner= */ Optional.empty(), /* unfinished= */ true))
             .map(it -> it.job().spec().program());
     Set<String> used =
         Stream.concat(rulePrograms, jobPrograms)
@@ -112,7 +126,8 @@ public final class InputsCommand implements Command {
     return shipped.stream().filter(copy -> !used.contains(topFolder(copy.listed().key())));
   }
 
-  /// Returns the first path segment of a key, without the account ID that a gateway prepends.
+  /// Returns the first path segment of a key, without the account ID that the server prepends. For
+  /// example, `ID:abc/run.py` and `abc/run.py` both give `abc`.
   private static String topFolder(ObjectKey key) {
     return key.value().replaceAll("(?s)^\\w+:|/.*", "");
   }
@@ -130,6 +145,7 @@ public final class InputsCommand implements Command {
       }
       return;
     }
+    // A leading `>` aligns the column to the right.
     Table table = new Table(">SIZE", "STORED", "COPY OF");
     for (Copy copy : copies.sorted(Comparator.comparing(Copy::name)).toList()) {
       table.row(
@@ -150,7 +166,7 @@ public final class InputsCommand implements Command {
       while (copies.hasNext()) {
         Copy copy = copies.next();
         parallel.start(
-            0,
+            /* sizeBytes= */ 0,
             () -> {
               if (tryDestroy(files, copy)) {
                 count.incrementAndGet();

@@ -28,7 +28,8 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Shows one job.
+/// The `job` command, which shows one job. A job splits its input into *pieces*, and runs one task
+/// for each. An *attempt* is one execution of a task on a worker.
 public final class JobCommand implements Command {
 
   private static final Duration POLL = Duration.ofMillis(500);
@@ -38,7 +39,7 @@ public final class JobCommand implements Command {
     syntax
         .flag("Wait for the job to finish", "--wait")
         .flag("List every task attempt with its node, slot, timing and outcome", "--pieces")
-        .words("ID", 1, 1, "The job to show");
+        .words("ID", /* fewest= */ 1, /* most= */ 1, "The job to show");
   }
 
   @Override
@@ -88,6 +89,7 @@ public final class JobCommand implements Command {
     }
   }
 
+  /// Prints a table of the nodes that have worked on the job, and one of its running tasks.
   private static void printWorkerTables(
       JobProgress progress, Optional<JobSpread> spread, Session session) {
     if (spread.isPresent()) {
@@ -131,7 +133,8 @@ public final class JobCommand implements Command {
               + Printable.duration(job.endedMillis() - job.createdMillis()));
       printUsage(job, session);
     }
-    if (progress.piecesTotal() > 0) { // Only the scheduler that ran a job knows its tasks.
+    // Only the scheduler that ran a job knows its tasks. From any other, the total is 0.
+    if (progress.piecesTotal() > 0) {
       session.field(
           "done",
           ByteUnits.format(progress.inputBytesDone())
@@ -145,6 +148,8 @@ public final class JobCommand implements Command {
       session.field("time left", JobText.remainingRange(progress));
       progress.stall().ifPresent(stall -> session.field("stall", stall));
     }
+    // The *spread* describes how the job is distributed over the nodes. It also says why the job is
+    // waiting, and whether only some workers can run it (`restriction`).
     progress.spread().flatMap(JobSpread::waiting).ifPresent(why -> session.field("waiting", why));
     Optional<JobSpread> spreadWithWorkers =
         progress.spread().filter(spread -> !spread.nodes().isEmpty());
@@ -154,6 +159,7 @@ public final class JobCommand implements Command {
         .flatMap(JobSpread::restriction)
         .ifPresent(only -> session.field("note", only));
     progress.notes().forEach(note -> session.field("note", note));
+    // Volunteers are PCs outside the cluster that lend CPU time, so their results are checked.
     progress.volunteers().ifPresent(work -> session.field("checks", work.describe()));
     job.sandboxLevel().ifPresent(level -> session.field("sandbox", level.label()));
     if (!progress.notLimited().isEmpty()) {

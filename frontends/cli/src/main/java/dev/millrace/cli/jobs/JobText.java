@@ -15,7 +15,7 @@ import dev.millrace.model.JobState;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Parses ids of jobs, and formats jobs for people.
+/// Parses job IDs, and formats a job's state, progress and failure for the command line.
 public final class JobText {
   private JobText() {}
 
@@ -28,7 +28,8 @@ public final class JobText {
     return Printable.word(progress.job().state());
   }
 
-  /// Formats a job's progress as a percentage such as `45%`, or `-` while it is unknown.
+  /// Formats a job's progress as a percentage such as `45%`, or `-` while it is unknown. Only a job
+  /// that has succeeded shows `100%`.
   static String percentDone(JobProgress progress) {
     if (progress.job().state() == JobState.SUCCEEDED) {
       return "100%";
@@ -37,13 +38,13 @@ public final class JobText {
     return total <= 0 ? "-" : Math.min(99, progress.inputBytesDone() * 100 / total) + "%";
   }
 
-  /// Formats the task count, such as `3 of 17 tasks`.
+  /// Formats the task count, such as `3 of 17 tasks`. Each task processes one *piece* of the input.
   static String taskCount(JobProgress progress) {
     return progress.piecesDone() + " of " + Printable.count(progress.piecesTotal(), "task");
   }
 
-  /// Returns the note shown on a job's progress bar: any resources, such as memory, whose limits
-  /// the sandbox can't enforce, and the task count.
+  /// Returns the note on a job's progress bar, which is normally the task count. If the sandbox
+  /// can't enforce a resource limit, a warning comes first: `memory not limited, 3 of 17 tasks`.
   static String progressNote(JobProgress progress) {
     return progress.notLimited().isEmpty()
         ? taskCount(progress)
@@ -57,15 +58,17 @@ public final class JobText {
     List<String> facts = new ArrayList<>();
     spread.waiting().ifPresent(why -> facts.add("waiting: " + why));
     progress.stall().ifPresent(facts::add);
+    // Stage 0 processes the job's input, and isn't worth mentioning.
     if (progress.stage() > 0) {
       facts.add("stage " + progress.stage());
     }
-    // Once all input has been read, there is no way to estimate how long the programs will
-    // continue.
+    // Leave out an estimate of 0. Once all input has been read, there is no way to tell how long
+    // the programs will continue.
     if (progress.remaining().filter(left -> left.millis() > 0).isPresent()) {
       facts.add(remainingRange(progress) + " left");
     }
     facts.add(WorkText.summary(spread));
+    // If only some workers can run the job, say which.
     spread.restriction().ifPresent(facts::add);
     if (progress.bytesPerSecond() > 0) {
       facts.add(speed(progress));
@@ -74,6 +77,7 @@ public final class JobText {
     return facts;
   }
 
+  /// Lists the resources whose limits the sandbox can't enforce for this job.
   static String notLimited(JobProgress progress) {
     return Printable.of(String.join(", ", progress.notLimited()));
   }
@@ -122,7 +126,8 @@ public final class JobText {
                         : ": it failed for an unknown reason: see the node's log")));
   }
 
-  /// Adds the end of the first failed task's standard error to a job's failure.
+  /// Attaches the last lines that the first failed task wrote to standard error, so that they are
+  /// printed below the failure's message.
   static MillraceException withLog(MillraceException failure, JobInfo job) {
     List<String> lines =
         job.failures().stream()

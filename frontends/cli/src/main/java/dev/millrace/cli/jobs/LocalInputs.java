@@ -27,11 +27,19 @@ final class LocalInputs {
   private static final int MAX_FILES = 100_000;
 
   private final Session session;
+
+  /// The include and exclude patterns that select the files in a folder.
   private final KeyFilter filter;
+
   private final Map<String, List<LocalTree.Found.File>> filesByArgument = new LinkedHashMap<>();
+
+  // The real paths of the files and folders on the command line, for `refuseAsOutput`.
   private final Set<Path> namedFiles = new HashSet<>();
   private final Set<Path> folders = new HashSet<>();
+
   private final Map<String, List<String>> emptyFoldersByArgument = new LinkedHashMap<>();
+
+  /// The number of files found so far in all folders.
   private int count;
 
   LocalInputs(Session session, KeyFilter filter) {
@@ -51,7 +59,8 @@ final class LocalInputs {
     List<String> empty = new ArrayList<>();
     Path root = session.path(argument);
     List<LocalTree.Found.File> found = new ArrayList<>();
-    LocalTree tree = new LocalTree(root, session.home(), SymlinkMode.FOLLOW, filter, "");
+    LocalTree tree =
+        new LocalTree(root, session.home(), SymlinkMode.FOLLOW, filter, /* filterPrefix= */ "");
     while (tree.hasNext()) {
       switch (tree.next()) {
         case LocalTree.Found.File file -> add(file, found, argument);
@@ -62,6 +71,7 @@ final class LocalInputs {
             skip(path, why);
           }
         }
+        // A reserved entry is never read. An example is Millrace's own data directory.
         case LocalTree.Found.Reserved(_, Path path, String why) -> skip(path, why);
         case LocalTree.Found.Failed(MillraceException error) -> throw error;
       }
@@ -94,7 +104,8 @@ final class LocalInputs {
     return filesByArgument.getOrDefault(argument, List.of());
   }
 
-  /// Returns a selection that matches the folder's input files by their paths under its real path.
+  /// Describes a folder's input files in the same way as stored inputs: as a prefix and a filter.
+  /// The prefix is the folder's real path, such as `/home/ann/data/`.
   KeySelection selection(String argument) {
     String root = PathNames.slashed(realPath(session.path(argument)));
     return KeySelection.literal(
@@ -110,14 +121,15 @@ final class LocalInputs {
     return emptyFoldersByArgument.getOrDefault(argument, List.of());
   }
 
-  /// Refuses an output that would replace an input, or become one when the command is repeated.
+  /// Throws a usage error if the output file would replace an input, or would itself become an
+  /// input when the command is run again.
   void refuseAsOutput(Path output) {
     if (namedFiles.isEmpty() && folders.isEmpty()) {
       return;
     }
     Path real = realPath(output);
-    // The output is either a regular file that was named as an input, or lies in an input folder
-    // where the filter would select it.
+    // Refuse the output if it is a regular file that was named as an input, or if it lies in an
+    // input folder and the filter would select it.
     if ((namedFiles.contains(real) && SpecialFiles.isFile(real))
         || folders.stream()
             .anyMatch(root ->

@@ -21,6 +21,9 @@ import java.util.Set;
 /// into the instruction's arguments, its inputs, and the options of `run`. An instance is used
 /// once, from one thread.
 ///
+/// For example, in `millrace run grep -i error logs/ -o out.txt`, the arguments are `-i` and
+/// `error`, the input is `logs/`, and `-o out.txt` is an option of `run`.
+///
 /// Options are parsed as the instruction will parse them, so an option's value is never mistaken
 /// for a file. The parser also knows the options that the standard Unix tool of the same name has
 /// but the instruction lacks. If one of those is used, the user is told what to type instead,
@@ -36,11 +39,21 @@ final class ProgramArguments {
   /// The positional arguments that are still expected before the inputs.
   private final List<Option> expectedPositionals;
 
+  /// Whether the pattern of `grep` is given by an option such as `-e`.
   private final boolean patternGiven;
+
+  /// The words for the instruction: its options, their values and its positional arguments.
   private final List<String> arguments = new ArrayList<>();
+
   private final List<String> inputs = new ArrayList<>();
+
+  /// The flags of `run` that were given.
   private final Set<String> flags = new HashSet<>();
+
+  /// The values given to the other options of `run`, by option name.
   private final Map<String, List<String>> values = new HashMap<>();
+
+  /// The first option that the standard Unix tool supports but the instruction doesn't, as typed.
   private Optional<String> firstUnsupportedOption = Optional.empty();
 
   /// The index in `words` of the next word to read.
@@ -92,6 +105,7 @@ final class ProgramArguments {
         if (options.given().stream().anyMatch(knownOptions::givesPattern)) {
           return true;
         }
+        // Skip the option's value, which could itself look like an option.
         i += options.valueFollows() ? 1 : 0;
       }
     }
@@ -115,25 +129,32 @@ final class ProgramArguments {
     }
     RunArguments sorted = new RunArguments(arguments, inputs, flags, values);
     if (firstUnsupportedOption.isPresent()) {
+      // The error suggests a command line that runs the standard tool instead. `rest` is the end of
+      // that line: the inputs and the output.
       List<String> rest = new ArrayList<>(inputs);
       sorted.output().ifPresent(output -> rest.addAll(List.of("-o", output)));
       throw UsageException.ofProgram(
-          knownOptions.lacking(firstUnsupportedOption.get(), arguments, rest, inputs.size() > 1));
+          knownOptions.lacking(
+              firstUnsupportedOption.get(),
+              arguments,
+              rest,
+              /* hasSeveralInputs= */ inputs.size() > 1));
     }
     return sorted;
   }
 
-  /// Whether an option that both the program and `run` accept belongs to the program here. In `grep
-  /// -o PATTERN INPUT -o OUT`, the first `-o` is the program's. If the pattern is given by an
-  /// option, every `-o` before the inputs is the program's.
+  /// Whether an option that both the instruction and `run` accept belongs to the instruction here.
+  /// It does while a positional argument is still expected: in `grep -o PATTERN INPUT -o OUT`, only
+  /// the first `-o` is the instruction's. With `grep -e PATTERN`, no positional argument is
+  /// expected, so the option is the instruction's if it comes before the first input.
   private boolean belongsToProgram(String word) {
     return program.options().stream().anyMatch(option -> option.typed().contains(word))
         && (patternGiven ? inputs.isEmpty() : !expectedPositionals.isEmpty());
   }
 
-  /// Adds a word that isn't an option, as a positional argument or an input. After `--`, it can
-  /// only fill a required argument. The `--` is then passed on, so that the instruction doesn't
-  /// read a pattern such as `-x` as an option.
+  /// Adds a word that isn't an option, as a positional argument or an input. After `--`, the word
+  /// is an argument only if the next expected one is required. A `--` is then passed on with it, so
+  /// that the instruction doesn't read a pattern such as `-x` as an option.
   private void addWord(String word) {
     if (!afterDoubleHyphen) {
       (consumeAsArgument(word) ? arguments : inputs).add(word);
@@ -158,6 +179,7 @@ final class ProgramArguments {
     return false;
   }
 
+  /// Adds one of the instruction's options, and its value if that is the next word.
   private void addOption(String word) {
     arguments.add(word);
     switch (knownOptions.read(word)) {
@@ -182,7 +204,10 @@ final class ProgramArguments {
     }
   }
 
-  /// Reads one of `run`'s own options that takes a value.
+  /// Reads one of `run`'s own options that takes a value, as `--name=VALUE` or `--name VALUE`.
+  ///
+  /// @param option the option's name
+  /// @param word the word that the user typed
   private void addRunOption(String option, String word) {
     List<String> given = values.computeIfAbsent(option, _ -> new ArrayList<>());
     if (!given.isEmpty() && RunArguments.SINGLE_VALUE_OPTIONS.contains(option)) {
@@ -194,6 +219,7 @@ final class ProgramArguments {
     given.add(attached.isEmpty() ? value(word) : attached);
   }
 
+  /// Consumes the next word as the value of `option`.
   private String value(String option) {
     if (next >= words.size()) {
       throw new UsageException("option '" + option + "' needs a value: add one after it");

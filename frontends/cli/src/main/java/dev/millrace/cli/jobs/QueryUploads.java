@@ -28,12 +28,17 @@ import java.util.stream.Stream;
 ///
 /// Delta Lake tables need extra care. Such a table is a folder of Parquet files plus a log that
 /// says which rows are current, so a query that reads any of its files needs the log as well.
+///
+/// `millrace sql` first rewrites the query's paths with [#withSlashes] and [#throughDeltaTables].
+/// It then passes the query's file names to the constructor, and calls `upload`. Each such *name*
+/// (a `StoredName`) is a single file, a folder or a wildcard pattern.
 final class QueryUploads {
   /// Local files that have been checked to exist, but not uploaded yet.
   ///
   /// @param written the file or folder as written in the query, which is the prefix of the files'
   ///   labels
   /// @param path the corresponding path on this machine
+  /// @param inputs has found the files at `path`, and later uploads them
   private record Checked(String written, String path, RunInputs inputs) {
     /// The files that were found in the folder, by their labels.
     Map<String, Path> files() {
@@ -48,6 +53,9 @@ final class QueryUploads {
   private final List<Checked> checked;
 
   /// Checks all local names, so that a mistyped one is reported before anything is sent.
+  ///
+  /// @param output the local file for the query's result, if any. It is refused if it would replace
+  ///   an input or become one
   QueryUploads(List<StoredName> names, Optional<Path> output, Session session) {
     this.session = session;
     this.checked = names.stream().filter(StoredName::local).map(this::checkLocalFiles).toList();
@@ -61,8 +69,9 @@ final class QueryUploads {
     if (allSlashed.equals(sql)) {
       return sql;
     }
-    // `allSlashed` has every backslash replaced, even in strings that aren't paths. It has the same
-    // length as the query, so copy back just the quoted local paths, at the same positions.
+    // `allSlashed` has every backslash replaced, even in strings that aren't paths. Both texts have
+    // the same length, so find each quoted local path in `allSlashed`, and copy it to the same
+    // position in the original query.
     var result = new StringBuilder(sql);
     for (StoredName name : new QueryText(allSlashed).fileNames()) {
       if (name.local()) {
@@ -75,10 +84,10 @@ final class QueryUploads {
     return result.toString();
   }
 
-  /// Rewrites each name that refers to files inside a Delta table, but whose path doesn't include
-  /// the table's root folder. The rewritten path does, so the file labels include the partition
-  /// folders, and the table's log can be labelled too. For example, in the working folder
-  /// `t/ward=A`, the name `*.parquet` becomes `../ward=A/*.parquet`.
+  /// Rewrites the local folders and patterns that lie inside a Delta table, so that their paths
+  /// lead through the table's root folder. For example, if `t` is a table and the working folder is
+  /// `t/ward=A`, then `*.parquet` becomes `../ward=A/*.parquet`. The labels then show the partition
+  /// folder `ward=A`, and the table's log can be uploaded with the matching label `../_delta_log/`.
   static String throughDeltaTables(String sql, Session session) {
     var uploads = new QueryUploads(List.of(), Optional.empty(), session);
     String result = sql;
@@ -95,7 +104,8 @@ final class QueryUploads {
   }
 
   /// Returns a path to the name's folder that leads through the root of its Delta table. Returns
-  /// empty if the name isn't in a table, is already written that way, or matches no Parquet file.
+  /// empty if the name isn't in a table, is already written that way or matches no Parquet file, or
+  /// if the new path would contain characters that are read as wildcards.
   private Optional<String> folderInTable(StoredName name) {
     Path folder = LocalInputs.realPath(session.path(expandHome(name.folder())));
     Path table = deltaTables.enclosingTable(folder).orElse(null);
@@ -103,6 +113,8 @@ final class QueryUploads {
       return Optional.empty();
     }
     String inTable = withSlash(table.relativize(folder));
+    // No rewrite is needed if the folder is already written as the table's root followed by
+    // `inTable`, or if the name matches no Parquet file.
     if (tableRootInLabel(name.folder())
             .filter(root -> name.folder().equals(root + inTable))
             .isPresent()
@@ -111,7 +123,7 @@ final class QueryUploads {
       return Optional.empty();
     }
     // Use a relative path if the working folder is inside the table or above it, and otherwise an
-    // absolute one. Give up if the path contains characters that would be read as wildcards.
+    // absolute one. `KeyPattern.isIn` tests for wildcard characters.
     Path here = LocalInputs.realPath(session.path("."));
     boolean near = here.startsWith(table) || table.startsWith(here);
     return Optional.of(withSlash(near ? here.relativize(table) : table) + inTable)
@@ -123,7 +135,8 @@ final class QueryUploads {
     return path.isEmpty() || path.endsWith("/") ? path : path + "/";
   }
 
-  /// Returns the nearest folder in a label that has a Delta log.
+  /// Returns the longest folder prefix of a label that is the root of a Delta table, such as `t/`
+  /// for `t/ward=A/` if `t/_delta_log/` exists.
   private Optional<String> tableRootInLabel(String label) {
     return DeltaNames.enclosingFolders(label).stream()
         .filter(root -> Files.isDirectory(session.path(expandHome(root + DeltaNames.LOG))))
@@ -145,6 +158,7 @@ final class QueryUploads {
             .distinct()
             .map(root -> checkLocalFiles(root + DeltaNames.LOG, KeyFilter.ALL))
             .toList();
+    // Fail if a file belongs to a table whose log was not found that way.
     deltaTables.requireLogs(
         found, logs.stream().flatMap(log -> log.files().keySet().stream()).toList());
     Map<String, ObjectRef> copies = new TreeMap<>();
@@ -152,6 +166,8 @@ final class QueryUploads {
     return copies;
   }
 
+  /// Uploads the files and adds them to `copies`. The labels that `RunInputs` gives them begin with
+  /// `path`, which is replaced by `written`: `/home/ann/d/a.csv` becomes `~/d/a.csv` again.
   private static void upload(Checked files, Map<String, ObjectRef> copies) {
     RunInputs inputs = files.inputs();
     inputs.add(files.path());
@@ -171,9 +187,11 @@ final class QueryUploads {
     if (!name.keys().wildcards()) {
       return checkLocalFiles(name.text(), KeyFilter.ALL);
     }
+    // Split the name at the last `/` before a wildcard: `d/2026-*/a.csv` searches the folder `d/`
+    // for the pattern `/2026-*/a.csv`. The leading `/` anchors the pattern to that folder.
     String pattern = "/" + name.keys().path(name.text());
-    // Folders that are deeper than the pattern are not searched. For example, the pattern
-    // `/2026-*/a.csv` excludes `/*/*/`.
+    // Exclude the folders that are too deep to contain a match: `/*/*/` in the example. There is no
+    // depth limit if the pattern contains `**`, or ends with `/` (which `under()` tests).
     List<String> tooDeep =
         pattern.contains("**") || name.keys().under()
             ? List.of()
@@ -188,12 +206,19 @@ final class QueryUploads {
   }
 
   private Checked checkLocalFiles(String written, KeyFilter filter) {
-    var files = new Checked(written, expandHome(written), new RunInputs(session, filter, false));
-    files.inputs().check(List.of(files.path()), List.of(), false);
+    var files =
+        new Checked(
+            written,
+            expandHome(written),
+            new RunInputs(session, filter, /* useRelativeLabels= */ false));
+    files
+        .inputs()
+        .check(List.of(files.path()), /* choices= */ List.of(), /* buildsArchive= */ false);
     return files;
   }
 
-  /// Expands a leading `~/`, which the shell doesn't do inside a query.
+  /// Expands a leading `~/`, which the shell doesn't do inside a query. An empty path, such as the
+  /// folder of `*.csv`, becomes the working folder.
   private String expandHome(String written) {
     if (written.startsWith("~/")) {
       return session.variable("HOME").orElse("~") + written.substring(1);

@@ -39,6 +39,7 @@ import java.util.stream.IntStream;
 ///
 /// @param rows the cells of each row, by the names of their columns
 /// @param stored the table's file, if it is in the store
+/// @param md5 the MD5 of the file, which together with its size identifies a local table
 record RowsFile(
     List<Map<String, String>> rows, Optional<ObjectRef> stored, long sizeBytes, String md5) {
   private static final int MAX_BYTES = (int) (16 * ByteUnits.MIB);
@@ -47,8 +48,9 @@ record RowsFile(
   /// is the table's separator.
   private static final Pattern SEPARATOR = Pattern.compile("[,;\t|]");
 
-  /// Tells the store which table a job's rows came from, so that erasing the table can find the
-  /// job's results. Nodes of release 0.4 lack this operation, which is tolerated.
+  /// Tells the store which table a job's rows came from. If the table is later erased, the store
+  /// can then find the results that were derived from it. A node of release 0.4 lacks this
+  /// operation, and its error is ignored.
   void recordSource(JobId job, Session session) {
     Failures.tolerating(
         ErrorCode.INVALID_ARGUMENT,
@@ -72,7 +74,8 @@ record RowsFile(
       // Read the table twice: first only the header line, to find the separator, and then all rows.
       String separator;
       try (Rows rows = open(file, ",")) {
-        Rows.Line names = rows.nextFilled(() -> {});
+        // `nextFilled` returns the next non-empty row, or null at the end.
+        Rows.Line names = rows.nextFilled(/* checkCancelled= */ () -> {});
         separator =
             SEPARATOR
                 .matcher(names == null ? "" : names.text())
@@ -97,7 +100,10 @@ record RowsFile(
     return TableFile.of(
             file,
             new Dialect(
-                Optional.of(separator), Optional.empty(), Optional.empty(), Optional.empty()),
+                Optional.of(separator),
+                /* decimal= */ Optional.empty(),
+                /* encoding= */ Optional.empty(),
+                /* sheet= */ Optional.empty()),
             Rows.Bounds.FREE_TEXT)
         .open();
   }
@@ -131,17 +137,19 @@ record RowsFile(
   }
 
   /// Returns a row's values exactly as written, except that spaces around unquoted cells are
-  /// removed.
+  /// removed, and line breaks within a cell become `\n`.
   private static List<String> values(String source, Rows.Line row) {
     String text = row.text();
-    // The reader returns a line that it can't split as a single cell.
+    // If the reader can't parse a line, it returns the whole line as the first cell, quotes and
+    // all. A properly quoted cell would have lost its quotes.
     if (text.stripLeading().startsWith("\"") && row.written(0).equals(text)) {
       throw invalid(
           source,
           "line %s has a misplaced double quote: put the whole cell in double quotes, and double any quotes inside it"
               .formatted(row.number()));
     }
-    // The reader doesn't say which cells were quoted, so look for the quoted form in the line.
+    // A quoted cell keeps its spaces. The reader doesn't say which cells were quoted, so look for
+    // the cell's quoted form in the line.
     return IntStream.range(0, row.cells().size())
         .mapToObj(row::written)
         .map(cell -> text.contains('"' + cell.replace("\"", "\"\"") + '"') ? cell : cell.strip())

@@ -37,8 +37,12 @@ final class RuleArguments {
   private static final String FINDINGS = "--findings";
 
   private static final String ANSWER = "--answer";
+
+  /// Without `--exec`, `refuseWithoutCommand` rejects the options that only a command can use.
+  /// These are exempt if the arguments give an SQL query.
   private static final List<String> QUERY_LIMITS = List.of("--memory", "--scratch", "--time");
 
+  /// The options that are stored in a rule's job, and so don't apply to `analyse`.
   private static final List<String> PROGRAM_ONLY_OPTIONS =
       List.of(
           "--priority",
@@ -46,6 +50,7 @@ final class RuleArguments {
           ExecutableOptions.MAX_OUTPUT,
           ExecutableOptions.OUTPUT_EXTENSION);
 
+  /// The options that set or change the template of `analyse`. A query also accepts `--answer`.
   private static final List<String> ANALYSIS_ONLY_OPTIONS =
       List.of("--template", ANSWER, "--no-cleaned");
 
@@ -76,6 +81,7 @@ final class RuleArguments {
             FINDINGS)
         .value("USER", "Run the rule as this account (administrators only)", "--owner");
     ExecutableOptions.define(syntax);
+    // After the program's name, an unknown option is an argument for that program.
     return syntax.unknownOptionsAreWordsAfter(PROGRAM_INDEX + 1);
   }
 
@@ -87,7 +93,9 @@ final class RuleArguments {
   /// or job.
   ///
   /// An edit keeps whatever the arguments leave out. If it names no program, the rule keeps its
-  /// template or job. The template options and a query's `--answer` can then still modify it.
+  /// template or job. Even then, `ANALYSIS_ONLY_OPTIONS` can modify a kept template, and `--answer`
+  /// can add to a kept query. A template is built anew only if there is none yet, or if one of
+  /// those options is given. Templates and jobs are both passed around as JSON text.
   ///
   /// @param existing the existing definition that is being edited, or empty for a new rule
   static RuleDefinition definition(
@@ -107,7 +115,7 @@ final class RuleArguments {
     var executable =
         new ExecutableOptions(arguments.withExtraOptions(Set.of(RunArguments.EACH), Map.of()));
     boolean keepsProgram = existing.isPresent() && program.isEmpty() && !executable.hasCommand();
-    // Otherwise, exactly one of a program name and --exec must be given.
+    // Unless the program is kept, require either a program name or --exec, but not both.
     if (!keepsProgram && program.isEmpty() != executable.hasCommand()) {
       throw new UsageException(
           "a rule needs one program: specify analyse, a program listed by 'millrace run', or --exec CMD");
@@ -128,6 +136,7 @@ final class RuleArguments {
         keepsProgram
             ? existingTemplate.isPresent()
             : !program.isEmpty() && program.getFirst().matches("analy[sz]e");
+    // Reject the options of the other kind of rule, except for a query's --answer.
     arguments.rejectIfPresent(
         isAnalysis
             ? PROGRAM_ONLY_OPTIONS
@@ -183,8 +192,8 @@ final class RuleArguments {
                 new UsageException("no output folder was specified: add -o mr://BUCKET/PREFIX/")));
   }
 
-  /// Returns the patterns given with an option, or else the rule's existing ones. An empty pattern
-  /// clears the existing ones.
+  /// Returns the patterns given with `--include` or `--exclude`, or else the rule's existing ones.
+  /// In an edit, empty patterns are dropped, so `--include ''` clears the list.
   private static List<String> patterns(
       Arguments arguments, String option, Optional<List<String>> existing) {
     return arguments.flag(option)
@@ -194,6 +203,7 @@ final class RuleArguments {
         : existing.orElse(List.of());
   }
 
+  /// Applies the arguments to `existing`, which for a new rule is the defaults (`USUAL`).
   private static RuleOptions options(Arguments arguments, RuleOptions existing) {
     return new RuleOptions(
         isOn(arguments, "each-version", existing.eachVersion()),
@@ -228,6 +238,9 @@ final class RuleArguments {
     return ObjectName.parse(word);
   }
 
+  /// Returns the rule's job as JSON. It has no inputs or output yet, because the rule adds those.
+  ///
+  /// @param words the program's name and arguments, or an empty list with `--exec`
   private static String job(
       List<String> words, ExecutableOptions executable, Arguments arguments, Session session) {
     Priority priority = arguments.value("--priority").map(Priority::parse).orElse(Priority.NORMAL);
@@ -242,7 +255,8 @@ final class RuleArguments {
           new Program.Instruction(words.getFirst(), rest, settings),
           executable.instructionOptions().with(priority));
     }
-    // The query is the first word that is neither an option nor the value of one.
+    // The `sql` program takes its query as `--query=…`, but users write it as a plain argument. It
+    // is the first word that is neither an option nor the value of one of the four options below.
     int at = 0;
     while (at < rest.size() && rest.get(at).matches("(?s)--\\w.*")) {
       at += rest.get(at).matches("--(?:query|format|answer|parameter)") ? 2 : 1;

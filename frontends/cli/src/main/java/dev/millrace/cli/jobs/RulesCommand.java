@@ -31,12 +31,14 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /// Implements `millrace rules`, which lists and changes rules: automations that run a program on
-/// the files in a folder. Rules normally run in a node. If none is running, this command processes
-/// the pending files itself.
+/// the files in a folder. Rules normally run in a node. If no node is running, this command opens
+/// the store itself (`session.millrace().remote()` is then false), and processes the pending files
+/// after a change or during `rules wait`.
 public final class RulesCommand implements Command {
   private static final Duration POLL = Duration.ofMillis(200);
 
-  /// Reads the options of an analysis.
+  /// Reads the options of a rule that runs `analyse`, and turns them into a *template*: the
+  /// settings for analysing medical recordings.
   public interface TemplateArguments {
     /// Returns the template as JSON.
     ///
@@ -67,7 +69,7 @@ public final class RulesCommand implements Command {
         "wait [NAME]",
         "rm NAME");
     RuleArguments.define(syntax)
-        .actionWords("")
+        .actionWords(/* note= */ "")
         .example("millrace rules add beds mr://ward/in/ -o mr://ward/out/ analyse")
         .example("millrace rules add pack 'mr://lab/raw/**.log' -o mr://lab/packed/ compress")
         .example("millrace rules edit beds --quiet-time 1min")
@@ -79,7 +81,8 @@ public final class RulesCommand implements Command {
     switch (arguments.action()) {
       case "add" -> {
         RuleDefinition definition =
-            RuleArguments.definition(arguments, session, template, Optional.empty());
+            RuleArguments.definition(
+                arguments, session, template, /* existing= */ Optional.empty());
         reportChange("added", session.call(RuleOperations.ADD_RULE, definition), session);
       }
       case "edit" -> edit(arguments, session);
@@ -131,6 +134,7 @@ public final class RulesCommand implements Command {
         session);
   }
 
+  /// Deletes a rule's *orphans*, which are outputs whose inputs were deleted, one batch at a time.
   private static void prune(String name, Session session) {
     List<String> removed = new ArrayList<>();
     RuleOrphans batch;
@@ -143,11 +147,11 @@ public final class RulesCommand implements Command {
         Map.of("removed", removed),
         removed.isEmpty()
             ? "rule " + name + " has no orphans"
-            : EachNames.orphanNote(removed, true));
+            : EachNames.orphanNote(removed, /* removed= */ true));
   }
 
-  /// Lists a rule's orphans, which are outputs whose inputs were deleted. Returns empty if the node
-  /// runs release 0.3, or the owner isn't allowed to read the outputs.
+  /// Lists a rule's orphans. Prints a notice and returns empty if the request is refused, because
+  /// the node runs release 0.3 or the rule's owner isn't allowed to read the outputs.
   private static Optional<RuleOrphans> orphans(String name, Session session) {
     try {
       return Optional.of(call(RuleOperations.LIST_ORPHANS, name, session));
@@ -175,7 +179,7 @@ public final class RulesCommand implements Command {
     RuleStatus rule = response;
     // With no node running, this command has opened the store itself, and must do the rules' work.
     if (!session.millrace().remote() && rule.state() == RuleState.WORKING) {
-      var _ = awaitIdle(Optional.empty(), session, false);
+      var _ = awaitIdle(/* name= */ Optional.empty(), session, /* includeQuietTimes= */ false);
       rule = list(Optional.of(rule.name()), session).getFirst();
       session.printNotice(
           "%s done, %s failed. No node is running, so new files won't be processed until you run 'millrace up' or 'millrace rules wait'"
@@ -188,6 +192,7 @@ public final class RulesCommand implements Command {
   /// Waits until no rule has work in progress. The rules aren't read atomically, and one rule can
   /// create work for another, so two consecutive polls must agree.
   ///
+  /// @param name the rule to wait for, or empty for all rules
   /// @param includeQuietTimes whether to also wait for files that must first stay unchanged for the
   ///   rule's `--quiet-time`
   private static List<RuleStatus> awaitIdle(
@@ -195,8 +200,9 @@ public final class RulesCommand implements Command {
     List<RuleStatus> before = List.of();
     while (true) {
       session.stop().check();
-      // A running node advances its rules every second. Without one, advance them from here. A
-      // blocked rule is always advanced, to find out whether its problem has been resolved.
+      // To *advance* a rule is to let it do its next round of work. A running node does that every
+      // second. Without one, do it from here. A blocked rule is always advanced, to find out
+      // whether its problem has been resolved.
       List<RuleStatus> rules =
           list(name, session).stream()
               .map(rule ->
@@ -219,7 +225,7 @@ public final class RulesCommand implements Command {
   }
 
   private static void await(Optional<String> name, Session session) {
-    List<RuleStatus> rules = awaitIdle(name, session, true);
+    List<RuleStatus> rules = awaitIdle(name, session, /* includeQuietTimes= */ true);
     print(rules, session);
     for (RuleStatus rule : rules) {
       if (rule.failed() + rule.waiting() + rule.running() > 0 || rule.problem().isPresent()) {
@@ -232,6 +238,7 @@ public final class RulesCommand implements Command {
   }
 
   private static void print(List<RuleStatus> rules, Session session) {
+    // A `>` before a heading aligns the column to the right.
     session.list(
         rules,
         new Table(
@@ -271,6 +278,7 @@ public final class RulesCommand implements Command {
     String name = details.rule().name();
     Optional<RuleOrphans> orphans = orphans(name, session);
     if (session.json()) {
+      // Print one flat object, with the rule's status at the top level instead of under `rule`.
       Map<String, Object> fields = RecordJson.fields(details.rule());
       fields.putAll(RecordJson.fields(details));
       fields.remove("rule");

@@ -84,8 +84,8 @@ public final class RunCommand implements Command {
         .value("low|normal|high", "The job's priority (default: normal)", "--priority")
         .words(
             "[PROGRAM [ARGS]] INPUT…",
-            0,
-            Syntax.ANY,
+            /* fewest= */ 0,
+            /* most= */ Syntax.ANY,
             "The program, followed by its arguments and inputs. An input is a local file or folder, - for standard input, mr://BUCKET/KEY, mr://BUCKET/PREFIX/ for a stored folder, or a pattern such as 'mr://BUCKET/*.log'. Use 'millrace run' to list the programs, and 'millrace run PROGRAM --help' for help with one")
         .example("millrace run compress big.log -o big.log.zst")
         .example("millrace run count mr://lab/logs/")
@@ -106,15 +106,18 @@ public final class RunCommand implements Command {
               arguments,
               session.terminal().paths().expand(arguments.words()),
               executable.collectsFiles(),
-              List.of(),
+              /* choices= */ List.of(),
               SelectionOptions.filter(arguments),
-              false);
+              /* archives= */ false);
       JobOptions options = withScheduling(executable.options(TaskLimits.USUAL), arguments);
-      var _ = executable.bareProgram(); // Fail before anything is uploaded.
+      // Validate the command's options now. `executable.program` would do so only later, when it
+      // also uploads the files that are shipped with the command.
+      var _ = executable.bareProgram();
       run(request, () -> executable.program(session), options, session);
       return;
     }
-    executable.refuseWithoutCommand(List.of());
+    // The program is an instruction, so reject the options that require `--exec`.
+    executable.refuseWithoutCommand(/* shared= */ List.of());
     arguments.rejectIfPresent(
         List.of(ExecutableOptions.ROWS), "option '%s' works only with --exec: add a command");
     List<String> words = arguments.words();
@@ -182,6 +185,7 @@ public final class RunCommand implements Command {
     if (arguments.flag("--help")) {
       page = Optional.of(runHelpPage.get());
     } else if (arguments.value(ExecutableOptions.EXEC).isEmpty() && !words.isEmpty()) {
+      // Look for `--help` after the program's name, and before any `--`.
       int end = words.contains("--") ? words.indexOf("--") : words.size();
       if (words.subList(1, Math.max(1, end)).contains("--help")) {
         page = Optional.of(ProgramPages.text(words.getFirst(), session));
@@ -246,6 +250,8 @@ public final class RunCommand implements Command {
   /// @param program creates the program, and is called only after the inputs have been found
   private static void run(
       RunRequest runRequest, Supplier<Program> program, JobOptions options, Session session) {
+    // A result of several files needs a folder as its output. That must be in the store, except
+    // with `--each`, where it may also be a local folder.
     Optional<Path> localFolder =
         runRequest.each()
             ? EachOutputs.localFolder(runRequest.output(), session)
@@ -261,8 +267,9 @@ public final class RunCommand implements Command {
     Optional<RowsFile> rows = runRequest.rows().map(word -> RowsFile.read(word, session));
     rows.ifPresent(all ->
         inputs.recordRows(runRequest.rows().orElseThrow(), ParameterRows.labels(all.rows())));
-    Optional<Program> earlyProgram =
-        localFolder.map(_ -> program.get()); // Needed to name the outputs.
+    // The program is normally created after the output has been opened. A local output folder
+    // needs it earlier, to name the output files.
+    Optional<Program> earlyProgram = localFolder.map(_ -> program.get());
     try (RunOutput sink =
         earlyProgram.isPresent()
             ? EachOutputs.open(
@@ -289,7 +296,7 @@ public final class RunCommand implements Command {
               NoClobber.apply(runRequest.options(), options),
               runRequest.has("--fresh") ? JobRequest.Reuse.FRESH : JobRequest.Reuse.ALLOWED,
               inputs.prefixes(),
-              Optional.empty(),
+              /* owner= */ Optional.empty(),
               runRequest.each()
                   ? new Orphans(runRequest.has(RunArguments.PRUNE), inputs.localFolders())
                   : Orphans.KEEP);
@@ -329,6 +336,7 @@ public final class RunCommand implements Command {
         "no input given: specify files, mr://BUCKET/KEY, or - for standard input" + more);
   }
 
+  /// Rejects combinations of inputs, output and options that can't work.
   private static void check(RunRequest request, Session session) {
     Optional<String> output = request.output();
     if (request.inputs().isEmpty() && request.rows().isEmpty()) {
@@ -362,6 +370,7 @@ public final class RunCommand implements Command {
           "--each: standard input has no file name to use for the output: specify a file");
     }
     if (!toStandardOutput && !request.each()) { // --each checks its outputs separately.
+      // With `--rows`, the table of rows is the only input.
       for (String input : request.rows().map(List::of).orElse(request.inputs())) {
         if (isSameFile(input, output.get(), request.filter(), session)) {
           throw new UsageException(

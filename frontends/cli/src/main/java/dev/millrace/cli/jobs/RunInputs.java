@@ -88,8 +88,8 @@ public final class RunInputs {
 
   /// @param filter selects among the objects under prefixes, and those that match wildcards
   /// @param useRelativeLabels whether to label inputs with relative paths, such as `a.txt` for
-  ///   `logs/a.txt`, because their outputs are named after the labels. Otherwise the label is the
-  ///   argument as typed
+  ///   `logs/a.txt`. This is for jobs that name their outputs after the labels. If false, the label
+  ///   is the argument as typed
   public RunInputs(Session session, KeyFilter filter, boolean useRelativeLabels) {
     this.useRelativeLabels = useRelativeLabels;
     this.local = new LocalInputs(session, filter);
@@ -142,7 +142,8 @@ public final class RunInputs {
     }
   }
 
-  /// Records the table given with `--rows`, and the labels of its rows.
+  /// Records the parameter table given with `--rows`, and the labels of its rows. The command runs
+  /// once per row, so each row counts as an input.
   void recordRows(String argument, List<String> rowLabels) {
     rows.addAll(rowLabels);
     if (isLocal(argument)) {
@@ -150,7 +151,8 @@ public final class RunInputs {
     }
   }
 
-  /// Refuses an output that would replace one of the checked local inputs, or become one.
+  /// Rejects an output path that would replace one of the checked local inputs, or would itself
+  /// become an input.
   void refuseAsOutput(Path output) {
     local.refuseAsOutput(output);
   }
@@ -163,10 +165,11 @@ public final class RunInputs {
     for (String argument : checkedArguments) {
       SelectedObjects stored =
           argument.startsWith(ObjectName.SCHEME)
-              ? SelectedObjects.of(files, ObjectName.parse(argument), options, false)
+              ? SelectedObjects.of(
+                  files, ObjectName.parse(argument), options, /* allVersions= */ false)
               : null;
-      // The three cases are a stored folder or pattern, a single file, and a local folder.
       if (stored != null && !stored.selection().single()) {
+        // A stored folder or pattern. `head` is `mr://BUCKET/`.
         KeySelection selection = stored.selection();
         String head = new ObjectName(stored.bucket(), "").toString();
         all.addSelection(head, selection);
@@ -177,14 +180,16 @@ public final class RunInputs {
               }
             });
       } else if (local.filesIn(argument).isEmpty()) {
+        // A single file, either stored or local. `filesIn` has entries only for a local folder.
         all.add(
             label(argument),
             isLocal(argument)
                 ? PathNames.slashed(LocalInputs.realPath(session.path(argument)))
                 : argument);
       } else {
+        // A local folder.
         KeySelection folder = local.selection(argument);
-        all.addSelection("", folder);
+        all.addSelection(/* namePrefix= */ "", folder);
         local.filesIn(argument).forEach(file -> all.add(file.key(), folder.name() + file.key()));
       }
     }
@@ -219,6 +224,8 @@ public final class RunInputs {
     }
     Set<String> known = new HashSet<>(labels);
     for (String argument : checkedArguments.stream().filter(RunInputs::isLocal).toList()) {
+      // The argument is a single file or a folder. Either way, a companion's path is `folder` plus
+      // the label that the rule derives from an input's label.
       boolean single = local.filesIn(argument).isEmpty();
       String folder = single ? CompanionRule.folderOf(argument) : argument + "/";
       Stream<String> inputLabels =
@@ -288,7 +295,7 @@ public final class RunInputs {
   void add(String argument) {
     if (argument.startsWith(ObjectName.SCHEME)) {
       ObjectName name = ObjectName.parse(argument);
-      SelectedObjects selected = SelectedObjects.of(files, name, options, false);
+      SelectedObjects selected = SelectedObjects.of(files, name, options, /* allVersions= */ false);
       if (selected.selection().single()) {
         ObjectRef current = name.ref(Optional.empty());
         addInput(hasUploads ? files.stat(current).ref() : current, label(argument));
@@ -297,7 +304,7 @@ public final class RunInputs {
       }
       return;
     }
-    try (Progress progress = session.progress("store", false)) {
+    try (Progress progress = session.progress("store", /* forceShow= */ false)) {
       if (local.filesIn(argument).isEmpty()) {
         ObjectInfo stored =
             argument.equals("-") ? storeStandardInput(progress) : storeFile(argument, progress);
@@ -336,19 +343,20 @@ public final class RunInputs {
 
   /// Stores a local file, unless it is stored already.
   public ObjectRef store(String path) {
-    try (Progress progress = session.progress("store", false)) {
+    try (Progress progress = session.progress("store", /* forceShow= */ false)) {
       return storeFile(path, progress).ref();
     }
   }
 
-  // The node expands the prefix, so the request stays small however many objects match.
+  /// Describes a stored folder or pattern for the node to expand, so that the request stays small
+  /// however many objects match. Its objects go after the inputs that have been added so far.
   private PrefixInput prefix(SelectedObjects selected) {
     KeySelection selection = selected.selection();
     return new PrefixInput(
-        refs.size(),
+        /* before= */ refs.size(),
         selected.bucket(),
         selection.prefix(),
-        new ObjectName(selected.bucket(), "").toString(),
+        /* labelHead= */ new ObjectName(selected.bucket(), "").toString(),
         selection.wildcards() || options.filtered() ? Optional.of(selection) : Optional.empty());
   }
 
@@ -358,12 +366,12 @@ public final class RunInputs {
   }
 
   private ObjectInfo storeStandardInput(Progress progress) {
-    return new Uploads(session, false)
+    return new Uploads(session, /* requireAllCopies= */ false)
         .uploadStream(
             session.terminal().in(),
             BucketName.INPUTS,
             new ObjectKey("stdin-" + nonce()),
-            bytes -> progress.update(bytes, -1, ""));
+            bytes -> progress.update(bytes, /* totalBytes= */ -1, /* note= */ ""));
   }
 
   private ObjectInfo storeFile(String argument, Progress progress) {
@@ -372,13 +380,17 @@ public final class RunInputs {
     return store(file, bytes -> progress.update(bytes, total, ""));
   }
 
+  /// Uploads a file, unless an intact earlier upload with the same key and size exists.
+  ///
+  /// @param sent receives the number of bytes sent so far
   private ObjectInfo store(LocalFile file, LongConsumer sent) {
     ObjectKey key = key(file);
     ObjectInfo known = file.regular() ? findUploaded(key).orElse(null) : null;
     if (known != null && known.sizeBytes() == file.sizeBytes() && !files.isLost(known.ref())) {
       return known;
     }
-    return new Uploads(session, false).uploadFileOrFail(file, BucketName.INPUTS, key, sent);
+    return new Uploads(session, /* requireAllCopies= */ false)
+        .uploadFileOrFail(file, BucketName.INPUTS, key, sent);
   }
 
   private Optional<ObjectInfo> findUploaded(ObjectKey key) {
@@ -400,7 +412,8 @@ public final class RunInputs {
     Path path;
     try {
       path = file.path().toRealPath();
-      // Copying tools can set the modification time, but not the change time (ctime).
+      // Copying tools can set the modification time, but not the change time (ctime), so use the
+      // later of the two.
       if (java.nio.file.Files.getAttribute(file.path(), "unix:ctime") instanceof FileTime time) {
         changed = time.compareTo(changed) > 0 ? time : changed;
       }
@@ -408,7 +421,8 @@ public final class RunInputs {
       throw LocalErrors.reading(file.path(), e);
     } catch (UnsupportedOperationException | IllegalArgumentException e) {
       path = file.path().toAbsolutePath().normalize();
-      // Without a change time, only the content reveals a replacement with the same size and time.
+      // This file system has no change time. A different file with the same size and modification
+      // time can then be told apart only by its content.
       identity = FileDigest.md5(file, session.stop());
     }
     boolean timestampIsReliable = Clock.system().currentMillis() - changed.toMillis() > RACY_MILLIS;

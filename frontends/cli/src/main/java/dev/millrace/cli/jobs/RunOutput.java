@@ -18,7 +18,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 
-/// The destination of a job's result: standard output, a local file or folder, or the store.
+/// The destination of a job's result, as given with `-o`: standard output, a local file, or a file
+/// or folder in the store (`mr://BUCKET/…`). The command receives and writes the result itself,
+/// except that a job *publishes* a result into the store directly.
 interface RunOutput extends AutoCloseable {
   /// Waits for the job, and writes its result as it arrives.
   void receive(Jobs jobs, JobId id, Session session);
@@ -33,8 +35,8 @@ interface RunOutput extends AutoCloseable {
     return Optional.empty();
   }
 
-  /// Returns the stored folder for a result that consists of files, or throws a usage error if `-o`
-  /// isn't one.
+  /// Returns the stored folder for a result that consists of files. Throws a usage error unless
+  /// `-o` is a folder within a bucket, such as `mr://lab/results/`. A whole bucket is not accepted.
   static ObjectName requireStoredFolder(Optional<String> outputOption) {
     if (outputOption.isPresent() && outputOption.get().startsWith(ObjectName.SCHEME)) {
       ObjectName name = ObjectName.parse(outputOption.get());
@@ -58,6 +60,7 @@ interface RunOutput extends AutoCloseable {
       return new Published(requireStoredFolder(outputOption));
     }
     if (outputOption.isEmpty() || outputOption.get().equals("-")) {
+      // Binary data may go to a terminal only if the user asked for that with `-o -`.
       return new Standard(
           outputOption.isEmpty() ? session.outForText("the result") : session.out());
     }
@@ -74,7 +77,7 @@ interface RunOutput extends AutoCloseable {
     if (SpecialFiles.isStandardOutput(target)) {
       return new Standard(session.out());
     }
-    return new Local(target, AtomicFile.create(target), true);
+    return new Local(target, AtomicFile.create(target), /* replace= */ true);
   }
 
   /// Standard output.
@@ -100,7 +103,7 @@ interface RunOutput extends AutoCloseable {
       if (!replace) {
         NoClobber.requireAbsent(target);
       }
-      file.commit(true);
+      file.commit(/* durable= */ true);
     }
 
     @Override
@@ -135,6 +138,9 @@ interface RunOutput extends AutoCloseable {
     }
   }
 
+  /// Copies the job's result to `sink`. If that fails because of a local write error or a
+  /// cancellation, that cause is thrown. If the job itself failed, the end of the failed task's
+  /// standard error is added to the message.
   private static void streamResult(Jobs jobs, JobId id, WatchedOutput sink) {
     try {
       jobs.output(id, sink);

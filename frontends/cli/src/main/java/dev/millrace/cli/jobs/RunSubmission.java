@@ -48,6 +48,9 @@ final class RunSubmission {
     this.showProgress = showProgress;
   }
 
+  /// Runs the request as one job, or as several if it is too large and has `--each`.
+  ///
+  /// @param sink the destination of the result, as given with `-o`
   void run(JobRequest request, RunOutput sink) {
     JobProgress submitted;
     try {
@@ -111,9 +114,10 @@ final class RunSubmission {
     }
   }
 
-  /// Removes the outputs of deleted inputs after a batched run. No single batch shows which inputs
-  /// are gone, so the complete request is submitted once more. It now fits into one job, because
-  /// its outputs are up to date. A local folder ([EachOutputs]) has already pruned itself.
+  /// Removes the outputs of deleted inputs after a batched run (`--prune`). No single batch shows
+  /// which inputs are gone, so the complete request is submitted once more. This time it fits into
+  /// one job, because the inputs whose outputs are up to date need no work. A local folder
+  /// ([EachOutputs]) has already pruned itself.
   private void prune(JobRequest completeRequest, RunOutput sink) {
     if (detach) {
       session.printNotice(
@@ -147,9 +151,10 @@ final class RunSubmission {
       return submitted;
     }
     follow(id, sink);
+    // Volunteers are PCs outside the cluster that contribute CPU time. Their work is summarised.
     boolean volunteers = request.options().volunteers().wanted();
     boolean mayHaveNotes = request.program().startsProcesses() || request.outputKey().isPresent();
-    // Save a request if nothing in the job's final state would be printed.
+    // Don't fetch the job's final state if nothing in it would be printed.
     if (!json && !volunteers && !mayHaveNotes) {
       return submitted;
     }
@@ -162,8 +167,8 @@ final class RunSubmission {
   }
 
   /// Makes the first Ctrl-C ask for confirmation instead of cancelling the job. This requires an
-  /// interactive user, and a node that runs in another process. If the job ran in this process, it
-  /// couldn't continue anyway, because the terminal also sends Ctrl-C to the job's programs.
+  /// interactive user, and a node that runs in another process. A job that runs in this process
+  /// can't survive the first Ctrl-C, because the terminal also sends it to the job's programs.
   private Terminal.Registration askBeforeCancelling(JobId id) {
     if (!session.interactive() || !session.millrace().remote()) {
       return () -> {};
@@ -175,12 +180,15 @@ final class RunSubmission {
             () -> session.printAboveProgress("cancel job " + id + "? Press Ctrl-C again"));
   }
 
+  /// Shows the job's progress until `sink` has received the result. The job is cancelled if the
+  /// user interrupts the command or the command fails, except during an outage of a remote node.
   private void follow(JobId id, RunOutput sink) {
     try (Terminal.Registration _ = JobWatch.cancelOnInterrupt(id, session);
         Terminal.Registration _ = askBeforeCancelling(id)) {
       if (session.stop().requested()) {
         jobs.cancel(id);
       }
+      // Log lines would break a redrawn progress bar, so progress is then printed as lines too.
       Progress progress =
           showLogs ? session.progressInLines("run") : session.progress("run", showProgress);
       // If the result and the progress bar share a terminal, close the bar before the first output.

@@ -86,7 +86,7 @@ public final class SqlCommand implements Command {
   public void run(Arguments arguments, Session session) {
     Optional<String> output = arguments.value("-o").filter(name -> !name.equals("-"));
     ResultFormat format = format(arguments, output, session);
-    NoClobber.check(arguments, output, false, session);
+    NoClobber.check(arguments, output, /* each= */ false, session);
     // Rewrite the local paths in the query: use `/` on Windows, and make a path inside a Delta Lake
     // table start at the table's root folder.
     var query =
@@ -96,7 +96,7 @@ public final class SqlCommand implements Command {
             format,
             UsageException.parsing(() -> new Answers(arguments.values("--answer"))),
             flags(arguments, format),
-            List.of());
+            /* parameters= */ List.of());
     JobOptions options = new ExecutableOptions(arguments).options(Query.DEFAULT_LIMITS);
     var uploads =
         new QueryUploads(
@@ -107,17 +107,23 @@ public final class SqlCommand implements Command {
     try (RunOutput sink =
         format == ResultFormat.TABLE
             ? new RunOutput.Standard(table)
-            : NoClobber.apply(arguments, RunOutput.open(output, false, session))) {
+            : NoClobber.apply(
+                arguments, RunOutput.open(output, /* resultIsFiles= */ false, session))) {
       JobRequest request =
           query.request(
               uploads.upload(),
               sink.storeDestination().map(name -> name.ref(Optional.empty())),
               NoClobber.apply(arguments, options),
               arguments.flag("--fresh") ? JobRequest.Reuse.FRESH : JobRequest.Reuse.ALLOWED);
-      // Wait for the job, without the options for progress and logs. With `--json`, the job is
-      // described in JSON only if the rows go to a file, and so leave standard output free.
+      // Submit the job and wait for it. With `--json`, standard output gets the rows. If `-o` sends
+      // the rows to a file, it gets a JSON description of the job instead.
       new RunSubmission(
-              session, false, session.json() && output.isPresent(), false, false, Optional.empty())
+              session,
+              /* detach= */ false,
+              /* json= */ session.json() && output.isPresent(),
+              /* showProgress= */ false,
+              /* showLogs= */ false,
+              /* rows= */ Optional.empty())
           .run(request, sink);
     }
     if (format == ResultFormat.TABLE) {
@@ -125,6 +131,8 @@ public final class SqlCommand implements Command {
     }
   }
 
+  /// Returns the flags to pass to the job that runs the query. `FIXED_CORES` restricts the query to
+  /// the number of cores given with `--cores`.
   private static List<String> flags(Arguments arguments, ResultFormat format) {
     List<String> flags = new ArrayList<>();
     if (arguments.flag("--cores")) {
@@ -139,6 +147,9 @@ public final class SqlCommand implements Command {
     return flags;
   }
 
+  /// Chooses the result's format from the output file's extension, or from `--json` if there is no
+  /// output file. `--csv` selects CSV, and fails if another format is implied. The default is a
+  /// table.
   private static ResultFormat format(
       Arguments arguments, Optional<String> output, Session session) {
     Optional<ResultFormat> impliedFormat = output.flatMap(ResultFormat::ofFile);
@@ -165,6 +176,7 @@ public final class SqlCommand implements Command {
 
   private static String readQuery(Arguments arguments, Session session) {
     Optional<String> file = arguments.value("--file");
+    // Fail if both `--file` and a QUERY argument are given, or if neither is.
     if (file.isPresent() != arguments.words().isEmpty()) {
       throw new UsageException(
           "expected exactly one query: put it in quotes, or read it from a file with --file");
@@ -201,7 +213,8 @@ public final class SqlCommand implements Command {
     }
   }
 
-  /// Returns a column's heading for `Table`, in which a leading `>` means right-aligned.
+  /// Returns a column's heading for `Table`, which removes a leading `>` and right-aligns that
+  /// column. A name that itself starts with `>` gets another one, so that it is shown in full.
   private static String heading(Column column) {
     return (column.numeric() || column.name().startsWith(">") ? ">" : "")
         + Printable.of(column.name());

@@ -49,7 +49,7 @@ public final class VerifyCommand implements Command {
         .flag(
             "Replace the stored result with the recomputed one, even if they are identical",
             "--replace")
-        .words("BUCKET/KEY", 1, 1, "The result to verify");
+        .words("BUCKET/KEY", /* fewest= */ 1, /* most= */ 1, "The result to verify");
   }
 
   @Override
@@ -60,7 +60,9 @@ public final class VerifyCommand implements Command {
           "--replace: only the current version can be replaced: omit --version");
     }
     JobResultFile resultFile = JobResultFile.find(arguments, session);
-    Explanation explanation = resultFile.explain(session, 0);
+    // `computed()` is the job that did the work, which is an earlier one if the result was reused.
+    // Its provenance has the digest of the program that it ran.
+    Explanation explanation = resultFile.explain(session, /* maxInputs= */ 0);
     Optional<Provenance> recorded = explanation.computed().provenance();
     Optional<String> file = pathInResult(resultFile, explanation.job());
     Files files = session.files();
@@ -144,6 +146,8 @@ public final class VerifyCommand implements Command {
   }
 
   /// Returns the file's path within its job's result, or empty if the result is a single object.
+  /// Fails if the file is a copy outside the job's output folder, because its path within the
+  /// result is then unknown.
   private static Optional<String> pathInResult(JobResultFile resultFile, JobInfo job) {
     if (job.files().isEmpty() && !job.spec().program().settings().each()) {
       return Optional.empty();
@@ -161,6 +165,7 @@ public final class VerifyCommand implements Command {
                 Text.printable(job.spec().outputBucket() + "/" + folder)));
   }
 
+  /// Returns the rerun's file at the relative path `file`, or its single result if `file` is empty.
   private static ObjectRef rerunOutput(JobInfo rerun, Optional<String> file) {
     ObjectKey key = rerun.spec().outputKey();
     return file.isPresent()
@@ -195,7 +200,8 @@ public final class VerifyCommand implements Command {
     JobId id = started.job().id();
     JobProgress progress = started;
     try (Terminal.Registration _ = JobWatch.cancelOnInterrupt(id, session);
-        JobWatch _ = new JobWatch(id, session.progress("verify", false), session)) {
+        JobWatch _ =
+            new JobWatch(id, session.progress("verify", /* forceShow= */ false), session)) {
       while (!progress.job().state().ended()) {
         if (session.stop().requested()) {
           jobs.cancel(id);

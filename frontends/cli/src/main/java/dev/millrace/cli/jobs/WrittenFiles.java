@@ -28,9 +28,12 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /// The manifest of the files that `millrace run --each` has written into one local output folder.
-/// When outdated outputs are removed, only files in the manifest are ever deleted. The manifest is
-/// stored in Millrace's data directory (the home), because a file in the output folder would become
-/// an input of the next command that reads that folder. Not thread-safe.
+/// When outdated outputs are removed, only files in the manifest are ever deleted. Not thread-safe.
+///
+/// The manifest isn't stored in the output folder, where it would become an input of the next
+/// command that reads that folder. It is a properties file in Millrace's data directory (the home),
+/// named after the SHA-256 of the output folder's path. Each key is a file's path, and its value is
+/// `md5`, `output` and `input`, separated by NUL characters.
 final class WrittenFiles {
   private static final String MANIFEST_FOLDER = "outputs";
   private static final String SEPARATOR = "\0";
@@ -41,7 +44,7 @@ final class WrittenFiles {
   /// @param path the file's path relative to the output folder
   /// @param md5 the MD5 of the bytes that were written
   /// @param output the path of the input's output: this file itself, or the folder that contains it
-  /// @param input the input's full name, as in [InputNames]
+  /// @param input the full name of the input file that it was produced from (see [InputNames])
   record Written(String path, String md5, String output, String input) {}
 
   private final Path folder;
@@ -103,6 +106,8 @@ final class WrittenFiles {
                 PathNames.shown(manifestFile), verb, cause.getMessage(), PathNames.shown(folder)));
   }
 
+  /// Adds or replaces an entry. A path that is invalid on this platform, or that could lead outside
+  /// the output folder, is ignored, so that `remove` can never be given such a path.
   void add(Written file) {
     if (KeyFolder.isValidRelativePath(file.path())
         && LocalNames.forbiddenReason(folder, file.path()).isEmpty()) {
@@ -123,12 +128,15 @@ final class WrittenFiles {
     return PathNames.parse(folder, file.path());
   }
 
-  /// Removes a file, and the folders that it leaves empty. A file that someone has changed stays.
+  /// Deletes a file, and the folders that it leaves empty. A file that someone has changed stays on
+  /// disk. In both cases, it is dropped from the manifest.
   ///
-  /// @return whether it was removed
+  /// @return whether the file was deleted
   boolean remove(Written file) {
     Path localPath = pathOf(file);
     files.remove(file.path());
+    // The file counts as changed if it isn't a regular file, is reached through a symbolic link, or
+    // has different contents.
     if (!SpecialFiles.isFile(localPath)
         || !LocalInputs.realPath(localPath).equals(localPath)
         || !FileDigest.md5(LocalFile.at(localPath), session.stop()).equals(file.md5())) {

@@ -25,10 +25,17 @@ import org.jspecify.annotations.Nullable;
 /// process, and is deleted when the next file in that folder is started ([PartFiles]).
 public final class AtomicFile implements AutoCloseable {
   private final Path target;
+
+  /// The file that is renamed to `target` on commit, or null if `target` is written directly.
   private final @Nullable Path temporary;
+
   private final FileAttributes attributes;
   private final FileChannel channel;
+
+  /// Writes to `channel`, and syncs it in the background so that the final sync is short.
   private final BackgroundSyncWriter sync;
+
+  /// Whether `commit` or `close` has been called.
   private boolean ended;
 
   private AtomicFile(
@@ -37,7 +44,8 @@ public final class AtomicFile implements AutoCloseable {
     this.temporary = temporary;
     this.channel = channel;
     this.attributes = attributes;
-    this.sync = new BackgroundSyncWriter(channel, temporary != null, attributes.sparse());
+    this.sync =
+        new BackgroundSyncWriter(channel, /* canSync= */ temporary != null, attributes.sparse());
   }
 
   /// Starts writing a file. Fails with ACCESS_DENIED, READ_ONLY or DISK_FULL; with NO_SUCH_FILE if
@@ -64,7 +72,10 @@ public final class AtomicFile implements AutoCloseable {
     try {
       if (SpecialFiles.isDescriptor(requestedPath) || isSpecial(requestedPath)) {
         return new AtomicFile(
-            requestedPath, null, SpecialFiles.append(requestedPath), FileAttributes.NONE);
+            requestedPath,
+            /* temporary= */ null,
+            SpecialFiles.append(requestedPath),
+            FileAttributes.NONE);
       }
       DataFolderGuard.requireOutside(requestedPath);
       DataFolderGuard.requireParentOutside(requestedPath);
@@ -83,6 +94,7 @@ public final class AtomicFile implements AutoCloseable {
     return create(requestedPath, requestedPath, attributes);
   }
 
+  /// Starts writing `target`. `requestedPath` is the path as the user gave it, for error messages.
   private static AtomicFile create(Path requestedPath, Path target, FileAttributes attributes) {
     try {
       if (Files.exists(target, LinkOption.NOFOLLOW_LINKS) && !Files.isSymbolicLink(target)) {
@@ -92,10 +104,11 @@ public final class AtomicFile implements AutoCloseable {
                   + ": it is a folder, not a file: specify a file in it");
         }
         if (isSpecial(target)) {
-          return new AtomicFile(target, null, SpecialFiles.append(target), FileAttributes.NONE);
+          return new AtomicFile(
+              target, /* temporary= */ null, SpecialFiles.append(target), FileAttributes.NONE);
         }
-        // A read-only file is normally not replaced. The exception is a download that was itself
-        // stored as read-only, because the existing file may be its earlier copy.
+        // Refuse to replace a read-only file, unless the new file is read-only too. In that case,
+        // the existing one may just be an earlier download of the same file.
         if (!Files.isWritable(target) && !attributes.readOnly()) {
           throw new AccessDeniedException(target.toString());
         }
@@ -118,9 +131,11 @@ public final class AtomicFile implements AutoCloseable {
 
   private static AtomicFile startTemporary(Path target, FileAttributes attributes)
       throws IOException {
-    // The stored mode is applied on commit. Until then, only the owner may read the file.
+    // If `attributes` has permissions (a mode), they are applied on commit, and until then only the
+    // owner may read the file. Otherwise it gets the permissions of the file that it replaces.
     boolean hasMode = attributes.mode().isPresent() && !Platform.of(target).isWindows();
-    PartFiles.Part part = PartFiles.create(PartFiles.parentFolder(target), hasMode);
+    PartFiles.Part part =
+        PartFiles.create(PartFiles.parentFolder(target), /* ownerOnly= */ hasMode);
     Path temporary = part.path();
     AtomicFile file = new AtomicFile(target, temporary, part.channel(), attributes);
     try {
@@ -162,7 +177,8 @@ public final class AtomicFile implements AutoCloseable {
     return Optional.ofNullable(temporary).map(Path::toAbsolutePath);
   }
 
-  /// Notes that another process has written `count` more bytes.
+  /// Notes that another process has written `count` more bytes to the temporary file, so that they
+  /// count towards the next background sync.
   public void writtenElsewhere(long count) throws IOException {
     sync.recordWritten(count);
   }
@@ -180,7 +196,7 @@ public final class AtomicFile implements AutoCloseable {
       sync.end();
       FileModes.apply(attributes, temporary);
       if (durable) {
-        channel.force(true);
+        channel.force(/* metaData= */ true);
       }
       // Rename before closing: closing releases the lock, after which another process could delete
       // the file as stale.

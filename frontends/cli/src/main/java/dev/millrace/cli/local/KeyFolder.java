@@ -15,19 +15,26 @@ import java.util.stream.Stream;
 
 /// A local folder into which objects are downloaded, using their keys as paths. A key is rejected
 /// if its path would leave the folder or enter one of Millrace's own data directories, or if it
-/// can't be represented as a distinct file. Keys must arrive in listing order. Not thread-safe.
+/// can't be represented as a distinct file. Keys must arrive in listing (sorted) order. Not
+/// thread-safe.
 public final class KeyFolder {
   private final Path root;
+
+  /// `root` with all symbolic links resolved.
   private final Path realRoot;
+
   private final DataFolders dataFolders = new DataFolders();
-  // The earlier keys that are prefixes of the current key. Only such a key can have put a file
-  // where the current key needs a folder, as `a` does for `a/b`.
+
+  /// The earlier keys that are prefixes of the current key. Only such a key can have put a file
+  /// where the current key needs a folder, as `a` does for `a/b`.
   private final Deque<String> earlierPrefixKeys = new ArrayDeque<>();
+
+  /// Detects different names that the file system treats as one, such as `A` and `a`.
   private final NameCollisions collisions = new NameCollisions();
 
   /// The folder part of the previous key, such as `a/b/` for `a/b/c`. Those folders have already
-  /// been checked and created, so the next key with the same folder part skips that work. It is a
-  /// string, because two `Path`s can be equal although they differ in letter case.
+  /// been checked and created, so the next key with the same folder part skips that work. A `Path`
+  /// wouldn't do here: on Windows, `A/` would equal `a/`, and so skip the check for collisions.
   private String lastPrefix = "";
 
   /// Creates the folder when it is missing.
@@ -41,6 +48,7 @@ public final class KeyFolder {
       this.root = Files.isDirectory(root) ? root : Files.createDirectories(root);
       this.realRoot = root.toRealPath();
 
+      // Delete the temporary files that killed downloads left behind.
       PartFiles.deleteStale(root);
     } catch (IOException e) {
       throw LocalErrors.writing(root, e);
@@ -57,6 +65,8 @@ public final class KeyFolder {
     for (String name : names) {
       requireValidSegment(key, name);
     }
+    // Keys are sorted, so an earlier key that isn't a prefix of this key isn't a prefix of any
+    // later key either, and can be forgotten.
     while (!earlierPrefixKeys.isEmpty() && !key.startsWith(earlierPrefixKeys.getLast())) {
       earlierPrefixKeys.removeLast();
     }
@@ -155,6 +165,8 @@ public final class KeyFolder {
     return parent;
   }
 
+  /// Checks and creates each folder on a key's path. `names` are the key's segments. The last one
+  /// is the file's name (or empty for a folder key), and is skipped.
   private void createFolders(String key, String[] names) {
     Path folder = root;
     for (int i = 0; i < names.length - 1; i++) {

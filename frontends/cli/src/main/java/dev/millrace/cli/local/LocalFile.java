@@ -19,12 +19,13 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// A snapshot of a local file's metadata, against which a later read detects changes. For a
-/// symbolic link, it describes either the link's target or the link itself.
+/// A snapshot of a local file's metadata, taken before the file is read for an upload. Comparing it
+/// with the metadata afterwards shows whether the file changed during the read. For a symbolic
+/// link, [#at] describes the link's target, and [#link] describes the link itself.
 ///
 /// @param path as written on the command line, resolved against the working folder
 /// @param identity device and inode, if the system has them
-/// @param kind how the file is stored. Pipes and devices are stored without attributes
+/// @param kind the type of the file. Pipes and devices are stored without attributes
 /// @param mode its permission bits; absent on Windows
 public record LocalFile(
     Path path,
@@ -41,8 +42,8 @@ public record LocalFile(
     REGULAR,
     /// A symbolic link that is not followed. Its bytes are the path to which it leads.
     LINK,
-    /// A pipe, a device, or one of the [GeneratedFiles]. It is read to its end, and not checked for
-    /// changes.
+    /// A pipe, a device, or a file whose content the kernel generates ([GeneratedFiles]). It is
+    /// read to its end, and not checked for changes.
     SPECIAL
   }
 
@@ -100,10 +101,16 @@ public record LocalFile(
     return switch (kind) {
       case REGULAR ->
           new FileAttributes(
-              FileAttributes.Kind.FILE, Optional.of(modified.toInstant()), mode, false);
+              FileAttributes.Kind.FILE,
+              Optional.of(modified.toInstant()),
+              mode,
+              /* sparse= */ false);
       case LINK ->
           new FileAttributes(
-              FileAttributes.Kind.LINK, Optional.of(modified.toInstant()), Optional.empty(), false);
+              FileAttributes.Kind.LINK,
+              Optional.of(modified.toInstant()),
+              /* mode= */ Optional.empty(),
+              /* sparse= */ false);
       case SPECIAL -> FileAttributes.NONE;
     };
   }
@@ -114,6 +121,7 @@ public record LocalFile(
   /// times are equal after rounding down to 100 ns.
   public FileAttributes attributesComparableTo(FileAttributes stored) {
     FileAttributes local = attributes();
+    // `mode` is absent only on Windows.
     if (mode.isPresent() || !regular()) {
       return local;
     }
@@ -123,7 +131,8 @@ public record LocalFile(
             .filter(time ->
                 time.minusNanos(time.get(ChronoField.NANO_OF_SECOND) % WINDOWS_TICK_NANOS)
                     .equals(modified.toInstant()));
-    return new FileAttributes(local.kind(), sameTime.or(local::modified), stored.mode(), false);
+    return new FileAttributes(
+        local.kind(), sameTime.or(local::modified), stored.mode(), /* sparse= */ false);
   }
 
   /// Reads the time of the file's last change (ctime) in nanoseconds, which a program can't set
@@ -198,7 +207,8 @@ public record LocalFile(
       throw changedError("it was replaced while being read", null);
     }
     // A file in `/proc` reports a size of 0 both before and after the read, however many bytes it
-    // returned. Such a file hasn't shrunk, and if it did return bytes, its time is ignored too.
+    // returned. If a file behaves like that and returned any bytes, its size and modification time
+    // mean nothing, so the last two checks don't apply to it.
     boolean contentIsGenerated = sizeBytes == 0 && now.size() == 0;
     if (now.size() > readBytes) {
       throw changedError("it grew while being read", null);

@@ -35,11 +35,12 @@ public final class LocalTree extends LookaheadIterator<LocalTree.Found> {
     /// @param key its path below the root, with `/`
     record File(String key, LocalFile file) implements Found {}
 
-    /// An entry that is not a file and has no bytes to store.
+    /// An entry with nothing to store, such as an empty folder, a socket or a skipped link.
     record Skipped(Path path, String why) implements Found {}
 
     /// An entry that belongs to Millrace itself (a data directory or disk, or a link into one), or
-    /// a Windows junction. Nothing is copied or removed in its place.
+    /// a Windows junction. Unlike a skipped entry it has a key, so that a sync can leave that path
+    /// alone: nothing is copied to it or removed from it.
     ///
     /// @param key its path below the root; that of a folder ends with `/`
     record Reserved(String key, Path path, String why) implements Found {}
@@ -64,7 +65,7 @@ public final class LocalTree extends LookaheadIterator<LocalTree.Found> {
 
   /// A name in a folder.
   ///
-  /// @param raw the name as [RawText]
+  /// @param raw the name as [RawText], which preserves bytes that aren't valid UTF-8
   /// @param entry null if the name was read back from a temporary file, which doesn't store the
   ///   entry
   private record Name(String sortName, String raw, @Nullable Entry entry) {}
@@ -103,7 +104,7 @@ public final class LocalTree extends LookaheadIterator<LocalTree.Found> {
   /// The [Found.Skipped] entry for a root folder that is empty, until it has been returned.
   private @Nullable Found emptyRootEntry;
 
-  /// @param home the node's own folder, which is skipped because storing it would change it
+  /// @param home the node's data directory, which is skipped because storing it would change it
   /// @param filter selects files; an excluded folder is not read
   /// @param filterPrefix the prefix that is added to each relative path before it is matched
   ///   against `filter`
@@ -196,6 +197,7 @@ public final class LocalTree extends LookaheadIterator<LocalTree.Found> {
     }
     Iterator<Name> names = sort.sorted().iterator();
     levels.addLast(new Level(folder, sort, names));
+    // With a filter, the folder may only look empty because all its entries were excluded.
     boolean empty = !names.hasNext() && filter.equals(KeyFilter.ALL);
     return empty ? new Found.Skipped(folder.path(), EMPTY_FOLDER) : null;
   }
@@ -234,6 +236,8 @@ public final class LocalTree extends LookaheadIterator<LocalTree.Found> {
     return isFolder ? !filter.excludes(path + "/") : filter.accepts(path);
   }
 
+  /// Checks a child's name, and then classifies it. A name that isn't valid text is a failure, and
+  /// sorts first. The temporary files of a download (`millrace get`) are skipped.
   private Entry readEntry(Folder folder, Path child) {
     String name;
     try {
@@ -259,6 +263,7 @@ public final class LocalTree extends LookaheadIterator<LocalTree.Found> {
     Optional<DataFolders.Found> linkedDataFolder = Optional.empty();
     try {
       attributes = FileModes.read(child, LinkOption.NOFOLLOW_LINKS);
+      // A junction is a Windows link to a folder. It can be followed, but not stored as a link.
       boolean junction = attributes.isOther() && SymbolicLink.isJunction(child);
       if (junction && links != SymlinkMode.FOLLOW) {
         return new Entry(
@@ -284,6 +289,7 @@ public final class LocalTree extends LookaheadIterator<LocalTree.Found> {
     if (attributes.isDirectory()) {
       try {
         Folder below = new Folder(child, key + "/", identity(child, attributes));
+        // The `Skipped` value is only a placeholder: the traversal descends into `below` instead.
         return new Entry(name + "/", new Found.Skipped(child, "a folder"), below);
       } catch (IOException e) {
         return new Entry(name, new Found.Failed(LocalErrors.reading(child, e)), null);
@@ -292,6 +298,7 @@ public final class LocalTree extends LookaheadIterator<LocalTree.Found> {
     if (attributes.isSymbolicLink() && links == SymlinkMode.SKIP) {
       return new Entry(name, new Found.Skipped(child, "a symbolic link"), null);
     }
+    // A link that gets this far is neither followed nor skipped, so it is stored as a link.
     if (!SpecialFiles.isFile(child, attributes) && !attributes.isSymbolicLink()) {
       return new Entry(name, new Found.Skipped(child, SpecialFiles.describe(child)), null);
     }

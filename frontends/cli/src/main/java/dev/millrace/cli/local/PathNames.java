@@ -24,10 +24,11 @@ public final class PathNames {
 
   private PathNames() {}
 
-  /// The path for a text from the command line, which may contain bytes that are not UTF-8
-  /// ([RawText]). Fails with INVALID_ARGUMENT when no file can have this name.
+  /// Converts a command-line argument to a path. Fails with INVALID_ARGUMENT when no file can have
+  /// this name.
   ///
-  /// @param folder absolute
+  /// @param folder the absolute folder against which a relative path is resolved
+  /// @param text the argument, in which [RawText] has escaped any bytes that are not UTF-8
   public static Path parse(Path folder, String text) {
     try {
       return RawText.hasInvalidUtf8(text) && hasByteNames(folder)
@@ -77,7 +78,7 @@ public final class PathNames {
     return name;
   }
 
-  /// The last name of `path` as [RawText], which [#parse] takes.
+  /// The last name of `path`, with any invalid bytes escaped by [RawText]. [#parse] restores them.
   static String rawLastName(Path path) {
     Path last = path.getFileName();
     String name = last == null ? "" : last.toString();
@@ -98,6 +99,8 @@ public final class PathNames {
   /// Whether all names of a path are UTF-8.
   public static boolean isValidUtf8(Path path) {
     String text = path.toString();
+    // A valid name may really contain the replacement character. In that case nothing was lost in
+    // decoding, so the text converts back to the same path.
     return text.indexOf(REPLACEMENT) < 0 || Path.of(text).equals(path);
   }
 
@@ -107,9 +110,9 @@ public final class PathNames {
     if (shown.chars().allMatch(c -> c < 0x80) || !hasByteNames(path)) {
       return shown.replace(path.getFileSystem().getSeparator(), "/").getBytes(UTF_8);
     }
-    // A URI has the exact bytes, percent-encoded. It is always absolute, so a relative path is put
-    // under `/`, and that slash is skipped afterwards. So is the slash that `toUri` appends to a
-    // folder.
+    // A URI has the exact bytes, percent-encoded. It may also have two slashes that the path lacks,
+    // and both are cut off: a leading one, because a relative path has to be put under `/` first,
+    // and a trailing one, which `toUri` appends to a folder.
     String raw = path.getFileSystem().getPath("/").resolve(path).toUri().getRawPath();
     int end = raw.endsWith("/") && !shown.endsWith("/") ? raw.length() - 1 : raw.length();
     return unescape(raw, path.isAbsolute() ? 0 : 1, end);
@@ -121,6 +124,7 @@ public final class PathNames {
     return unescape(raw, raw.lastIndexOf('/', end - 1) + 1, end);
   }
 
+  /// Decodes the given range of a percent-encoded URI path into bytes.
   private static byte[] unescape(String raw, int begin, int end) {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream(end - begin);
     for (int i = begin; i < end; i++) {

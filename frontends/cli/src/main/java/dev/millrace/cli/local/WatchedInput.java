@@ -20,10 +20,16 @@ public final class WatchedInput extends FileBody {
   private final LocalFile file;
 
   private final StopSignal stop;
+
+  /// The file's size. It is empty if it is unknown, as for a pipe.
   private final Optional<Long> expected;
+
   private InputStream source;
   private long readBytes;
+
+  /// Whether `readToEnd` has already made the final check.
   private boolean verified;
+
   private volatile Optional<MillraceException> failure = Optional.empty();
 
   WatchedInput(LocalFile file, InputStream source, StopSignal stop) {
@@ -33,7 +39,7 @@ public final class WatchedInput extends FileBody {
     this.expected = file.expectedBytes();
   }
 
-  /// The failure of the file, if any.
+  /// The error that ended the reading, if any.
   public Optional<MillraceException> failure() {
     return failure;
   }
@@ -101,9 +107,9 @@ public final class WatchedInput extends FileBody {
     }
   }
 
-  /// Reads from a file whose size is known. If the content ends early or continues past that size,
-  /// there are two possible causes. Either the file changed, and `verifyUnchanged` throws, or it
-  /// didn't, and its file system reports the wrong size.
+  /// Reads from a file whose size is known. The content may end early, or continue past that size.
+  /// If that is because the file has changed, `verifyUnchanged` throws. Otherwise the file system
+  /// must have reported the wrong size, and `wrongSizeError` says so.
   private int readExpected(byte[] target, int offset, int length, long expectedBytes)
       throws IOException {
     if (readBytes == expectedBytes) {

@@ -69,14 +69,18 @@ record NetworkReport(List<Member> machines, List<String> storing, List<Measured>
     return findings.isEmpty() ? List.of(summary()) : findings;
   }
 
-  /// Summarises similar measurements. A single fast link among slow ones can't be detected, because
-  /// no partner is fast enough to show its rate.
+  /// Returns the message for when no link stands out. It advises checking all machines, because the
+  /// measurements are also equal if every link but one is slow: the fast machine then has no
+  /// partner that is fast enough to show its rate.
   private String summary() {
     long slowest = lines.stream().mapToLong(Measured::rate).min().orElseThrow();
     return "No measurement is much slower than the others. The slowest is %s, which lets a file be written at about %s. If you expect more, check the network links of all machines."
         .formatted(formatMegabits(slowest), formatMebibytes(slowest));
   }
 
+  /// Explains what a machine's slow link means for writes. If at most three machines store files,
+  /// every file with the default three copies has one on this machine. With more machines, only
+  /// some files do.
   private String effect(Member machine, long rate) {
     if (!storing.contains(machine.machine())) {
       return "It stores nothing, so only its own tasks and requests are limited to %s."

@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
 /// systemd, so that the user sees the error if creating or joining a cluster fails. Every step is
 /// safe to repeat.
 ///
-/// `clusterOptions.found()` is true if the user asked to found (create) a new cluster. A node
-/// counts as an existing cluster member if its data directory contains a `gateways` file.
+/// `clusterOptions.found()` is true if the user asked to found (create) a new cluster with
+/// `--cluster`. The service's `home()` is the node's data directory.
 public final class SetupCommand implements Command {
   /// The environment variable that names a folder to use in place of `/`, for tests.
   private static final String ROOT_VARIABLE = "MILLRACE_SETUP_ROOT";
@@ -78,6 +78,7 @@ public final class SetupCommand implements Command {
     NodeAccess.ClusterOptions clusterOptions =
         UpCommand.clusterOptions(arguments, arguments.value("--join"));
     NodeService service = service(arguments, session);
+    // A cluster member has the file `gateways`, which lists the cluster's API addresses.
     boolean alreadyMember = Files.exists(service.home().resolve("gateways"));
     List<String> up = firstStart(arguments, clusterOptions, alreadyMember);
     service.prepare();
@@ -107,6 +108,7 @@ public final class SetupCommand implements Command {
       }
     } catch (MillraceException e) {
       supervision.stop(supervision.processes(service.home()));
+      // If the service was running before this command stopped it, start it again.
       service.resume();
       throw e;
     }
@@ -133,6 +135,7 @@ public final class SetupCommand implements Command {
                 .variable("MILLRACE_LAUNCHER")
                 .orElseThrow(() ->
                     refused("MILLRACE_LAUNCHER is not set", "use the 'millrace' launcher script")));
+    // Without `--home`, the service keeps the home of the last setup, or gets the default one.
     return new NodeService(
         root, tools(session), launcher, arguments.value("--home").map(_ -> session.home()));
   }
@@ -145,9 +148,10 @@ public final class SetupCommand implements Command {
     return new SystemTools(session.terminal().err(), session.variable("PATH").orElse(""));
   }
 
-  /// Builds the `up` command for the first start. The address and machine name are detected only
-  /// for a new member. An existing member must keep both, and its machine name also determines its
-  /// failure domain.
+  /// Builds the `up` command for the first start. A node that is new to a cluster gets its host
+  /// name as the label `machine`, and a founder also gets its detected address. An existing member
+  /// must keep both as they are: the label determines its failure domain (the nodes that can fail
+  /// together). A standalone node needs neither.
   private static List<String> firstStart(
       Arguments arguments, NodeAccess.ClusterOptions clusterOptions, boolean alreadyMember) {
     List<String> words = new ArrayList<>(List.of("up", "--detach"));
@@ -210,6 +214,7 @@ public final class SetupCommand implements Command {
     lines.add(
         "The service %s runs as the user '%s' on %s, and starts at boot."
             .formatted(NodeService.UNIT, service.user(), service.home()));
+    // Point the `millrace` commands of root, and of the user who ran sudo, at this node.
     if (api.isPresent()) {
       Stream.concat(Stream.of("root"), session.variable("SUDO_USER").stream())
           .distinct()

@@ -17,13 +17,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// `millrace up` starts the node, and runs it until it is stopped. It can also join a cluster, or
-/// found (create) a new one, which `ClusterOptions.found()` indicates.
+/// `millrace up` starts the node, and runs it until it is stopped. It can also make the node join a
+/// cluster (`--join`) or create a new one (`--cluster`).
 public final class UpCommand implements Command {
   private static final int LAST_PORT = 65_535;
 
-  /// The valid label names and values. They are restricted because labels are part of failure
-  /// domains, and appear in tables and in monitors' commands.
+  /// The valid names and values of node labels, such as `rack=r1`. The characters are restricted
+  /// because labels become part of the names of failure domains (groups of nodes that could fail
+  /// together), and appear in tables and in monitors' commands.
   static final String LABEL_REGEX = "[\\p{L}\\p{N}][\\p{L}\\p{N}._-]{0,62}";
 
   @Override
@@ -60,10 +61,14 @@ public final class UpCommand implements Command {
     var request =
         new NodeAccess.UpRequest(
             session.home(), settings, clusterOptions(arguments, token(arguments, session)));
+    // Either way, the result is passed to `session.status`, which sets the exit status.
     if (arguments.flag("--detach")) {
+      // The node runs in another process, so pass the options on. `--wait` is a global option: it
+      // says how long to wait if another command has the node's home folder open.
       List<String> options =
           optionsAsTyped(
               arguments, "--port", "--set", "--join", "--listen", "--roles", "--label", "--wait");
+      // `found()` means "found (create) a new cluster".
       if (request.clusterOptions().found()) {
         options.add("--cluster");
       }
@@ -86,6 +91,7 @@ public final class UpCommand implements Command {
     return words;
   }
 
+  /// Returns the join token from `--join` or standard input, or empty if none was given.
   private static Optional<String> token(Arguments arguments, Session session) {
     if (!arguments.flag("--join-stdin")) {
       return arguments.value("--join");
@@ -120,6 +126,9 @@ public final class UpCommand implements Command {
     return labels;
   }
 
+  /// Parses the values of a repeatable `KEY=VALUE` option.
+  ///
+  /// @param noun what an error message calls one pair, such as `setting`
   static Map<String, String> keyValuePairs(Arguments arguments, String option, String noun) {
     Map<String, String> pairs = new LinkedHashMap<>();
     for (String pair : arguments.values(option)) {

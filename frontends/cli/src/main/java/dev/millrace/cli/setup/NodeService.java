@@ -53,9 +53,11 @@ public final class NodeService {
     this.home =
         requireSafeInUnitFile(
             chosenHome.or(this::homeOfLastSetup).orElse(root.resolve("var/lib/millrace")));
-    // The service runs as the owner of the existing data. If there is no data yet, it runs as the
-    // default user, except from a source checkout: a checkout builds itself when it is launched,
-    // which only its owner can do.
+    // Choose the service's user:
+    // - If the home has data, use the home's owner.
+    // - In a source checkout, use the checkout's owner. A checkout builds itself when it is
+    //   launched, which only its owner can do.
+    // - Otherwise, use the default user.
     boolean checkout = Files.exists(launcher.resolveSibling("pom.xml"));
     this.user = hasData() ? owner(home) : checkout ? owner(launcher) : DEFAULT_USER;
     this.javaHome =
@@ -76,6 +78,7 @@ public final class NodeService {
     return Files.exists(home.resolve("home"));
   }
 
+  /// Reads the home from the drop-in file that an earlier setup wrote, if there is one.
   private Optional<Path> homeOfLastSetup() {
     try {
       return HOME_LINE
@@ -117,7 +120,8 @@ public final class NodeService {
     return root.resolve("var/cache");
   }
 
-  /// Creates the account and the folders that are missing. A home that exists stays as it is.
+  /// Creates the service's system user, its home and its cache folder if they are missing, and
+  /// checks that the user can run the launcher. A home that already has data stays as it is.
   public void prepare() {
     String[] names = home.toFile().list();
     // A folder that no node has used yet may only contain what is put there before the first start.
@@ -159,14 +163,16 @@ public final class NodeService {
     List<String> command = new ArrayList<>(List.of("runuser", "-u", user, "--", "env"));
     command.addAll(
         List.of("MILLRACE_HOME=" + home, "XDG_CACHE_HOME=" + caches(), "MILLRACE_UNIT=" + UNIT));
-    command.add("MILLRACE_TRAINING=off"); // The service builds the AOT caches when it has started.
+    // Don't build the JVM's ahead-of-time (AOT) caches here. The service does when it has started.
+    command.add("MILLRACE_TRAINING=off");
     javaHome.ifPresent(command::add);
     command.add(launcher.toString());
     command.addAll(words);
     return tools.run(command);
   }
 
-  /// Stops the service, if it runs.
+  /// Stops the service, if it runs. Fails if the `millrace-monitor` service runs this machine's
+  /// nodes instead.
   public void stop() {
     if (isActive("millrace-monitor")) {
       throw new MillraceException(
@@ -192,8 +198,9 @@ public final class NodeService {
 
   /// Installs the unit, and starts it now and at every boot.
   public void start() {
-    // StateDirectory is cleared, because systemd would give that folder and all its contents to the
-    // unit's user.
+    // In the drop-in file, `%1$s` is the user, `%2$s` the home and `%3$s` the launcher. An empty
+    // assignment clears the unit's own value. StateDirectory is cleared because systemd would make
+    // the service's user the owner of that folder and all its contents.
     String text =
         """
         # Written by 'millrace setup'. Put your own changes into another file of this folder.
@@ -212,7 +219,8 @@ public final class NodeService {
       Files.createDirectories(units().resolve(UNIT_FILE + ".d"));
       Files.writeString(
           dropIn(), text + javaHome.map("Environment=\"%s\"\n"::formatted).orElse(""));
-      if (!Files.exists(root.resolve("lib/systemd/system").resolve(UNIT_FILE))) { // the .deb has it
+      // The .deb package installs the unit file. Without the package, copy it from `deploy/`.
+      if (!Files.exists(root.resolve("lib/systemd/system").resolve(UNIT_FILE))) {
         Files.copy(
             launcher.resolveSibling("deploy").resolve(UNIT_FILE),
             units().resolve(UNIT_FILE),
@@ -241,6 +249,7 @@ public final class NodeService {
   /// (`home`), a login (`login`), a local test cluster (`local`), or a `gateways` file that wasn't
   /// written by an earlier setup.
   ///
+  /// @param person the user's login name on this machine
   /// @return whether the user's commands now go to this node
   public boolean connectUserToNode(String person, URI api) {
     String[] account = tools.run(List.of("getent", "passwd", person)).output().split(":", -1);
@@ -253,7 +262,10 @@ public final class NodeService {
       return true;
     }
     // The files are written as that user, so that a symbolic link in their folder can't redirect a
-    // write by root.
+    // write by root. In the script, `$1` is the user's `.millrace` folder, `$2` is the node's
+    // address, and standard input is the token. The empty file `from-setup` marks the folder as
+    // written by a setup. `gateways` is backdated because commands refresh that list of addresses
+    // only when the file is old enough.
     String script =
         """
         umask 077 && mkdir -p "$1" && cd "$1" && [ ! -e home ] && [ ! -e login ] && [ ! -e local ] &&

@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
 public final class ClusterJsonViews {
   private ClusterJsonViews() {}
 
-  /// Describes a standalone node, with the same fields that scripts get for a cluster node.
+  /// Describes a standalone node. Fields that only make sense in a cluster, such as `control` and
+  /// `rtt_ms`, are null or 0, so that scripts can treat both kinds of node alike.
   public static Map<String, @Nullable Object> standaloneNode(NodeInfo node, String version) {
     Map<String, @Nullable Object> fields = JsonViews.node(node);
     fields.put("machine", node.host());
@@ -54,6 +55,7 @@ public final class ClusterJsonViews {
     Member member = node.member();
     Addresses addresses = member.addresses();
     NodeUsage usage = node.usage();
+    // A port of 0, here and for `control` below, means that the node has no such endpoint.
     String api = addresses.apiPort() == 0 ? null : "http://" + addresses.api();
     Map<String, @Nullable Object> fields =
         JsonViews.node(
@@ -75,11 +77,13 @@ public final class ClusterJsonViews {
     fields.put("control", addresses.controlPort() == 0 ? null : addresses.control().toString());
     fields.put("data", addresses.data().toString());
     fields.put("api", api);
+    // The generation increases by one each time the node starts.
     fields.put("generation", member.generation());
     // A pulse is a UDP heartbeat. If none get through, the node is heard only over TCP.
     fields.put("pulse", node.contact().byPulse() ? "udp" : "tcp");
     fields.put("pulse_age_ms", node.contact().age().toMillis());
     fields.put("rtt_ms", node.contact().roundTrip().toMillis());
+    // The number of requests and tasks in progress on the node.
     fields.put("busy", node.contact().busy());
     // A bad line means that the leader hears from the node, but no other node can send data to it.
     if (node.contact().badLine()) {
@@ -135,6 +139,9 @@ public final class ClusterJsonViews {
     fields.put("damaged", usage.damagedChunks());
   }
 
+  /// Describes a master, which is a node that keeps a replica of the catalog and votes in its Raft
+  /// group. `incarnation` increases whenever it starts over with a different log, and `lag` is the
+  /// number of log entries that it is missing.
   public static Map<String, Object> master(MasterStatus voter) {
     Map<String, Object> fields = new LinkedHashMap<>();
     fields.put("id", voter.master().id().node().toString());
@@ -146,7 +153,9 @@ public final class ClusterJsonViews {
     return fields;
   }
 
-  /// Returns the output of `millrace health --json`.
+  /// Returns the output of `millrace health --json`. It counts the file versions that are lost, at
+  /// risk or below their target number of copies. `counting` is true while that count is still
+  /// incomplete. `counted` is the time when a count last finished, or null before the first one.
   public static Map<String, @Nullable Object> health(
       boolean healthy, Redundancy redundancy, List<Problem> problems) {
     Map<String, @Nullable Object> fields = new LinkedHashMap<>();
@@ -164,6 +173,7 @@ public final class ClusterJsonViews {
     return fields;
   }
 
+  /// Describes the repair work that remains.
   private static Map<String, Object> repairing(Redundancy.Repairing left) {
     Map<String, Object> fields = new LinkedHashMap<>();
     fields.put("active", left.active());
@@ -177,6 +187,7 @@ public final class ClusterJsonViews {
     Map<String, Object> fields = new LinkedHashMap<>();
     fields.put("what", problem.what());
     fields.put("remedy", problem.remedy());
+    // A reminder is advice that doesn't make the cluster unhealthy.
     fields.put("reminder", problem.reminder());
     return fields;
   }

@@ -15,16 +15,21 @@ import dev.millrace.model.cluster.Role;
 import java.time.Duration;
 import java.util.Locale;
 
-/// Formats the state of a cluster as human-readable text.
+/// Formats the state of a cluster as text for the command line. The *masters* are the nodes that
+/// replicate the cluster's metadata with Raft, and one of them is the *leader*. In a table heading,
+/// a leading `>` aligns the column to the right.
 public final class ClusterText {
   private static final String UNKNOWN = "-";
 
   private ClusterText() {}
 
-  /// Returns a table with one row for each node, and for each foreign worker (an external program
-  /// connected through a gateway). A star marks the leading master. Some cells have special values:
+  /// Returns a table with one row for each node. Below a node come the *foreign workers* that are
+  /// connected through it, which are external programs that run tasks.
   ///
   /// - STATE has `bad line` if the leader hears from the node, but no other node can send it data.
+  /// - ROLES has `master*` for the leader.
+  /// - ADDRESS is the control address for a master. Other nodes have only a data address.
+  /// - BUSY is the number of requests and tasks in progress.
   /// - HEARTBEAT is the time since the leader last heard from the node. It is `tcp` for a live node
   ///   whose UDP heartbeats (*pulses*) don't get through.
   /// - SANDBOX is `unusable` if the sandbox's self-test has run, but passed at no level.
@@ -63,6 +68,8 @@ public final class ClusterText {
               .sandboxLevel()
               .map(SandboxLevel::label)
               .orElse(node.equipment().sandbox().isEmpty() ? UNKNOWN : "unusable"));
+      // A foreign worker's row shows the state of the node that it is connected through. Its other
+      // known cells are NODE, ROLES, ADDRESS, BUSY and VERSION.
       for (ClientUsage.Foreign worker : node.foreignWorkers()) {
         table.row(
             worker.id().brief(),
@@ -87,8 +94,11 @@ public final class ClusterText {
         : String.format(Locale.ROOT, "%.1f s", age.toMillis() / 1000.0);
   }
 
-  /// Returns a table with one row for each master, including those that aren't Raft voters (have no
-  /// *seat*) yet.
+  /// Returns a table with one row for each master. `status.seat` returns a master's status as a
+  /// Raft voter. A running master that isn't a voter yet is shown as `joining`.
+  ///
+  /// - INCARNATION starts at 1, and increases whenever the master starts over with a new Raft log.
+  /// - LAG is the number of log entries that the master doesn't have yet.
   public static Table masters(ClusterStatus status) {
     Table table = new Table("NODE", "STATE", "MACHINE", "ADDRESS", ">INCARNATION", ">LAG");
     for (Member member : status.members()) {
@@ -110,12 +120,15 @@ public final class ClusterText {
     return table;
   }
 
+  /// Returns a voter's state. It is `silent` if the leader hasn't heard from it recently.
   static String state(MasterStatus voter) {
     return voter.leads() ? "leader" : voter.answers() ? "follower" : "silent";
   }
 
-  /// Formats, on one line, the counts of file versions that are lost, at risk or below their target
-  /// number of copies.
+  /// Formats the counts of file versions by how safely they are stored, for example `redundancy:
+  /// 1,200 versions, 0 lost, 3 at risk, 10 below target`. A version is *at risk* if one more
+  /// failure would lose it, and *below target* if it has fewer copies than its policy requires.
+  /// While the count is incomplete, the numbers are preceded by `counting; so far`.
   public static String redundancy(Redundancy ledger) {
     return String.format(
         Locale.ROOT,
@@ -130,7 +143,8 @@ public final class ClusterText {
   }
 
   /// Describes the remaining repair work as a suffix for a line, or returns an empty string if
-  /// there is none.
+  /// there is none. The form is `; repairing 2 of 5 volumes, SIZE left, about TIME`, where 2 of the
+  /// 5 volumes that need repair are being copied now. The time is omitted if there is no estimate.
   public static String repairSuffix(Redundancy ledger) {
     Redundancy.Repairing left = ledger.repairing();
     if (left.volumes() == 0) {

@@ -37,6 +37,7 @@ public final class JsonViews {
     fields.put("bucket", bucket.name().value());
     fields.put("policy", bucket.policy().toString());
     fields.put("created", time(bucket.createdMillis()));
+    // Whether a write is rejected if it can't store all the copies that the policy requires.
     fields.put("fullWrites", bucket.fullWrites());
     return fields;
   }
@@ -67,6 +68,7 @@ public final class JsonViews {
     return fields;
   }
 
+  /// Describes why a version was stored with fewer copies than its target.
   private static Map<String, @Nullable Object> shortfall(Shortfall shortfall) {
     Map<String, @Nullable Object> fields = new LinkedHashMap<>();
     fields.put("copies", shortfall.copies());
@@ -126,6 +128,7 @@ public final class JsonViews {
     fields.put(
         "remainingLeastMillis", progress.remaining().map(Remaining::leastMillis).orElse(null));
     fields.put("remainingMostMillis", progress.remaining().map(Remaining::mostMillis).orElse(null));
+    // Identifies a task that has read nothing for a minute.
     fields.put("stall", progress.stall().orElse(null));
     fields.put("outputBytes", progress.outputBytes());
     fields.put("notLimited", progress.notLimited());
@@ -137,6 +140,7 @@ public final class JsonViews {
           fields.put("volunteerPieces", work.pieces());
           fields.put("uncheckedPieces", work.unchecked());
         });
+    // How the job is distributed over the nodes.
     progress.spread().ifPresent(spread -> fields.putAll(WorkJsonViews.spread(spread)));
     return fields;
   }
@@ -194,12 +198,15 @@ public final class JsonViews {
     fields.put("path", disk.path());
     fields.put("capacityBytes", disk.capacityBytes());
     fields.put("freeBytes", disk.freeBytes());
+    // The reserved space, which ordinary writes may not use.
     fields.put("headRoomBytes", disk.headRoomBytes());
     fields.put("writable", disk.writable());
     fields.put("absent", disk.absent());
     return fields;
   }
 
+  /// Describes one check of the sandbox. `holds` says whether the check passed, and `needed` says
+  /// whether programs are refused if it fails.
   public static Map<String, @Nullable Object> finding(Finding finding) {
     Map<String, @Nullable Object> fields = new LinkedHashMap<>();
     fields.put("name", finding.name());

@@ -27,8 +27,10 @@ public final class Progress implements AutoCloseable {
   /// @param redrawn whether the line can be overwritten; otherwise each state gets its own line
   public record Style(boolean shown, boolean redrawn, int columns) {}
 
+  // The interval between updates: short if the line is redrawn, and long if each one adds a line.
   private static final int REDRAW_MILLIS = 250;
   private static final int LINE_MILLIS = 2000;
+
   private static final int BAR_COLUMNS = 20;
 
   private final String task;
@@ -40,12 +42,13 @@ public final class Progress implements AutoCloseable {
   @GuardedBy("this")
   private @Nullable ProgressBar bar;
 
+  /// Whether other output has begun on the terminal, after which the bar must not appear again.
   @GuardedBy("this")
   private boolean closedByOtherOutput;
 
   public Progress(String task, OutputStream err, Style style) {
     this.task = task;
-    this.err = new PrintStream(err, true, UTF_8);
+    this.err = new PrintStream(err, /* autoFlush= */ true, UTF_8);
     this.style = style;
   }
 
@@ -113,6 +116,7 @@ public final class Progress implements AutoCloseable {
     long bytesPerSecond = (long) ((double) done * 1000 / elapsedMillis);
     line.append(", ").append(ByteUnits.format(bytesPerSecond)).append("/s");
     if (total > done && done > 0) {
+      // Unless an estimate was set, assume that the rest continues at the average speed so far.
       long linear = (long) ((double) elapsedMillis / done * (total - done));
       line.append(", ").append(Printable.duration(remainingMillis.orElse(linear))).append(" left");
     }
@@ -120,6 +124,7 @@ public final class Progress implements AutoCloseable {
     return note.isEmpty() ? line.toString() : line.append(", ").append(note).toString();
   }
 
+  /// Renders the percentage and as many details as fit, or the usual line if there are no details.
   private String renderDetails(ProgressState state, int columns) {
     List<String> all = details;
     if (all.isEmpty()) {
@@ -147,7 +152,8 @@ public final class Progress implements AutoCloseable {
   }
 
   /// Wraps an output stream that shares the bar's terminal, so that the bar is closed before the
-  /// stream's first byte.
+  /// stream's first byte. Otherwise, redrawing the bar would overwrite that output. A bar that
+  /// isn't redrawn stays open.
   public OutputStream closeBeforeWritesTo(OutputStream out) {
     return new FilterOutputStream(out) {
       @Override

@@ -21,12 +21,18 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/// Maps the volumes (bind mounts) that a workflow step's container asks for to stored files. "The
-/// mount" is the stored folder in which `millrace workflow` runs the engine. Thread-safe.
+/// Translates the local paths that a workflow step's container needs into stored files.
+/// Thread-safe.
 ///
-/// A source inside the mount is bound directly. A read-only source outside it is uploaded. A
-/// writable one is refused, because the step's changes would never reach this PC. There are three
-/// exceptions, for binds that are writable only because their engine never marks them otherwise:
+/// `millrace workflow` mounts a stored folder on this PC (*the mount*), and runs a workflow engine
+/// in it: Nextflow, Snakemake or cwltool. The engine asks for containers with *volumes*, each of
+/// which shows a local source path at a target path, as `docker run -v` does. But the step runs on
+/// the server, so each volume must become a *bind*, which shows a stored file or folder instead.
+///
+/// A source inside the mount is already stored, and is bound directly. A source outside the mount
+/// is uploaded if it is read-only. If it is writable, it is refused, because the step's changes
+/// would never reach this PC. There are three exceptions, for volumes that are writable only
+/// because their engine never marks them otherwise:
 ///
 /// - An empty folder at `/tmp` or `/var/tmp` becomes the step's own temporary space.
 ///
@@ -35,11 +41,15 @@ import java.util.stream.Stream;
 /// - Nextflow binds the common ancestor of all paths that a task uses, which may be a whole home
 ///   directory. That is replaced by the mount, the task's input files and its `bin` folders.
 final class BindPlanner {
-  /// The binds of a step.
+  /// What to mount in a step's container.
+  ///
+  /// @param temporaryDirectories the paths of empty, writable folders whose contents are discarded
   record Plan(List<Step.Bind> binds, List<String> temporaryDirectories) {}
 
   private static final Set<String> TEMPORARY = Set.of("/tmp", "/var/tmp");
   private static final String SNAKEMAKE_CODE = "/mnt/snakemake";
+
+  // Limits on how much `likelyInputs` lists. An input can be a folder with many files.
   private static final int MAX_EXAMINED_INPUTS = 16;
   private static final int MAX_FILES_PER_INPUT = 32;
 
@@ -53,10 +63,13 @@ final class BindPlanner {
     this.nextflow = nextflow;
   }
 
+  /// Plans the binds for all volumes of a container. If a path is requested both as a bind and as a
+  /// temporary folder, the bind wins.
   Plan plan(ContainerRequest request) {
     Map<String, Step.Bind> binds = new TreeMap<>();
     Set<String> temporary = new TreeSet<>(request.temporaryDirectories);
     for (Volume given : request.volumes) {
+      // Follow symbolic links first, to see whether the source really lies inside the mount.
       Path source = folder.resolve(given.source());
       Volume volume = new Volume(source, given.target(), given.writable(), given.required());
       if (isTemporary(volume)) {
@@ -72,8 +85,9 @@ final class BindPlanner {
     return new Plan(List.copyOf(binds.values()), List.copyOf(temporary));
   }
 
-  /// The stored files that a Nextflow task reads, for choosing its machine. The server can't find
-  /// them, because they are behind symbolic links and not on the command line.
+  /// Returns stored files that a Nextflow task reads, so that the server can run the step on a
+  /// machine that holds them. The server can't find these files itself, because they are behind
+  /// symbolic links and not on the command line.
   List<ObjectRef> likelyInputs(ContainerRequest request, Step step) {
     return nextflow.of(request).stream()
         .flatMap(task -> task.inputs().stream())
@@ -114,10 +128,11 @@ final class BindPlanner {
   }
 
   private static Volume readOnly(Volume volume) {
-    return new Volume(volume.source(), volume.target(), false, volume.required());
+    return new Volume(volume.source(), volume.target(), /* writable= */ false, volume.required());
   }
 
-  /// The parts of a local folder that a Nextflow task uses. Empty for any other container.
+  /// Replaces a Nextflow task's volume by smaller volumes for the paths in it that the task uses.
+  /// Returns an empty list for any other container.
   private List<Volume> nextflowParts(Volume volume, ContainerRequest request) {
     Optional<Path> task =
         Optional.ofNullable(request.variables.get(NextflowTasks.FOLDER_VARIABLE))
@@ -126,8 +141,8 @@ final class BindPlanner {
     if (task.isEmpty()) {
       return List.of();
     }
-    // Nextflow links each input into the task's folder. The task needs both the path that a link
-    // names and the real path, which differ if the first leads through further links.
+    // Nextflow links each input into the task's folder. The task needs both the link's target and
+    // the real path. These differ if the target itself leads through further links.
     List<Path> used = new ArrayList<>(List.of(folder.root()));
     for (Path link : folder.linksIn(task.get())) {
       used.add(link.resolveSibling(folder.linkTarget(link)).normalize());
@@ -144,8 +159,8 @@ final class BindPlanner {
             new Volume(
                 folder.resolve(path),
                 path.toString(),
-                volume.writable() && path.equals(folder.root()),
-                true))
+                /* writable= */ volume.writable() && path.equals(folder.root()),
+                /* required= */ true))
         .filter(part -> folder.kind(part.source()).isPresent())
         .toList();
   }
@@ -166,7 +181,10 @@ final class BindPlanner {
           .filter(path -> String.valueOf(path.getFileName()).startsWith("snakemake"))
           .map(path ->
               new Volume(
-                  folder.resolve(path), volume.target() + "/" + path.getFileName(), false, true))
+                  folder.resolve(path),
+                  volume.target() + "/" + path.getFileName(),
+                  /* writable= */ false,
+                  /* required= */ true))
           .map(this::bind)
           .toList();
     } catch (IOException e) {
@@ -174,13 +192,14 @@ final class BindPlanner {
     }
   }
 
-  /// Turns one volume into a bind. A source inside the mount maps to its stored key, and if it is
-  /// missing but not required, to an empty folder. A read-only source outside the mount is
-  /// uploaded. Anything else is refused.
+  /// Turns one volume into a bind. A source inside the mount maps to its stored key. If that source
+  /// doesn't exist and isn't `required`, the step sees an empty folder. A read-only source outside
+  /// the mount is uploaded. Anything else is refused.
   ///
   /// @param volume a volume whose source path contains no symbolic links
   private Step.Bind bind(Volume volume) {
     Path source = volume.source();
+    // The file type, or empty if the source doesn't exist.
     Optional<Entry.Kind> kind = folder.kind(source);
     if (folder.contains(source) && (kind.isPresent() || !volume.required())) {
       String key = folder.key(source);
@@ -193,6 +212,8 @@ final class BindPlanner {
           needsNoSlash ? key : key + "/",
           volume.writable());
     }
+    // Report a missing source. One that is optional and writable would have been created as an
+    // empty folder, so its real problem is its location, which the next check reports.
     if (kind.isEmpty() && (volume.required() || !volume.writable())) {
       throw refusal(source, "there is no such file or folder: check the path");
     }
@@ -208,7 +229,8 @@ final class BindPlanner {
     if (folder.root().startsWith(source)) {
       throw refusal(source, "it contains the workflow's folder: bind only the parts that it needs");
     }
-    return new Step.Bind(volume.target(), BucketName.INPUTS, uploads.upload(source), false);
+    return new Step.Bind(
+        volume.target(), BucketName.INPUTS, uploads.upload(source), /* writable= */ false);
   }
 
   private static MillraceException refusal(Path source, String reason) {

@@ -19,15 +19,18 @@ import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Emulates the `docker` and `podman` commands that a workflow engine calls under `millrace
-/// workflow`. `run` starts a job on the cluster, and commands such as `ps`, `stop` and `inspect`
-/// act on those jobs. Thread-safe.
+/// Emulates the `docker` and `podman` commands that a workflow engine, such as cwltool or Cromwell,
+/// calls under `millrace workflow`. The engine actually runs a stand-in script, which forwards each
+/// invocation here as a [StandInCall]. `run` starts a job on the cluster (a *step*), and commands
+/// such as `ps`, `stop` and `inspect` act on those jobs. Thread-safe.
 final class DockerCommands {
   /// The release of Docker whose command line this follows.
   private static final String VERSION = "24.0.0";
 
   private static final int SHORT_ID_CHARS = 12;
 
+  // The accepted options, first those before the command and then those of each kind of command.
+  // `|` separates the names of one option, and a final `=` means that it takes a value.
   private static final ToolOptions GLOBAL =
       new ToolOptions(
           """
@@ -42,10 +45,12 @@ final class DockerCommands {
   private static final ToolOptions STOP =
       new ToolOptions("--time|--timeout|-t= --signal|-s= --force|-f --volumes|-v");
 
-  /// The part of Go's templates that selects a field, such as `{{.State.ExitCode}}`.
+  /// A field in a `--format` template, which uses Go's syntax, such as `{{.State.ExitCode}}`. Group
+  /// 1 is the optional keyword `json`, and group 2 is the path after the first dot.
   private static final Pattern FIELD = Pattern.compile("\\{\\{\\s*(json\\s+)?\\.([\\w.]*)\\s*}}");
 
-  /// Go's `printf` with fields as its arguments, which Cromwell uses to list images.
+  /// Go's `printf` with fields as its arguments, which Cromwell uses to list images. Group 1 is the
+  /// format string, and group 2 has the fields.
   private static final Pattern PRINTF =
       Pattern.compile("\\{\\{\\s*printf\\s+\"([^\"]*)\"([\\s\\w.]*)}}");
 
@@ -80,8 +85,10 @@ final class DockerCommands {
       return steps.run(
           DockerRun.parse(rest, call.variables(), call.workingDirectory(), folder::readText), call);
     }
+    // When cwltool exits, it kills each of its containers, even finished ones, and displays any
+    // error message. For a container that is already gone, fail without printing one.
     if (command.equals("kill") && rest.size() == 1 && isRemoved(rest.getFirst())) {
-      return 1; // cwltool kills each of its finished containers when it exits, and shows any error.
+      return 1;
     }
     switch (command) {
       case "pull", "image pull" ->
@@ -113,6 +120,7 @@ final class DockerCommands {
     return 0;
   }
 
+  /// Whether `id` has the form of a full container id, but there is no such container.
   private boolean isRemoved(String id) {
     return id.matches("[0-9a-f]{64}") && containers.find(id).isEmpty();
   }
@@ -126,7 +134,8 @@ final class DockerCommands {
         ErrorCode.NO_SUCH_RECORD, "No such " + what + ": " + Text.printable(name));
   }
 
-  /// Handles every container that exists, and then fails if one doesn't.
+  /// Applies `action` to each named container, and prints its name as Docker does. Unknown names
+  /// are reported together in one error at the end.
   private void forEach(List<String> names, StandInCall call, Consumer<Container> action) {
     List<String> unknown = new ArrayList<>();
     for (String name : names) {
@@ -139,6 +148,7 @@ final class DockerCommands {
     }
   }
 
+  /// Stops the named containers, which then report `status` as their exit status.
   private void stop(ToolOptions.Parsed parsed, int status, StandInCall call) {
     forEach(parsed.words(), call, container -> stopAndWait(container, status));
   }
@@ -148,6 +158,7 @@ final class DockerCommands {
     container.exit().join();
   }
 
+  /// Implements `rm`. With `--force`, unknown names are ignored, and running containers are killed.
   private void remove(ToolOptions.Parsed parsed, StandInCall call) {
     boolean force = parsed.flag("--force");
     forEach(
@@ -189,6 +200,7 @@ final class DockerCommands {
             () -> call.println(json(found)));
   }
 
+  /// Returns a container's fields for both `inspect` and `ps`, which use different field names.
   private static Map<String, Object> fields(Container container) {
     String status = container.running() ? "running" : "exited";
     var state =
@@ -248,6 +260,8 @@ final class DockerCommands {
     return id.substring(start, start + SHORT_ID_CHARS);
   }
 
+  /// Prints one line per row. `--quiet` prints only the ids, and `--format` uses the caller's
+  /// template. Otherwise `header` is printed first, and `columns` is the template for each row.
   private static void list(
       List<Map<String, Object>> rows,
       String header,
@@ -264,6 +278,7 @@ final class DockerCommands {
     rows.forEach(row -> call.println(format(template.orElse(columns), row)));
   }
 
+  /// Implements `version` and `info`. The reported CPUs and memory are the cluster's.
   private void describe(ToolOptions.Parsed parsed, StandInCall call) {
     Map<String, Object> version = Map.of("Version", VERSION, "Os", "linux");
     Map<String, Object> facts =

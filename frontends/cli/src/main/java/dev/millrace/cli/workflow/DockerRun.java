@@ -43,6 +43,7 @@ final class DockerRun {
       --tls-verify
       """;
 
+  /// All known options. Those passed to `refusing` cause an error with the given explanation.
   private static final ToolOptions OPTIONS =
       new ToolOptions(
               IGNORED
@@ -61,6 +62,7 @@ final class DockerRun {
               "--detach|-d --restart= --volumes-from=",
               "a step is a job that runs once, in the foreground: remove the option");
 
+  /// Volume options that are accepted and ignored. The only option with an effect is `ro`.
   private static final Set<String> HARMLESS_VOLUME_OPTIONS =
       Set.of(
           "rw",
@@ -83,6 +85,7 @@ final class DockerRun {
           "nosuid",
           "nodev");
 
+  /// A size such as `512m` or `1.5 gib`. Group 1 is the number, and group 2 is the unit's letter.
   private static final Pattern SIZE = Pattern.compile("(\\d{1,15}(?:\\.\\d+)?) ?([kmgt]?)i?b?");
 
   /// One CSV field. Group 1 is the content of a quoted field, and group 2 is an unquoted field.
@@ -91,12 +94,16 @@ final class DockerRun {
       Pattern.compile("\\G(?:\"((?:[^\"]|\"\")*+)\"|([^,]*))(,|\\z)");
 
   private static final double SHARES_PER_CORE = 1024;
+
+  /// The default for `--cpu-period`. `--cpu-quota` is the CPU time allowed in each such period.
   private static final double DEFAULT_PERIOD_MICROS = 100_000;
 
   private DockerRun() {}
 
   /// Parses the arguments into a container request.
   ///
+  /// @param variables the caller's environment variables
+  /// @param directory the caller's working directory, against which relative paths are resolved
   /// @param files reads a text file, or returns empty if it doesn't exist
   static ContainerRequest parse(
       List<String> arguments,
@@ -104,10 +111,13 @@ final class DockerRun {
       Path directory,
       Function<Path, Optional<String>> files) {
     ToolOptions.Parsed parsed = OPTIONS.parseLeading(arguments);
+    // The words after the options are the image, followed by the command and its arguments.
     List<String> words = parsed.words();
     if (words.isEmpty()) {
       throw MillraceException.invalid("run: no image was given: add one after the options");
     }
+    // Only the standard runtimes are accepted. Another one, such as `nvidia`, is taken as a request
+    // for devices.
     if (!parsed.value("--runtime").orElse("runc").matches("runc|crun")) {
       throw invalidOption("--runtime", parsed.value("--runtime").orElseThrow(), NO_GPUS);
     }
@@ -185,16 +195,21 @@ final class DockerRun {
       throw invalidOption(
           "--volume", text, "too many colons: use --mount for a path that contains one");
     }
+    // A source that doesn't look like a path is the name of a Docker-managed volume.
     if (!parts[0].startsWith("/") && !parts[0].startsWith(".")) {
       throw namedVolume(text);
     }
     boolean writable = parts.length == 2 || isWritable(parts[2], text);
-    // The source isn't required to exist (`false`), unlike that of a `--mount`.
+    // The source of a `--volume` needn't exist, whereas the source of a `--mount` must.
     request.volumes.add(
-        new Volume(directory.resolve(parts[0]), containerPath(parts[1]), writable, false));
+        new Volume(
+            directory.resolve(parts[0]), containerPath(parts[1]), writable, /* required= */ false));
   }
 
-  /// Interprets the options after a volume's second colon.
+  /// Returns whether a volume is writable, given the comma-separated options after its second
+  /// colon. Throws if an option is unknown.
+  ///
+  /// @param volume the whole volume argument, for the error message
   static boolean isWritable(String options, String volume) {
     List<String> all = List.of(options.split(",", -1));
     if (!all.stream().allMatch(one -> one.equals("ro") || HARMLESS_VOLUME_OPTIONS.contains(one))) {
@@ -204,9 +219,10 @@ final class DockerRun {
   }
 
   /// Applies one `--mount` value, such as `type=bind,src=/data,dst=/in,readonly`. A `tmpfs` or an
-  /// anonymous volume becomes a temporary directory, and a named volume is refused. Fields that
-  /// have no effect on a step are all stored under the empty name, which is never read.
+  /// anonymous volume becomes a temporary directory, and a named volume is refused.
   static void addMount(ContainerRequest request, String text, Path directory) {
+    // Collect the fields under one name for all their spellings. Fields that have no effect on a
+    // step get the name "", which is never read. A field without a value counts as "true".
     Map<String, String> fields = new HashMap<>();
     for (String field : csv(text)) {
       String[] parts = field.split("=", 2);
@@ -229,7 +245,8 @@ final class DockerRun {
       boolean writable =
           !ToolOptions.isTrue(fields.getOrDefault("readonly", "false"))
               && ToolOptions.isTrue(fields.getOrDefault("writable", "true"));
-      request.volumes.add(new Volume(directory.resolve(source), target, writable, true));
+      request.volumes.add(
+          new Volume(directory.resolve(source), target, writable, /* required= */ true));
     } else if (type.equals("tmpfs") || (type.equals("volume") && source.isEmpty())) {
       request.temporaryDirectories.add(target);
     } else {
@@ -267,7 +284,8 @@ final class DockerRun {
   }
 
   /// Returns the number of cores from the first of `--cpus`, `--cpu-quota`, `--cpuset-cpus` and
-  /// `--cpu-shares` that is given. Nextflow expresses cores as CPU shares, 1,024 for each.
+  /// `--cpu-shares` that is given. Shares are included because the Nextflow workflow engine uses
+  /// them to request cores, at 1,024 shares per core.
   private static Optional<Double> cores(ToolOptions.Parsed parsed) {
     double period = positiveNumber(parsed, "--cpu-period").orElse(DEFAULT_PERIOD_MICROS);
     return positiveNumber(parsed, "--cpus")
@@ -278,6 +296,7 @@ final class DockerRun {
                 .map(shares -> Math.max(1, shares / SHARES_PER_CORE)));
   }
 
+  /// Counts the cores in a list such as `0-3,6`, which has five.
   private static double countCores(String list) {
     int count = 0;
     for (String range : list.split(",", -1)) {
@@ -304,6 +323,7 @@ final class DockerRun {
         .filter(number -> number > 0);
   }
 
+  /// Parses a size option into bytes. Returns empty if it is absent or 0, which means no limit.
   static Optional<Long> memory(ToolOptions.Parsed parsed, String option) {
     return parsed
         .value(option)
@@ -312,7 +332,7 @@ final class DockerRun {
           if (!size.matches()) {
             throw invalidOption(option, text, "invalid size: use one such as 512m or 2g");
           }
-          // The unit is a power of 1,024: 1 for k, 2 for m, and so on.
+          // Multiply the number by 1024^power, where `power` is 1 for k, 2 for m, and so on.
           int power = size.group(2).isEmpty() ? 0 : "kmgt".indexOf(size.group(2)) + 1;
           return (long) Math.scalb(new BigDecimal(size.group(1)).doubleValue(), 10 * power);
         })

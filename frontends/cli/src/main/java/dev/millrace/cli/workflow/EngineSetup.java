@@ -33,8 +33,8 @@ final class EngineSetup {
   /// The private folder in which cwltool's container ID files are written.
   static final String CWL_ID_FOLDER = "cwltool";
 
-  /// Engines submit this many times what the workers can run, so that a step is always waiting when
-  /// another one ends.
+  /// The factor by which the cluster's cores and memory are overstated to the engine. The engine
+  /// then submits more steps than can run, so that a step is always waiting when another one ends.
   private static final int OVERSUBSCRIPTION = 2;
 
   private final RunSettings run;
@@ -66,12 +66,13 @@ final class EngineSetup {
     all.put("MILLRACE_WORKFLOW_MEMORY", Long.toString(memoryBytes));
     run.defaultImage().ifPresent(image -> all.put("MILLRACE_DEFAULT_IMAGE", image));
     // Python imports this hook when it starts. It makes cwltool and miniwdl see the cluster's cores
-    // and memory instead of this PC's.
+    // and memory instead of this PC's. `resolveSibling("")` returns the folder that contains it.
     Path hook = standIns.write("python/sitecustomize.py", StandIns.resource("sitecustomize.py"));
     all.merge("PYTHONPATH", hook.resolveSibling("").toString(), (old, first) -> first + ":" + old);
-    // Bash reads the file in `BASH_ENV` before it runs a Snakemake rule. This one first runs the
-    // user's own `BASH_ENV` file, if any. It then sends a rule without an image to the default
-    // image, or reports that the rule runs on this PC.
+    // Bash reads the file in `BASH_ENV` before it runs a Snakemake rule. The file written here
+    // first runs the user's own `BASH_ENV` file (`%1$s`), if that exists. The rest of it handles
+    // rules without a container image: it runs them in the default image or, if there is none,
+    // reports that they run on this PC.
     String ownStartup =
         "[[ ! -f %1$s ]] || . %1$s\n"
             .formatted(ShellWords.quoted(all.getOrDefault("BASH_ENV", "")));
@@ -110,6 +111,8 @@ final class EngineSetup {
   }
 
   private void addCwltool(Map<String, String> all) {
+    // Create the folder for container ID files by writing an empty file into it. `StepRunner`
+    // recognizes a cwltool step by an ID file in this folder.
     Path ids = standIns.write(CWL_ID_FOLDER + "/.keep", "").resolveSibling("");
     String options =
         "--parallel --strict-cpu-limit --strict-memory-limit --tmpdir-prefix=%s/%s --cidfile-dir=%s%s"
@@ -119,16 +122,19 @@ final class EngineSetup {
                 ids,
                 run.defaultImage().map(image -> " --default-container=" + image).orElse(""));
     all.merge("CWLTOOL_OPTIONS", options, (old, first) -> first + " " + old);
+    // As for Nextflow, keep placeholder images out of the user's real Singularity cache.
     all.remove("CWL_SINGULARITY_CACHE");
   }
 
   private void addMiniwdl(Map<String, String> all) {
+    // Make miniwdl start its containers with the `podman` stand-in, and without `sudo`.
     all.put("MINIWDL__SCHEDULER__CONTAINER_BACKEND", "podman");
     all.put("MINIWDL__PODMAN__EXE", "[\"podman\"]");
     all.put("MINIWDL__FILE_IO__CHOWN", "false");
     all.putIfAbsent("MINIWDL__TASK_RUNTIME__CPU_MAX", Integer.toString(largestCores));
     all.putIfAbsent(
         "MINIWDL__TASK_RUNTIME__MEMORY_MAX", Long.toString(run.cluster().largest().memoryBytes()));
+    // Without this, miniwdl doesn't pass a task's memory requirement on to the container.
     all.putIfAbsent("MINIWDL__TASK_RUNTIME__MEMORY_LIMIT_MULTIPLIER", "1");
     run.defaultImage()
         .ifPresent(image ->
@@ -158,9 +164,9 @@ final class EngineSetup {
   ///
   /// - `poolSize` is raised, because before Java 21, Nextflow runs only that many local tasks at
   ///   once.
-  /// - `resourceLimits` caps a task at the size of the largest worker. Without it, Nextflow would
-  ///   refuse a task that is larger than the cluster. A task that is only larger than a worker
-  ///   would count on memory that it doesn't get.
+  /// - `resourceLimits` reduces a task's request to the size of the largest worker. Without it,
+  ///   Nextflow would refuse a task that asks for more than the whole cluster. A task that fits the
+  ///   cluster but no single worker would start, and try to use memory that it doesn't get.
   /// - `scratch` is turned off, because it would be a folder on this PC. This needs a `withName`
   ///   selector, since only a selector overrides a process's own setting.
   private Path nextflowConfig() {
@@ -195,6 +201,8 @@ final class EngineSetup {
   static void addSnakemake(List<String> command, int cores, int largestCores) {
     for (int i = 1; i < command.size(); i++) {
       String word = command.get(i);
+      // The first pattern matches an option whose value is the next word: `-c`, `-j`, their long
+      // forms, or a group such as `-pj`. The second matches an attached value, as in `-call`.
       if (word.matches("-[a-z]*[cj]|--cores|--jobs")) {
         if (i + 1 == command.size() || command.get(i + 1).startsWith("-")) {
           command.add(i + 1, Integer.toString(cores));
@@ -211,6 +219,8 @@ final class EngineSetup {
     command.addAll(1, List.of("--use-singularity", "--max-threads=" + largestCores));
   }
 
+  /// Whether the command has an option that matches the regular expression `options`, with or
+  /// without `=value`.
   private static boolean has(List<String> command, String options) {
     return command.stream().anyMatch(word -> word.matches("(?s)(" + options + ")(=.*)?"));
   }

@@ -30,8 +30,11 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Uploads the local files that workflow steps read, to the bucket for job inputs. A file or folder
-/// is uploaded once in a run, and again if it has changed. Thread-safe.
+/// Uploads the local files that workflow steps read, to the bucket for job inputs. Thread-safe.
+///
+/// A step runs as a job in the store, where it can't see this PC's files. So each file or folder
+/// that it needs from outside the workflow's folder is uploaded first. Later steps of the same run
+/// reuse the upload, unless the source has changed or the upload is older than [#MAX_AGE].
 final class LocalUploads {
   static final int MAX_FILES = 10_000;
   static final long MAX_BYTES = 256 * ByteUnits.MIB;
@@ -40,6 +43,7 @@ final class LocalUploads {
   /// folder as empty.
   private static final Duration MAX_AGE = Duration.ofDays(1);
 
+  /// The key of an uploaded file, or the key prefix of an uploaded folder, and when it was sent.
   private record Upload(String key, long timeMillis) {}
 
   /// A file, link or folder as it was when the source of an upload was scanned.
@@ -48,22 +52,27 @@ final class LocalUploads {
   private final dev.millrace.client.Files store;
   private final String prefix;
   private final Clock clock;
+
+  /// Numbers the uploads, so that each has its own key prefix, `workflows/RUN/NUMBER/`.
   private final AtomicLong uploads = new AtomicLong();
 
-  /// The earlier uploads, by the scan of their source. Any change to a name, size, time or mode
-  /// gives a different scan, and so causes a new upload.
+  /// The earlier uploads, keyed by the list that [#scan] returned for their source. Any change to a
+  /// name, size, time or mode gives a different list, and so causes a new upload.
   private final Map<List<Item>, Upload> sent = new ConcurrentHashMap<>();
 
+  /// @param run the ID of the workflow run
   LocalUploads(dev.millrace.client.Files store, String run, Clock clock) {
     this.clock = clock;
     this.store = store;
     this.prefix = "workflows/" + run + "/";
   }
 
-  /// Uploads a file or folder, and returns its key or prefix in [BucketName#INPUTS]. The source
-  /// must not contain the mounted workflow folder, which this process serves and must never read.
+  /// Uploads a file or folder, and returns its key or prefix in [BucketName#INPUTS].
   ///
-  /// @throws MillraceException TOO_LARGE
+  /// `source` must not contain the workflow's folder. That folder is a mount of the store which
+  /// this process itself serves, and the process must never read from its own mount.
+  ///
+  /// @throws MillraceException TOO_LARGE if `source` exceeds [#MAX_FILES] or [#MAX_BYTES]
   String upload(Path source) {
     long now = clock.currentMillis();
     sent.values().removeIf(upload -> now - upload.timeMillis() > MAX_AGE.toMillis());
@@ -76,6 +85,8 @@ final class LocalUploads {
     return store.put(PutRequest.of(BucketName.INPUTS, key), input).ref();
   }
 
+  /// Lists `source` and everything below it, without following links. Python's bytecode caches and
+  /// special files (sockets, pipes and devices) are left out.
   private static List<Item> scan(Path source) {
     List<Item> items = new ArrayList<>();
     try {
@@ -89,7 +100,8 @@ final class LocalUploads {
               if (path.endsWith("__pycache__")) {
                 return FileVisitResult.SKIP_SUBTREE;
               }
-              return add(new Item(path, true, 0, FileAttributes.NONE));
+              return add(
+                  new Item(path, /* folder= */ true, /* sizeBytes= */ 0, FileAttributes.NONE));
             }
 
             @Override
@@ -97,7 +109,7 @@ final class LocalUploads {
                 throws IOException {
               return facts.isOther()
                   ? FileVisitResult.CONTINUE
-                  : add(new Item(path, false, facts.size(), attributes(path, facts)));
+                  : add(new Item(path, /* folder= */ false, facts.size(), attributes(path, facts)));
             }
 
             private FileVisitResult add(Item item) {
@@ -119,11 +131,15 @@ final class LocalUploads {
       throws IOException {
     Optional<Instant> modified = Optional.of(facts.lastModifiedTime().toInstant());
     if (facts.isSymbolicLink()) {
-      return new FileAttributes(FileAttributes.Kind.LINK, modified, Optional.empty(), false);
+      return new FileAttributes(
+          FileAttributes.Kind.LINK, modified, /* mode= */ Optional.empty(), /* sparse= */ false);
     }
     int mode = (Integer) Files.getAttribute(path, "unix:mode", LinkOption.NOFOLLOW_LINKS);
     return new FileAttributes(
-        FileAttributes.Kind.FILE, modified, Optional.of(mode & FileAttributes.MODE_BITS), false);
+        FileAttributes.Kind.FILE,
+        modified,
+        Optional.of(mode & FileAttributes.MODE_BITS),
+        /* sparse= */ false);
   }
 
   private static MillraceException tooLarge(Path source) {
@@ -133,6 +149,9 @@ final class LocalUploads {
             .formatted(WorkflowFolder.shown(source), MAX_FILES, ByteUnits.format(MAX_BYTES)));
   }
 
+  /// Stores the items under a new prefix, and returns the key of `source`. A folder's key ends in a
+  /// slash. For example, if the third upload is `/data/ref`, then `/data/ref/a.fa` is stored as
+  /// `workflows/RUN/3/ref/a.fa`, and the result is `workflows/RUN/3/ref/`.
   private String send(Path source, List<Item> items) {
     Path name = source.getFileName();
     String root = prefix + uploads.incrementAndGet() + "/" + name;
@@ -152,6 +171,7 @@ final class LocalUploads {
     }
   }
 
+  /// Opens the bytes to store: a link's target path, nothing for a folder, or a file's contents.
   private static InputStream open(Item item) throws IOException {
     if (item.attributes().link()) {
       return new ByteArrayInputStream(

@@ -35,23 +35,31 @@ import java.util.concurrent.CompletableFuture;
 ///    standard input to `.in`.
 /// 3. The stand-in copies the rest of `.out`, and `.err`, to its own standard output and error.
 /// 4. [#finish] writes the ordinary file `.status`, and closes the output pipes. The stand-in reads
-///    its exit status from that file, along with the byte count from [#skipOutput].
+///    its exit status from that file, along with the number of bytes by which it must advance its
+///    standard output (see [#skipOutput]).
 ///
 /// No method can block on a stand-in that was killed: each pipe is first opened for both reading
 /// and writing, which never waits, and only then in the direction that is needed.
 final class PipeCall implements StandInCall, AutoCloseable {
   private static final List<String> SUFFIXES = List.of(".alive", ".in", ".out", ".err", ".status");
 
-  /// The descriptors in which the stand-in keeps its standard input and output.
+  /// The file descriptors to which the stand-in duplicates its original standard input and output.
   private static final int INPUT_COPY = 7;
 
   private static final int OUTPUT_COPY = 8;
 
+  /// The path of the stand-in's pipes, without their suffix.
   private final Path prefix;
+
+  /// The stand-in's folder in `/proc`.
   private final Path process;
+
   private final List<FileChannel> channels = new ArrayList<>();
   private final CompletableFuture<Boolean> exited = new CompletableFuture<>();
+
+  /// The stand-in's command line: the shell, the script's path, and then the tool's arguments.
   private List<String> words = List.of();
+
   private final Map<String, String> variables = new LinkedHashMap<>();
   private Path workingDirectory = Path.of("/");
   private Descriptor input = new Descriptor("", 0);
@@ -63,6 +71,8 @@ final class PipeCall implements StandInCall, AutoCloseable {
   private boolean modeLineSent;
   private long skippedBytes;
 
+  /// @param calls the folder that contains the pipes
+  /// @param pid the stand-in's process ID
   PipeCall(Path calls, long pid) {
     this.prefix = calls.resolve(Long.toString(pid));
     this.process = Path.of("/proc", Long.toString(pid));
@@ -96,6 +106,7 @@ final class PipeCall implements StandInCall, AutoCloseable {
     input = descriptor(INPUT_COPY);
     output = descriptor(OUTPUT_COPY);
     errorOutput = descriptor(2);
+    // The `cmdline` of a process that has died is empty.
     if (words.size() < 2) {
       throw new IOException("the stand-in was killed");
     }
@@ -159,11 +170,14 @@ final class PipeCall implements StandInCall, AutoCloseable {
     }
   }
 
+  /// Reads a `/proc` file in which each string ends with a NUL.
   private List<String> readProcStrings(String name) throws IOException {
     String[] parts = RawText.of(Files.readAllBytes(process.resolve(name))).split("\0", -1);
     return List.of(parts).subList(0, parts.length - 1);
   }
 
+  /// Returns what one of the stand-in's file descriptors refers to, and its file offset. The offset
+  /// is the first line of `fdinfo`, such as `pos: 120`. A closed descriptor counts as `/dev/null`.
   private Descriptor descriptor(int number) throws IOException {
     Path link = process.resolve("fd/" + number);
     if (!Files.isSymbolicLink(link)) {
@@ -230,6 +244,8 @@ final class PipeCall implements StandInCall, AutoCloseable {
     return err;
   }
 
+  /// Notes output that was stored directly in the file to which the stand-in's standard output is
+  /// redirected. The stand-in advances its offset past those bytes when it exits.
   @Override
   public void skipOutput(long bytes) {
     skippedBytes += bytes;
@@ -255,7 +271,8 @@ final class PipeCall implements StandInCall, AutoCloseable {
     sendModeLine("output");
     out.close();
     err.close();
-    in.transferTo(OutputStream.nullOutputStream()); // input that a refused step left unread
+    // Drain any input that is still unread, as it is if the workflow step was rejected.
+    in.transferTo(OutputStream.nullOutputStream());
     exited.join();
   }
 

@@ -27,6 +27,8 @@ final class SingularityCommands {
   private static final String SCHEME = "docker://";
   private static final String PLACEHOLDER = "# A placeholder written by 'millrace workflow' for\n";
 
+  // The accepted options. In these declarations, `|` separates an option's names, and a final `=`
+  // means that it takes a value. `refusing` lists options that fail with the given message.
   private static final ToolOptions GLOBAL =
       new ToolOptions("--version --quiet|-q --silent|-s --verbose|-v --debug|-d --nocolor");
   private static final ToolOptions PULL =
@@ -56,6 +58,7 @@ final class SingularityCommands {
       Pattern.compile(
           "(?:export +)?([A-Za-z_]\\w*=)('[^']*'|\"[^\"$`\\\\]*\"|[^\\s'\"$`\\\\;&|<>()~]*)\\s*");
 
+  /// The `PATH` that is assumed for an image that doesn't define one.
   private static final String USUAL_PATH =
       "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
@@ -78,12 +81,13 @@ final class SingularityCommands {
     this.initialVariables = Map.copyOf(initialVariables);
   }
 
-  /// Runs a call, and returns its exit status.
+  /// Emulates one invocation of `singularity` or `apptainer`, and returns its exit status.
   int run(StandInCall call) {
     ToolOptions.Parsed global = GLOBAL.parseLeading(call.arguments());
     List<String> words = global.words();
     String command = words.isEmpty() ? "" : words.getFirst();
     List<String> rest = words.subList(Math.min(1, words.size()), words.size());
+    // The release of the real tool that this emulation claims to be.
     String version = call.tool().equals("apptainer") ? "1.3.0" : "3.11.0";
     switch (global.flag("--version") ? "--version" : command) {
       case "exec", "run" -> {
@@ -101,6 +105,8 @@ final class SingularityCommands {
     return 0;
   }
 
+  /// Emulates `pull [FILE] docker://IMAGE`. It makes sure that the image is in the store, and
+  /// writes the placeholder file. The default name for `docker://alpine:3` is `alpine_3.sif`.
   private void pull(ToolOptions.Parsed parsed, StandInCall call) {
     List<String> words = parsed.words();
     if (words.isEmpty() || !words.getLast().startsWith(SCHEME)) {
@@ -132,7 +138,8 @@ final class SingularityCommands {
   /// `docker://` reference or the path of a placeholder file from `pull`.
   private String reference(String image, Path directory) {
     if (image.startsWith(SCHEME)) {
-      // The default image may be the name of a stored image, which is looked up without a scheme.
+      // `MILLRACE_DEFAULT_IMAGE` may be the name of an image in the store, which is found only
+      // without the `docker://` prefix. Every other reference keeps its prefix.
       String bare = image.substring(SCHEME.length());
       return bare.equals(initialVariables.get("MILLRACE_DEFAULT_IMAGE")) ? bare : image;
     }
@@ -143,6 +150,7 @@ final class SingularityCommands {
         .orElseThrow(() -> notDocker(image));
   }
 
+  /// Converts `exec IMAGE COMMAND…` or `run IMAGE [ARGUMENT…]` to a request for a step.
   private ContainerRequest request(String command, ToolOptions.Parsed parsed, StandInCall call) {
     List<String> words = parsed.words();
     boolean exec = command.equals("exec");
@@ -160,7 +168,8 @@ final class SingularityCommands {
     request.removeAfterExit = true;
     addVariables(request, parsed, call);
     addVolumes(request, parsed, call);
-    // Snakemake passes a rule's threads only in this variable.
+    // Without `--cpus`, use `OMP_NUM_THREADS`, the only place where Snakemake passes a rule's
+    // thread count.
     request.cores =
         DockerRun.positiveNumber(parsed, "--cpus")
             .or(() ->
@@ -236,20 +245,26 @@ final class SingularityCommands {
     }
   }
 
-  /// Adds the default and the requested binds, and sets the working directory. That is the first of
-  /// these that applies: `--pwd`; the caller's directory, if it is in the workflow's folder and no
-  /// option such as `--contain` turns the default binds off; the target of `--home`.
+  /// Adds the default and the requested bind mounts (`Volume`), and sets the working directory to
+  /// the first of these that applies:
+  ///
+  /// 1. The value of `--pwd`.
+  /// 2. The caller's directory, if it is in the workflow's folder, and no option such as
+  ///    `--contain` has turned the default binds off.
+  /// 3. The target of `--home`.
   private void addVolumes(ContainerRequest request, ToolOptions.Parsed parsed, StandInCall call) {
     Path directory = call.workingDirectory();
     boolean contained =
         Set.of("--contain", "--containall", "--compat").stream().anyMatch(parsed::flag);
     // Singularity binds the home directory by default. Bind the workflow's folder in its place, or
-    // with `--no-home` only the caller's directory. A `Volume` is a bind mount, and its two flags
-    // mean that it is writable and that its source must exist.
+    // with `--no-home` only the caller's directory.
     if (!contained && !parsed.flag("--no-home")) {
-      request.volumes.add(new Volume(folder.root(), folder.root().toString(), true, true));
+      request.volumes.add(
+          new Volume(
+              folder.root(), folder.root().toString(), /* writable= */ true, /* required= */ true));
     } else if (!contained && folder.contains(directory)) {
-      request.volumes.add(new Volume(directory, directory.toString(), true, true));
+      request.volumes.add(
+          new Volume(directory, directory.toString(), /* writable= */ true, /* required= */ true));
     }
     parsed
         .value("--home")
@@ -282,7 +297,8 @@ final class SingularityCommands {
         .forEach(path -> request.temporaryDirectories.add(DockerRun.containerPath(path)));
   }
 
-  /// Parses `SOURCE[:TARGET[:OPTIONS]]`.
+  /// Parses `SOURCE[:TARGET[:OPTIONS]]`. By default, the target is the source's path, and the bind
+  /// is writable.
   private static Volume volume(String text, Path directory) {
     String[] parts = text.split(":", 3);
     Path source = directory.resolve(parts[0]);
@@ -291,6 +307,6 @@ final class SingularityCommands {
         DockerRun.containerPath(
             parts.length > 1 && !parts[1].isEmpty() ? parts[1] : source.toString()),
         parts.length < 3 || DockerRun.isWritable(parts[2], text),
-        true);
+        /* required= */ true);
   }
 }

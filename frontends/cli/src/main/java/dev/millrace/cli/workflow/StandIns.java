@@ -24,10 +24,13 @@ import java.util.Objects;
 import java.util.concurrent.Semaphore;
 import java.util.function.ToIntFunction;
 
-/// Manages the stand-ins of one workflow run: scripts named after container tools such as `docker`,
-/// which forward their calls to this process. The scripts and their pipes are in a private folder
-/// that only its owner can enter. A guard process removes the folder when this process ends, and
-/// after a crash also stops the engine and cancels the jobs. Thread-safe.
+/// Lets Millrace intercept the container commands of a workflow *engine*, such as Nextflow, so that
+/// it can run them as jobs. For one workflow run, this class installs *stand-ins*: scripts named
+/// after container tools such as `docker`, which forward their calls to this process. Thread-safe.
+///
+/// The scripts and their pipes are in a private folder that only its owner can enter. A separate
+/// *guard* process removes the folder when this process ends. After a crash, the guard also stops
+/// the engine and cancels the jobs, which it finds in the folder's `engine` file and `jobs` folder.
 final class StandIns implements AutoCloseable {
   /// The name of the stand-in that an engine hook calls to report a workflow step that runs on this
   /// PC instead of the cluster.
@@ -57,6 +60,7 @@ final class StandIns implements AutoCloseable {
     this.folder = folder;
     var ownerOnly = PosixFilePermissions.fromString("rwx------");
     Files.createDirectory(folder, PosixFilePermissions.asFileAttribute(ownerOnly));
+    // `sh -c` passes "guard" to the script as `$0`, and the folder as `$1`.
     List<String> command =
         new ArrayList<>(List.of("/bin/sh", "-c", resource("guard.sh"), "guard", folder.toString()));
     command.addAll(cancelCommand);
@@ -79,6 +83,8 @@ final class StandIns implements AutoCloseable {
     }
     Process mkfifo = new ProcessBuilder("mkfifo", folder.resolve("requests").toString()).start();
     Waits.uninterrupted(mkfifo::waitFor);
+    // Opening the pipe for writing too keeps the open from blocking, and keeps reads from seeing
+    // the end of the stream whenever no stand-in has it open.
     this.requests = FileChannel.open(folder.resolve("requests"), READ, WRITE);
   }
 
@@ -103,6 +109,7 @@ final class StandIns implements AutoCloseable {
   Path write(String name, String text) {
     Path file = folder.resolve(name);
     try {
+      // `resolveSibling("")` is the parent folder.
       Files.createDirectories(file.resolveSibling(""));
       return Files.writeString(file, text);
     } catch (IOException e) {

@@ -52,8 +52,8 @@ final class StepRunner {
       Pattern.compile(
           "(?s)(.*/)?(\\.command\\.(begin|log|out|err)|\\.exitcode|\\.nextflow.*|\\.snakemake/(log|metadata|incomplete|locks)/.*)");
 
-  /// A variable that Snakemake sets for every rule. It shows that the engine is Snakemake even if a
-  /// wrapper script started it, so that the program's name doesn't.
+  /// An environment variable that Snakemake sets for every rule. It identifies Snakemake even if
+  /// the user started it through a wrapper script, whose name doesn't reveal the engine.
   private static final String SNAKEMAKE_VARIABLE = "VECLIB_MAXIMUM_THREADS";
 
   private final StepClient steps;
@@ -99,10 +99,13 @@ final class StepRunner {
     Container container = containers.create(request.name, request.image);
     int status = NOT_RUN;
     try {
+      // Stop the container if the stand-in is killed. `stop` completes `stopRequest()` with the
+      // exit status to report.
       call.onExit(() -> container.stop(Containers.KILLED));
       request.idFile.ifPresent(file -> writeId(file, container));
       StoredImages.Image image = image(request);
       Step step = step(request, image.settings(), call);
+      // The likely inputs only help the scheduler to choose among several workers.
       List<ObjectRef> likelyInputs =
           run.cluster().workers().size() > 1 ? binds.likelyInputs(request, step) : List.of();
       status =
@@ -130,6 +133,7 @@ final class StepRunner {
   }
 
   private StoredImages.Image image(ContainerRequest request) {
+    // The engine's configuration names the run's default image with a marker prefix. Remove that.
     String name =
         run.defaultImage()
             .filter(image -> request.image.equals(EngineSetup.DEFAULT_IMAGE_PREFIX + image))
@@ -144,6 +148,8 @@ final class StepRunner {
   }
 
   private Step step(ContainerRequest request, ImageSettings image, StandInCall call) {
+    // From lowest to highest priority, the variables come from: Millrace's defaults, the image, the
+    // settings of this run, and the container's own options. The worker adds those of the image.
     Map<String, String> variables = new LinkedHashMap<>(EngineSetup.stepDefaults(run.engine()));
     variables.keySet().removeAll(image.variables().keySet());
     variables.putAll(run.variables());
@@ -239,6 +245,8 @@ final class StepRunner {
         .filter(file -> folder.kind(file).isPresent());
   }
 
+  /// Converts the container's requested resources into the step's limits. Memory and cores that no
+  /// worker has are reduced to the size of the largest worker (`fit`).
   private TaskLimits limits(ContainerRequest request) {
     int milliCores = (int) Math.ceil(request.cores.orElse(1.0) * Resources.ONE_CORE);
     long defaultMemoryBytes =
@@ -288,11 +296,13 @@ final class StepRunner {
               ? steps.await(id)
               : steps.follow(id, call.out(), call.err(), call.output().isTerminal());
     } catch (RuntimeException e) {
+      // It is unknown what the step has changed, so refresh the whole mount.
       container.stop(NOT_RUN);
       refresh(List.of(folder.stored().path()));
       throw e;
     } finally {
-      cancellation.cancel(false);
+      // Unregister the callback that would cancel the job.
+      cancellation.cancel(/* mayInterruptIfRunning= */ false);
     }
     standIns.jobEnded(id);
     job.stepResult().ifPresent(result -> refresh(result.changed()));
@@ -326,7 +336,8 @@ final class StepRunner {
   /// without a transfer through this PC.
   private void deliver(JobId id, StepResult result, Path file, StandInCall call) {
     if (result.stdoutBytes() > 0) {
-      // If both streams go to one file, they have to share its offset.
+      // If both streams go to one file, as with `2>&1`, they have to share its offset. Both are
+      // then written through the stand-in.
       boolean shared =
           result.stderrBytes() > 0 && call.output().target().equals(call.errorOutput().target());
       if (!shared
@@ -334,6 +345,7 @@ final class StepRunner {
               .tree()
               .treeSync()
               .fillEmptyFile(folder.relativePath(file), StepResult.stdout(id))) {
+        // Move the stream's offset past the output, as if the stand-in had written it.
         call.skipOutput(result.stdoutBytes());
       } else {
         steps.download(StepResult.stdout(id), call.out());

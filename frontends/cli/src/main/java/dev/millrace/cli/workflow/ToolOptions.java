@@ -14,13 +14,17 @@ import java.util.Optional;
 /// Parses options the way Docker and Apptainer do: `--name value`, `--name=value`, `--flag=false`,
 /// `-abc` and `-mVALUE`.
 ///
-/// Options are declared as words such as `--memory|-m=`. The first name identifies the option, and
-/// a final `=` means that it takes a value.
+/// `millrace workflow` uses it to interpret the container commands that a workflow engine runs.
+///
+/// Options are declared in a string, separated by white space. In a declaration such as
+/// `--memory|-m=`, `|` separates the option's names, and a final `=` means that it takes a value.
+/// Parsed values are looked up by the first name.
 final class ToolOptions {
   private record Option(String name, boolean takesValue) {}
 
   /// A parsed command line.
   ///
+  /// @param options each option's values in order. A flag without a value has the value `true`
   /// @param words the arguments that are not options
   record Parsed(Map<String, List<String>> options, List<String> words) {
     List<String> values(String name) {
@@ -50,6 +54,7 @@ final class ToolOptions {
     return this;
   }
 
+  /// Registers the options under all their names, and returns the first name of each.
   private List<String> declare(String declarations) {
     List<String> declared = new ArrayList<>();
     for (String word : declarations.strip().split("\\s+", -1)) {
@@ -66,14 +71,15 @@ final class ToolOptions {
     return !value.matches("(?i)false|f|0");
   }
 
-  /// Parses options up to the first other word. Everything from there on is left as it is.
+  /// Parses options up to the first argument that isn't one. That argument and all later ones are
+  /// returned as words, even if they look like options.
   Parsed parseLeading(List<String> arguments) {
-    return parse(arguments, false);
+    return parse(arguments, /* allowOptionsAfterWords= */ false);
   }
 
   /// Parses options wherever they occur.
   Parsed parse(List<String> arguments) {
-    return parse(arguments, true);
+    return parse(arguments, /* allowOptionsAfterWords= */ true);
   }
 
   private Parsed parse(List<String> arguments, boolean allowOptionsAfterWords) {
@@ -113,6 +119,8 @@ final class ToolOptions {
     }
   }
 
+  /// Records one option. If it needs a value and has no `inlineValue` (as in `--name=value`), the
+  /// next argument is taken from `rest`.
   private void add(Parsed parsed, String name, Optional<String> inlineValue, Deque<String> rest) {
     Option option = option(name);
     if (option.takesValue() && inlineValue.isEmpty() && rest.isEmpty()) {
@@ -120,6 +128,7 @@ final class ToolOptions {
     }
     String value = inlineValue.orElseGet(() -> option.takesValue() ? rest.removeFirst() : "true");
     String refusal = refusalReasons.get(option.name());
+    // A refused flag is harmless if it is switched off, as in `--privileged=false`.
     if (refusal != null && (option.takesValue() || isTrue(value))) {
       throw new MillraceException(ErrorCode.UNSUPPORTED, "option " + name + ": " + refusal);
     }

@@ -98,13 +98,17 @@ public final class WorkflowCommand implements Command {
               stored.bucket(),
               stored.path(),
               MOUNT_TIMEOUT,
-              MountCommand.scratchFolder(session, point, true),
+              MountCommand.scratchFolder(session, point, /* writable= */ true),
               Clock.system(),
-              copied -> session.call(MoveOperations.NOTE_COPY, copied));
+              /* onPossibleCopy= */ copied -> session.call(MoveOperations.NOTE_COPY, copied));
+      // Engines compare a folder's time with the one that an earlier run saw, so it must be the
+      // same in every mount.
       tree.treeSync().useStableFolderTimes();
       if (tree.isEmpty()) {
         session.printNotice(Text.printable(stored.toString()) + " has no files yet");
       }
+      // The stand-ins are scripts named `docker`, `podman` and so on. The engine calls them instead
+      // of the real tools, and they forward each call to this process.
       try (tree;
           StandIns standIns = new StandIns(state.resolve(run.id()), cancelCommand(session))) {
         var folder = new WorkflowFolder(point.path(), stored, tree);
@@ -119,6 +123,7 @@ public final class WorkflowCommand implements Command {
     }
   }
 
+  /// Mounts the folder, runs the engine in it, and reports any files whose changes weren't saved.
   private static void runMounted(
       WorkflowRun workflow,
       List<String> command,
@@ -140,11 +145,12 @@ public final class WorkflowCommand implements Command {
                   folder.root(),
                   Printable.count(run.cluster().cores(), "core")));
       session.status(workflow.run(command));
-      // The kernel reports the engine's last `close` a moment after it has exited.
+      // The kernel reports the engine's last `close` a moment after the engine has exited. Wait up
+      // to 200 ms for that, and then store all the files that are still open.
       for (int i = 0; i < 20 && mount.hasOpenFiles(); i++) {
         Waits.pause("workflow", Duration.ofMillis(10));
       }
-      tree.treeSync().storeOpenFiles(Long.MAX_VALUE, _ -> true);
+      tree.treeSync().storeOpenFiles(/* maxBytes= */ Long.MAX_VALUE, /* pathFilter= */ _ -> true);
       for (String lost : tree.unsavedFileNames()) {
         session.report(ErrorCode.IO_ERROR, lost + ": its changes were not saved: write it again");
       }
@@ -202,6 +208,7 @@ public final class WorkflowCommand implements Command {
         variables);
   }
 
+  /// Returns the engine's name, the time and a random suffix: `nextflow-20250131-142500-9f3a`.
   private static String runId(String program, Session session) {
     String time =
         DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss", Locale.ROOT)
@@ -218,8 +225,8 @@ public final class WorkflowCommand implements Command {
     return plain.substring(0, Math.min(MAX_NAME_CHARS, plain.length()));
   }
 
-  /// The local folder for all runs in one stored folder. Engines remember absolute paths, so it is
-  /// the same every time.
+  /// Returns the local folder that holds the default mount point and other run state. Engines
+  /// remember absolute paths, so every run in the same stored folder gets the same local folder.
   private static Path stateFolder(ObjectName stored, Session session) {
     Path base =
         session
@@ -259,8 +266,8 @@ public final class WorkflowCommand implements Command {
           "%s is already mounted, probably by another run: wait for it to end, or add %s"
               .formatted(WorkflowFolder.shown(point.path()), MOUNT_POINT));
     }
-    // Files in the default mount point were written to the local disk while nothing was mounted.
-    // Move them aside, so that the mount point is empty and nothing is lost.
+    // If the default mount point contains files, a program wrote them to the local disk while
+    // nothing was mounted. Move them aside, so that the mount point is empty and nothing is lost.
     if (chosen.isEmpty() && Files.isDirectory(point.path())) {
       try (Stream<Path> inside = Files.list(point.path())) {
         if (inside.findAny().isPresent()) {

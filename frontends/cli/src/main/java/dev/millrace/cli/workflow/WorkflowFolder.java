@@ -22,23 +22,26 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 
-/// Gives access to this PC's files as a workflow engine sees them, including the stored folder that
-/// `millrace workflow` has mounted. Paths inside the mount are served directly from `tree`, without
-/// going through the kernel. Thread-safe.
+/// Gives access to this PC's files as a workflow engine, such as Nextflow, sees them. They include
+/// a folder of the store that `millrace workflow` has mounted with FUSE. This process serves that
+/// mount itself, so it accesses paths inside the mount directly through `tree`, without going
+/// through the kernel. Thread-safe.
 ///
 /// A parameter named `real` is an absolute path whose symbolic links have been followed, as
 /// [#resolve] does.
 ///
 /// @param root the mount point, without symbolic links
 /// @param stored the folder that is mounted there
+/// @param tree the file system that serves the mount
 record WorkflowFolder(Path root, ObjectName stored, BucketTree tree) {
   /// Linux's limit on the number of symbolic links in one path.
   private static final int MAX_LINKS = 40;
 
-  /// The read limit for text files. Wrapper scripts, environment files and image placeholders are
-  /// all much smaller.
+  /// The most that [#readText] reads. The files that it is used for, such as an engine's wrapper
+  /// scripts and lists of environment variables, are much smaller.
   private static final int MAX_TEXT_BYTES = 4 << 20;
 
+  /// Whether a path is inside the mount.
   boolean contains(Path real) {
     return real.startsWith(root);
   }
@@ -49,6 +52,7 @@ record WorkflowFolder(Path root, ObjectName stored, BucketTree tree) {
     return root.relativize(real).toString();
   }
 
+  /// Returns the key in the store of a path inside the mount.
   String key(Path real) {
     return stored.path() + relativePath(real);
   }
@@ -79,7 +83,7 @@ record WorkflowFolder(Path root, ObjectName stored, BucketTree tree) {
   }
 
   /// Returns the file type at a path whose parent folders contain no symbolic links, or empty if
-  /// nothing exists there. Devices count as pipes.
+  /// nothing exists there. Any special file, such as a device, is reported as `PIPE`.
   Optional<Entry.Kind> kind(Path real) {
     if (contains(real)) {
       try {
@@ -177,7 +181,7 @@ record WorkflowFolder(Path root, ObjectName stored, BucketTree tree) {
     if (contains(real)) {
       try (FileTree.Handle file =
           kind(real).isPresent()
-              ? tree.openToWrite(relativePath(real), true)
+              ? tree.openToWrite(relativePath(real), /* truncate= */ true)
               : tree.create(relativePath(real), 0644)) {
         file.write(UTF_8.encode(text), 0);
         file.sync();

@@ -29,8 +29,11 @@ final class WorkflowRun {
   /// How many steps that run on this PC are announced. Further ones are only counted.
   private static final int MAX_NOTICES = 3;
 
-  /// Starts the engine through a shell that changes into the mount. This process serves the mount,
-  /// so it must not access it: if it were killed during such a call, it could not exit.
+  /// The shell command that changes into the mount (`$1`), and then runs the remaining arguments as
+  /// the engine. `millrace` is only the shell's name (`$0`).
+  ///
+  /// A shell is needed because this process serves the mount, and so must not access the mount
+  /// itself. If it were killed during such an access, it could not exit.
   private static final List<String> LAUNCHER =
       List.of("/bin/sh", "-c", "cd \"$1\" && shift && exec \"$@\"", "millrace");
 
@@ -80,7 +83,8 @@ final class WorkflowRun {
     var processes = new EngineProcesses(engine, run.id());
     Runnable terminate = () -> interrupt(processes, Containers.TERMINATED);
     var interrupts = session.terminal().interrupts();
-    // The first signal of each kind goes to `interrupt`. A repeated signal kills the engine.
+    // The first Ctrl-C and the first termination signal each go to `interrupt`. A repeated signal
+    // kills the engine.
     try (var _ = interrupts.interceptNextCtrlC(() -> interrupt(processes, INTERRUPTED));
         var _ = interrupts.interceptNextTermination(terminate);
         var _ = interrupts.on(() -> kill(processes))) {
@@ -96,6 +100,9 @@ final class WorkflowRun {
 
   /// Handles an interrupt by cancelling the steps and asking the engine to exit. The mount is kept
   /// until the engine has saved its state. Ctrl-C after an earlier interrupt kills the engine.
+  ///
+  /// @param status the exit status for the signal: `INTERRUPTED` for Ctrl-C, or
+  ///   `Containers.TERMINATED` for SIGTERM
   private void interrupt(EngineProcesses processes, int status) {
     if (interruptedStatus != 0 && status == INTERRUPTED) {
       kill(processes);
@@ -123,6 +130,8 @@ final class WorkflowRun {
     return running;
   }
 
+  /// Serves one call of a stand-in, and returns its exit status. The `LOCAL_STEP` stand-in replaces
+  /// no tool: the engine calls it to report a step that runs on this PC.
   private int handle(StandInCall call) {
     boolean likeDocker = call.tool().matches("docker|podman");
     try {
@@ -143,6 +152,8 @@ final class WorkflowRun {
       } catch (IOException _) {
         // The exit status still reports the failure.
       }
+      // Exit as the real tool would after a failure of its own. `docker run` has a special status
+      // for that, and Docker's other commands use 1.
       if (!likeDocker) {
         return SINGULARITY_FAILED;
       }

@@ -21,13 +21,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/// The Manage access pages, which show who has access and why, and revoke that access. They also
-/// withhold capabilities, that is, they restrict what accounts may do to share files (such as
-/// publishing them).
+/// The web console's "Manage access" pages, which show who can access files and why, and let that
+/// access be revoked. They can also *withhold* (deny) a *capability*, such as creating buckets or
+/// publishing files, from one account or from all.
 public final class AccessPages {
   /// The access page for one bucket, folder or file, or for the policies and ACLs of all buckets.
   ///
   /// @param place the bucket, folder or file, or an empty string for all buckets
+  /// @param withheld the capabilities that are denied to all accounts
   /// @param members the users and groups with permissions on the folder, or empty for all buckets
   public record View(
       String place,
@@ -60,10 +61,13 @@ public final class AccessPages {
         request.call(AccessOperations.WITHHELD, user));
   }
 
-  /// Responds to a change that revoked access. If other access remains, the browser is sent to the
-  /// list of that access instead of to `url`. Remaining access means anything that `accounts` can
-  /// still use, and any public access, policy or ACL, because those outlive their creator's
-  /// permissions.
+  /// Responds to a change that revoked access, by showing `message` and going to `url`. If other
+  /// access remains, the browser is sent to the list of that access instead. Two things count as
+  /// remaining access:
+  ///
+  /// - Anything that `accounts` can still use.
+  /// - Any public access, bucket policy or ACL. These stay in effect even after the account that
+  ///   created them has lost its permissions.
   ///
   /// @param place the affected bucket or folder, or empty for all buckets
   /// @param accounts the accounts that lost permissions and still exist
@@ -75,11 +79,12 @@ public final class AccessPages {
       String url) {
     AccessReport report;
     try {
-      // The last argument of `ListAccess` selects only policies and ACLs, which is enough if there
-      // are no accounts to check.
+      // If there are no accounts to check, it is enough to list the S3 policies and ACLs.
       report =
           request.call(
-              AccessOperations.LIST, new ListAccess(place, Optional.empty(), accounts.isEmpty()));
+              AccessOperations.LIST,
+              new ListAccess(
+                  place, /* user= */ Optional.empty(), /* onlyS3= */ accounts.isEmpty()));
     } catch (MillraceException _) {
       request.done(message + " Millrace couldn’t check whether other access remains.", url);
       return;
@@ -101,15 +106,15 @@ public final class AccessPages {
     try {
       request.call(
           AccessOperations.WITHHOLD,
-          new Withhold(Optional.of(user.name()), Capability.ofS3(), Set.of()));
+          new Withhold(Optional.of(user.name()), Capability.ofS3(), /* allow= */ Set.of()));
       return "";
     } catch (MillraceException e) {
       return " The account can still create buckets and publish files: " + e.getMessage();
     }
   }
 
-  /// Shows all access to one place. Without a place, it shows only the policies and ACLs of all
-  /// buckets, which the last argument of `ListAccess` selects.
+  /// Shows all access to one place (a bucket, folder or file). Without a place, it shows only the
+  /// S3 policies and ACLs of all buckets.
   private static void show(ConsoleRequest request) {
     Optional<String> place = request.query().optional("place");
     request.page(
@@ -117,7 +122,8 @@ public final class AccessPages {
         new View(
             place.orElse(""),
             request.call(
-                AccessOperations.LIST, new ListAccess(place, Optional.empty(), place.isEmpty())),
+                AccessOperations.LIST,
+                new ListAccess(place, /* user= */ Optional.empty(), /* onlyS3= */ place.isEmpty())),
             request.call(AccessOperations.WITHHELD, new OfUser(Optional.empty())),
             place.map(it -> GranteePages.members(request, it))));
   }
@@ -129,7 +135,10 @@ public final class AccessPages {
         "access/of-person",
         request.call(
             AccessOperations.LIST,
-            new ListAccess(Optional.empty(), Optional.of(request.path("name")), false)));
+            new ListAccess(
+                /* place= */ Optional.empty(),
+                Optional.of(request.path("name")),
+                /* onlyS3= */ false)));
   }
 
   private static void askToRevokeAccess(ConsoleRequest request) {
@@ -142,6 +151,8 @@ public final class AccessPages {
         .showDialog(request);
   }
 
+  /// Revokes one entry of the access list. The query gives the entry's `id`, and the place (`at`)
+  /// for which it was listed. Its `user` or `place` identifies the page to return to.
   private static void revokeAccess(ConsoleRequest request) {
     Form query = request.query();
     request.call(AccessOperations.END, new EndAccess(query.required("at"), query.required("id")));
@@ -149,14 +160,17 @@ public final class AccessPages {
   }
 
   /// Saves the form of allowed actions, for one user or else for all accounts. Every capability
-  /// whose box isn't checked is withheld. The request also allows all capabilities, which clears
-  /// the earlier choice: a capability that is in both sets is withheld.
+  /// whose box isn't checked is withheld. To clear the earlier choices, the request also lists all
+  /// capabilities as allowed. This works because withholding wins if a capability is in both sets.
   private static void withhold(ConsoleRequest request) {
     Set<Capability> withheld = EnumSet.allOf(Capability.class);
     withheld.removeIf(it -> request.form().checked(it.word()));
     request.call(
         AccessOperations.WITHHOLD,
-        new Withhold(request.query().optional("user"), withheld, EnumSet.allOf(Capability.class)));
+        new Withhold(
+            request.query().optional("user"),
+            withheld,
+            /* allow= */ EnumSet.allOf(Capability.class)));
     request.done("Saved the allowed actions.", returnUrl(request.query()));
   }
 

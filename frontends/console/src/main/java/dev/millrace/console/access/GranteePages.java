@@ -16,19 +16,29 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// Adds people and groups to a folder in Manage access, and removes them.
+/// The dialogs on the console's "Manage access" page that give a *grantee* (a person or a group)
+/// permissions on a folder, and take them away again. In a request, `place` is the folder's path,
+/// and `who` identifies the grantee.
 public final class GranteePages {
   /// The folder on which permissions are granted for a path that the user entered.
   ///
   /// @param file the file's key, if the path refers to a single file in that folder
   public record Target(Folder folder, Optional<String> file) {
-    /// Parses `BUCKET[/PATH]` as the access report does: a path without a final slash means a
-    /// folder, unless a file has that name.
+    /// Parses `BUCKET[/PATH]`. As in the access report (the list of who can access what), a path
+    /// without a final slash means a folder, unless a file has that name.
     static Target of(ConsoleRequest request, String place) {
       String[] parts = place.replaceFirst("^(mr|s3)://", "").split("/", 2);
       var bucket = new BucketName(parts[0]);
       String path = parts.length > 1 ? parts[1] : "";
-      var firstEntryRequest = new ListRequest(bucket, path, "", true, Optional.empty(), 1);
+      // If a file has exactly this key, even a deleted one, it comes first in a listing of `path`.
+      var firstEntryRequest =
+          new ListRequest(
+              bucket,
+              path,
+              /* delimiter= */ "",
+              /* allVersions= */ true,
+              /* after= */ Optional.empty(),
+              /* limit= */ 1);
       boolean file =
           !path.endsWith("/")
               && request.files().list(firstEntryRequest).entries().stream()
@@ -70,7 +80,8 @@ public final class GranteePages {
         Grantee.all(request).stream().filter(it -> !it.rightsOn(folder).isEmpty()).toList());
   }
 
-  /// Grants a user or group a preset (Viewer or Editor) on a folder, replacing any previous preset.
+  /// Grants a person or group a *preset* on a folder: the permissions of a Viewer or an Editor. It
+  /// replaces any previous preset.
   private static void add(ConsoleRequest request) {
     Target target =
         Target.of(
@@ -110,7 +121,9 @@ public final class GranteePages {
   /// or a parent folder can grant more.
   private static boolean canStillEdit(ConsoleRequest request, Grantee grantee, Folder folder) {
     var query =
-        new AccessOperations.ListAccess(Optional.of(folder.path()), Optional.empty(), false);
+        new AccessOperations.ListAccess(
+            Optional.of(folder.path()), /* user= */ Optional.empty(), /* onlyS3= */ false);
+    // `accounts()` is the person, or the group's members. A suspended entry grants nothing for now.
     return request.call(AccessOperations.LIST, query).entries().stream()
         .filter(it -> it.suspended().isEmpty() && grantee.accounts().contains(it.who()))
         .anyMatch(it -> it.rights().contains(Right.WRITE) || it.rights().contains(Right.DELETE));
@@ -130,6 +143,7 @@ public final class GranteePages {
     Folder folder = Folder.parse(request.query().required("place"));
     Grantee grantee = Grantee.find(request, request.query().text("who"));
     grantee.revoke(request, folder, grantee.revocableRightsOn(folder));
+    // If these accounts still have access in some other way, this shows the user how.
     AccessPages.respondToRevocation(
         request,
         "Removed " + grantee.label() + ".",

@@ -38,6 +38,8 @@ public final class SignInPages {
         request ->
             SecondFactorForms.signIn(
                 request, () -> request.reload(Url.local(request.form().text("next")))));
+    // The "Session expired" dialog posts here. The empty URL keeps the browser on its current page,
+    // so that the user doesn't lose what they have entered.
     routes.addPublic(
         "POST",
         "/sign-in/again",
@@ -54,6 +56,8 @@ public final class SignInPages {
     SecondFactorForms.addTo(routes);
   }
 
+  /// Shows the form that creates the first administrator. The `code` parameter is the secret from
+  /// the one-time setup link, and is submitted again with the form.
   private static void showFirstRun(ConsoleRequest request) {
     if (!request.exchange().confidential()) {
       showHttpsRequired(request);
@@ -85,7 +89,8 @@ public final class SignInPages {
   }
 
   /// Returns why the browser's session was rejected. Returns an empty string if the session is
-  /// valid, or if the error has no specific explanation because the session has simply ended.
+  /// valid. It also does so if the error has no specific explanation (`problem()`), as when the
+  /// session has simply ended.
   private static String whySignedOut(ConsoleRequest request) {
     try {
       request.authenticate();
@@ -109,6 +114,8 @@ public final class SignInPages {
         problem);
   }
 
+  /// Shows a page that asks the user to switch to HTTPS, and gives it the `https://` form of the
+  /// requested URL. `external` adds the path prefix that a reverse proxy needs, if any.
   static void showHttpsRequired(ConsoleRequest request) {
     String host = request.exchange().header("Host").orElse("");
     String query = request.exchange().rawQuery();
@@ -120,13 +127,14 @@ public final class SignInPages {
             + (query.isEmpty() ? "" : "?" + query));
   }
 
-  /// Reads a submitted sign-in form.
+  /// Reads a submitted sign-in form. Its optional `code` is a two-factor or recovery code.
   static AccountOperations.SignIn readSignInForm(ConsoleRequest request) {
     Form form = confidentialForm(request);
     return new AccountOperations.SignIn(
         form.required("name"), form.text("password"), browserName(request), form.optional("code"));
   }
 
+  /// Signs the user out. This also succeeds if the session has already ended.
   private static void signOut(ConsoleRequest request) {
     try {
       request.authenticate();

@@ -29,7 +29,7 @@ import java.util.Set;
 
 /// The Machines page, which shows resource use. Administrators can also add and remove machines,
 /// drain them (move their data to other machines), and start a scrub (a check of the stored data).
-/// Other people see only the [LoadView].
+/// Other users see only the machines' load ([LoadView]).
 public final class MachinePages {
   static final String PATH = "/machines";
 
@@ -40,6 +40,8 @@ public final class MachinePages {
   ///
   /// @param cluster whether this node is part of a cluster, rather than standalone
   /// @param scrub the last scrub that was started from this console
+  /// @param volunteers the computers that lend their spare CPU time without joining the cluster
+  /// @param resources each machine's current CPU, memory, disk and network use
   public record View(
       List<Machine> machines,
       boolean cluster,
@@ -50,6 +52,8 @@ public final class MachinePages {
       return resources.stream().filter(it -> it.node().equals(machine.id().toString())).findFirst();
     }
 
+    /// Returns a summary such as "2 of 3 machines online, 5 tasks running." A machine doesn't count
+    /// as online if it is `suspect` (not responding) or `lost` (offline).
     public String status(Formats formats) {
       long online =
           machines.stream().filter(it -> !it.lost() && !it.state().equals("suspect")).count();
@@ -68,6 +72,7 @@ public final class MachinePages {
 
   private MachinePages() {}
 
+  /// Registers the routes. Those under `/live` return only the data that an open page refreshes.
   public static void addTo(Routes routes) {
     var scrub = new BackgroundScrub();
     routes.get(
@@ -130,6 +135,8 @@ public final class MachinePages {
         resources(request, ResourceQuery.CURRENT));
   }
 
+  /// Returns each machine's resource use. Only administrators may call `LIST_RESOURCES`, so other
+  /// users call `LIST_LOAD`, which replaces the machines' names with generic ones.
   private static List<NodeResources> resources(ConsoleRequest request, ResourceQuery query) {
     return request.caller().administrator()
         ? request.call(ResourceOperations.LIST_RESOURCES, query).nodes()
@@ -156,7 +163,7 @@ public final class MachinePages {
 
   private static void showHistory(ConsoleRequest request) {
     NodeId id = NodeId.parse(request.path("id"));
-    var everything = new ResourceQuery(Optional.of(Long.MAX_VALUE));
+    var everything = new ResourceQuery(/* historySeconds= */ Optional.of(Long.MAX_VALUE));
     request.dialog(
         "admin/machine-history",
         resources(request, everything).stream()
@@ -166,6 +173,8 @@ public final class MachinePages {
   }
 
   /// Returns all nodes, sorted by name.
+  ///
+  /// @param status the cluster's status, or empty on a standalone node
   public static List<Machine> machines(Admin admin, Optional<ClusterStatus> status) {
     return status
         .map(it -> it.nodes().stream().map(node -> Machine.of(node, it)))
@@ -184,7 +193,7 @@ public final class MachinePages {
             .status()
             .map(_ ->
                 "millrace up --join "
-                    + cluster.createToken(DEFAULT_JOIN_ROLES, 1, Duration.ofHours(1))));
+                    + cluster.createToken(DEFAULT_JOIN_ROLES, /* uses= */ 1, Duration.ofHours(1))));
   }
 
   private static void askToDrain(ConsoleRequest request) {

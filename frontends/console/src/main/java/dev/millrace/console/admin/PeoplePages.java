@@ -28,7 +28,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/// The list of accounts and groups, and the page of one account.
+/// The web console's People pages, on which an administrator lists accounts and groups, and
+/// creates, changes, disables or removes an account.
 public final class PeoplePages {
   static final String PATH = "/people";
 
@@ -37,6 +38,8 @@ public final class PeoplePages {
   /// The page of one account.
   ///
   /// @param groups the groups that the account belongs to
+  /// @param credentials the account's sessions and tokens
+  /// @param access the account's S3 access keys, and the capabilities that are withheld from it
   public record Person(
       User user, List<Group> groups, List<Credential> credentials, AccessPages.OfPerson access) {}
 
@@ -107,7 +110,7 @@ public final class PeoplePages {
             name,
             role(form),
             Optional.of(SignInPages.newPassword(form)).filter(it -> !it.isEmpty()),
-            form.checked("commands"),
+            /* mayRunCommands= */ form.checked("commands"),
             form.optional("full-name"),
             form.optional("email"));
     User user = request.call(AccountOperations.ADD_USER, apiRequest);
@@ -121,6 +124,8 @@ public final class PeoplePages {
       PersonForms.invite(request, name);
       return;
     }
+    // A new account normally gets its own bucket, with the same name. If it has no permissions
+    // (`grants`), that bucket name was already taken.
     request.done(
         "Created the account "
             + name
@@ -139,8 +144,8 @@ public final class PeoplePages {
         new ChangeUser(
             name,
             Optional.of(role(form)),
-            Optional.empty(),
-            Optional.of(form.checked("commands"))));
+            /* enabled= */ Optional.empty(),
+            /* mayRunCommands= */ Optional.of(form.checked("commands"))));
     request.done("Saved the role for " + name + ".", url(name));
   }
 
@@ -148,7 +153,11 @@ public final class PeoplePages {
     String name = request.path("name");
     request.call(
         AccountOperations.CHANGE_USER,
-        new ChangeUser(name, Optional.empty(), Optional.of(enabled), Optional.empty()));
+        new ChangeUser(
+            name,
+            /* role= */ Optional.empty(),
+            Optional.of(enabled),
+            /* mayRunCommands= */ Optional.empty()));
     request.done(
         (enabled ? "Enabled " : "Disabled ")
             + name
@@ -165,8 +174,8 @@ public final class PeoplePages {
     request.done("Set the password for " + name + " and signed the account out.", url(name));
   }
 
-  /// Returns a sentence that tells the administrator which rules stop when an account is disabled
-  /// or removed, or an empty string if the account has no rules.
+  /// Returns a sentence that tells the administrator which rules (folder automations) stop when an
+  /// account is disabled or removed, or an empty string if the account owns no rules.
   private static String stoppedRulesNote(ConsoleRequest request, String owner) {
     List<String> names =
         request.call(RuleOperations.LIST_RULES, new RuleFilter(Optional.empty())).rules().stream()
@@ -190,14 +199,16 @@ public final class PeoplePages {
         .showDialog(request);
   }
 
+  /// Removes an account. The browser then returns to the People page, unless some access outlives
+  /// its creator, such as a public file or a bucket policy. In that case it shows that access.
   private static void remove(ConsoleRequest request) {
     request.call(AccountOperations.REMOVE_USER, new Named(request.path("name")));
     AccessPages.respondToRevocation(
         request,
         "Removed %s. The account’s files were kept.%s"
             .formatted(request.path("name"), stoppedRulesNote(request, request.path("name"))),
-        Optional.empty(),
-        List.of(),
+        /* place= */ Optional.empty(),
+        /* accounts= */ List.of(),
         PATH);
   }
 

@@ -30,6 +30,7 @@ public final class SettingsPages {
   private static final String PATH = "/settings";
   private static final long MAX_DAYS = 36_500;
 
+  /// One bucket on the settings page.
   public record Entry(Bucket bucket, KeepRule rule) {
     /// Returns lines that say how long current files are kept and locked. There is one for each S3
     /// lifecycle rule, then usually one for the retention rule, and one for any default lock.
@@ -48,7 +49,8 @@ public final class SettingsPages {
                           it.years() ? "year" : "day",
                           it.count() == 1 ? "" : "s",
                           it.mode().name().toLowerCase(Locale.ROOT)));
-      return Stream.concat(rule.limits(false, kept).stream(), lock.stream()).toList();
+      return Stream.concat(rule.limits(/* oldVersions= */ false, kept).stream(), lock.stream())
+          .toList();
     }
 
     /// How long old versions are kept, with one line for each rule.
@@ -58,11 +60,11 @@ public final class SettingsPages {
               .map(SettingsPages::period)
               .orElse(rule.byRequests() ? "Same as files" : "Forever");
       return switch (bucket.settings().versioning()) {
-        case ENABLED -> rule.limits(true, kept);
+        case ENABLED -> rule.limits(/* oldVersions= */ true, kept);
         case SUSPENDED ->
             Stream.concat(
                     Stream.of("Not kept while versioning is suspended. Earlier ones:"),
-                    rule.limits(true, kept).stream())
+                    rule.limits(/* oldVersions= */ true, kept).stream())
                 .toList();
         case OFF -> List.of("Not kept");
       };
@@ -71,8 +73,8 @@ public final class SettingsPages {
 
   /// The settings page, which lists all buckets.
   ///
-  /// @param domains the number of failure domains that can hold a copy, or empty on a standalone
-  ///   node
+  /// @param domains the number of failure domains (machines or racks) that can hold a copy, or
+  ///   empty on a standalone node
   public record View(List<Entry> buckets, Optional<Long> domains) {}
 
   /// The dialog that sets a bucket's storage policy. `domains` is the number of failure domains
@@ -100,7 +102,7 @@ public final class SettingsPages {
     return PATH + "/buckets/" + bucket;
   }
 
-  /// Formats a period, such as `30 days`.
+  /// Formats a period, such as `30 days`. A period of less than a day is shown in minutes.
   public static String period(long millis) {
     long days = Duration.ofMillis(millis).toDays();
     long count = days > 0 ? days : Math.ceilDiv(millis, Duration.ofMinutes(1).toMillis());
@@ -135,13 +137,15 @@ public final class SettingsPages {
                     Optional.of(form.checked("by-requests")),
                     dryRun));
     if (!form.checked("confirmed")) {
+      // Do a dry run first. Ask for confirmation if any version would expire, immediately (`due`)
+      // or later. Also ask if the bucket has too many versions for the dry run to count them all.
       RuleEffect effect = applyRule.apply(true);
-      // Also ask if the bucket has too many versions for the dry run to count them all.
       if (effect.dueVersions() + effect.laterVersions() > 0 || !effect.complete()) {
         request.dialog("admin/keep-effect", effect);
         return;
       }
     }
+    // `apply(false)` is the call that saves the rule.
     request.done(
         "Saved the retention rule for " + applyRule.apply(false).rule().bucket() + ".", PATH);
   }

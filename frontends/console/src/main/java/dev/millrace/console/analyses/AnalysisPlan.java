@@ -34,7 +34,8 @@ import java.util.stream.Stream;
 ///
 /// A file may be ambiguous, for example between day-first and month-first dates. Reading it then
 /// raises a question (`FormatQuestion`) for the user. An answer changes the template only for the
-/// files that raised the question.
+/// files that raised the question. The answers arrive in the page's `Form`, from which the plan is
+/// built afresh for each request.
 public final class AnalysisPlan {
   private static final int MAX_PREVIEWS = 10;
 
@@ -101,6 +102,7 @@ public final class AnalysisPlan {
   private Item applyAnswers(Found recording) {
     var main = (StoredSource) recording.files().getFirst();
     String file = main.ref().key().value();
+    // Start with the column meanings that the user chose (see `meanings`), ignoring blank choices.
     Set<String> answers = new LinkedHashSet<>(form.all(columnsField(file)));
     answers.removeIf(answer -> !answer.contains("="));
     while (true) {
@@ -114,6 +116,7 @@ public final class AnalysisPlan {
             proposal.questions().isEmpty()
                 ? questionsFromFailedAnalyses(main, template)
                 : proposal.questions();
+        // Files that raise the same question share one form field. Take any answer that it has.
         int before = answers.size();
         for (FormatQuestion question : formatQuestions) {
           questions
@@ -129,7 +132,7 @@ public final class AnalysisPlan {
               template,
               List.copyOf(answers),
               proposal.preview(),
-              !formatQuestions.isEmpty(),
+              /* asks= */ !formatQuestions.isEmpty(),
               proposal.preview().flatMap(Preview::failure));
         }
       } catch (UnreadableTableException e) {
@@ -138,8 +141,8 @@ public final class AnalysisPlan {
             file,
             template,
             List.copyOf(answers),
-            Optional.empty(),
-            false,
+            /* preview= */ Optional.empty(),
+            /* asks= */ false,
             Optional.ofNullable(e.getMessage()));
       }
     }
@@ -150,8 +153,9 @@ public final class AnalysisPlan {
   /// questions, because a clock jump deep inside a file is only found when the job reads the whole
   /// file.
   private List<FormatQuestion> questionsFromFailedAnalyses(StoredSource main, Template template) {
-    // Two kinds of question are kept: the time zone, unless the template has one, and a question
-    // that offers a `time-of-day-…` format, unless the template already uses such a format.
+    // Only two kinds of question are kept:
+    // - The question about the time zone, unless the template has a zone.
+    // - A question that offers a `time-of-day-…` format, unless the template uses such a format.
     boolean hasZone = template.clock().flatMap(Template.Timing::zone).isPresent();
     boolean hasTimeOfDayFormat =
         template.clock().flatMap(Template.Timing::format).orElse("").startsWith("time-of-day-");
@@ -180,10 +184,13 @@ public final class AnalysisPlan {
     return answer.substring(answer.indexOf('=') + 1);
   }
 
-  /// Returns the template with all answers applied, under a new name. An answer becomes a general
-  /// setting if it was given for every table, or if it is the only answer for its setting and
-  /// matches `SAFE_FOR_ALL_FILES`. Any other answer is stored together with the names of the files
-  /// that it applies to.
+  /// Returns the template with all answers applied, under a new name. An answer becomes a setting
+  /// for all files in two cases:
+  ///
+  /// - It was given for every table.
+  /// - It matches `SAFE_FOR_ALL_FILES`, and no file got a different answer for the same setting.
+  ///
+  /// Any other answer is stored together with the names of the files that it applies to.
   Template templateWithAnswers(String name) {
     Template template = baseTemplate.withAnswer("name", name);
     List<String> answers =
@@ -241,6 +248,7 @@ public final class AnalysisPlan {
   /// choices to be submitted again. Next come tables with a question, an answer or a failure, and
   /// then tables with warnings.
   public List<Item> previews() {
+    // `false` sorts before `true`, so each key is true for the tables that should come later.
     return tables()
         .sorted(
             Comparator.<Item, Boolean>comparing(
@@ -252,14 +260,15 @@ public final class AnalysisPlan {
         .toList();
   }
 
+  /// The number of tables that [#previews] leaves out.
   public long moreTables() {
     return Math.max(0, tables().count() - MAX_PREVIEWS);
   }
 
   /// Returns the meanings that a user can assign to a column, as a map from answer to label.
   public Map<String, String> meanings(String column) {
-    // Replace `=`, which separates a setting from its value. The column still matches, because
-    // names are compared only by their letters and digits.
+    // An `=` in the column's name would be mistaken for the one in `SETTING=VALUE`, so replace it.
+    // The column is still found, because names are compared only by their letters and digits.
     String name = column.replace('=', ' ');
     Map<String, String> meanings = new LinkedHashMap<>();
     meanings.put("clock.column=" + name, "Time");

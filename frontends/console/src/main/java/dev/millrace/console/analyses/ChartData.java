@@ -16,9 +16,13 @@ import java.util.Map;
 import java.util.function.DoublePredicate;
 import java.util.stream.Collectors;
 
-/// Serves a time range of one of an analysis's charts, either as JSON for `charts.js` or as a
-/// table. The data is a list of *columns*, each with the minimum and maximum value in a short
-/// interval.
+/// Serves chart data to the web console. The analysis of a patient-monitor recording has several
+/// charts, and a request asks for a time range of one of them, either as JSON for `charts.js` or as
+/// a table.
+///
+/// The range is divided into short intervals called *columns*, like the pixel columns of a plot.
+/// Each has the minimum and maximum value in its interval. A view's `widthSeconds()` is the length
+/// of a column, or 0 if each column is a single sample.
 public final class ChartData {
   private static final int TABLE_ROWS = 200;
 
@@ -49,8 +53,9 @@ public final class ChartData {
     routes.get("/analyses/{bucket}/early", ChartData::nextEarlyBeat);
   }
 
-  /// Sends a chart's time range as JSON. Each column is `[seconds, min, max, gap]`, and at most 64
-  /// characters long.
+  /// Sends a chart's time range as JSON, such as `{"width":0.5,"columns":[[12.0,61.0,64.0,0]]}`.
+  /// Each column is `[seconds, min, max, gap]`, and at most 64 characters long. `gap` is 1 if a gap
+  /// in the data begins in the column, so that no line should be drawn to the next one.
   private static void json(ConsoleRequest request) {
     ChartView view = view(request, ChartView.MAX_COLUMNS);
     String json =
@@ -105,6 +110,7 @@ public final class ChartData {
     ChartView view = view(request, TABLE_ROWS);
     double from = seconds(request, "from");
     double to = seconds(request, "to");
+    // A view has an extra column on each side, so that a line can reach the edge. Leave those out.
     List<ChartView.Column> inside =
         view.columns().stream()
             .filter(one -> one.seconds() + view.widthSeconds() >= from && one.seconds() <= to)
@@ -129,6 +135,7 @@ public final class ChartData {
         ResultFolder.of(request).source(request.millrace(), request.query().required("chart")));
   }
 
+  /// Parses the query parameter `name` as a number of seconds, such as `12.5` or `1e-3`.
   private static double seconds(ConsoleRequest request, String name) {
     String text = request.query().required(name);
     if (!text.matches("-?[0-9]{1,12}(?:\\.[0-9]{1,20})?(?:[eE]-?[0-9]{1,2})?")) {

@@ -13,18 +13,19 @@ import java.util.Optional;
 /// charts share a time axis and zoom together.
 ///
 /// @param initialSeconds the time span shown initially, or 0 to show everything
-/// @param ecg the ECG summary, present in the group that shows the ECG lead or, if there is no
-///   waveform, the heart rate
+/// @param ecg the summary of the recording's ECG, if any. Only one group has it: the waveform group
+///   or, if there are no waveforms, the heart rate group
 public record ChartGroup(
     String title, List<Series> series, int initialSeconds, Optional<EcgSummary> ecg) {
   private static final int WAVEFORM_SECONDS = 10;
 
   /// One chart in a group.
   ///
-  /// @param values the channel's statistics, or empty for a series that is derived from another
+  /// @param values statistics about the recorded signal (the *channel*), or empty for a series that
+  ///   is derived from another
   /// @param sign the vital sign, if the chart shows one
-  /// @param beats the chart of detected beats, present only for the lead in which they were
-  ///   detected
+  /// @param beats the chart of detected heartbeats, present only for the ECG lead (signal) in which
+  ///   they were detected
   public record Series(
       Report.Chart chart,
       Optional<Report.Channel> values,
@@ -53,20 +54,22 @@ public record ChartGroup(
     List<Series> vitals = new ArrayList<>();
     List<Series> waveforms = new ArrayList<>();
     List<Series> rates = new ArrayList<>();
-    // The ECG lead is the first waveform, and the ECG's heart rate has a group of its own. Any
-    // other chart is a waveform if it has channel statistics and isn't one of the person's vital
-    // signs. The rest go with the vital signs.
     for (Report.Chart chart : charts) {
       Optional<Report.Sign> sign = Optional.ofNullable(signs.get(chart.channel()));
       Optional<Report.Channel> values = Optional.ofNullable(report.channels().get(chart.channel()));
       if (report.ecg().filter(ecg -> ecg.lead().equals(chart.channel())).isPresent()) {
-        waveforms.addFirst(new Series(chart, values, Optional.empty(), beats));
+        // The ECG lead in which the beats were detected is the first waveform.
+        waveforms.addFirst(new Series(chart, values, /* sign= */ Optional.empty(), beats));
       } else if (report.ecg().isPresent() && chart.channel().equals(EcgAnalysis.RATE)) {
-        rates.add(new Series(chart, values, sign, Optional.empty()));
+        // The heart rate that was computed from the ECG has a group of its own.
+        rates.add(new Series(chart, values, sign, /* beats= */ Optional.empty()));
       } else if (sign.isPresent() || (values.isEmpty() && !isBeatChart(report, chart))) {
-        vitals.add(new Series(chart, sign.map(Report.Sign::values), sign, Optional.empty()));
+        // One of the person's vital signs, or a derived series, which has no statistics.
+        vitals.add(
+            new Series(chart, sign.map(Report.Sign::values), sign, /* beats= */ Optional.empty()));
       } else if (!isBeatChart(report, chart)) {
-        waveforms.add(new Series(chart, values, sign, Optional.empty()));
+        // Any other recorded channel is a waveform.
+        waveforms.add(new Series(chart, values, sign, /* beats= */ Optional.empty()));
       }
     }
     vitals.sort(
@@ -76,12 +79,13 @@ public record ChartGroup(
                 : leadingVitalSigns.size()));
     String waveformTitle = report.ecg().isPresent() ? "ECG" : "Waveforms";
     return List.of(
-            new ChartGroup("Vital signs", vitals, 0, Optional.empty()),
+            new ChartGroup(
+                "Vital signs", vitals, /* initialSeconds= */ 0, /* ecg= */ Optional.empty()),
             new ChartGroup(waveformTitle, waveforms, WAVEFORM_SECONDS, report.ecg()),
             new ChartGroup(
                 "Beat-to-beat heart rate",
                 rates,
-                0,
+                /* initialSeconds= */ 0,
                 waveforms.isEmpty() ? report.ecg() : Optional.empty()))
         .stream()
         .filter(group -> !group.series.isEmpty())
@@ -108,7 +112,7 @@ public record ChartGroup(
   }
 
   /// Returns the time spans, in seconds, that get a zoom button. All are shorter than the
-  /// recording. A waveform group, which is the only kind with an initial zoom, gets all such spans,
+  /// recording. The waveform group (the only one with `initialSeconds > 0`) gets all such spans,
   /// and other groups get the longest three.
   public List<Integer> spans() {
     List<Integer> shorter =

@@ -26,9 +26,10 @@ import java.util.stream.Stream;
 
 /// One row of the table that compares a folder's recordings (the *cohort*). It shows either one
 /// person in a recording, or a recording without a result. In method names, a *sign* is a vital
-/// sign such as the heart rate.
+/// sign such as the heart rate. An *episode* is a period in which a sign is outside its limits.
 ///
-/// @param index the person's position in the report
+/// @param index the person's position in the recording's analysis report
+/// @param person the results for that person, or empty if the recording has no result
 public record CohortRow(RecordingRow recording, int index, Optional<PersonSummary> person) {
 
   static Stream<CohortRow> of(RecordingRow recording) {
@@ -57,8 +58,8 @@ public record CohortRow(RecordingRow recording, int index, Optional<PersonSummar
     return recording.file().key().value();
   }
 
-  /// Returns a hex-encoded identifier for use in an HTML `id`. htmx puts IDs into selectors without
-  /// escaping them.
+  /// Returns an identifier for use in an HTML `id`. The file's key is hex-encoded, because htmx
+  /// puts IDs into CSS selectors without escaping them.
   public String elementId() {
     return HexFormat.of().formatHex(key().getBytes(UTF_8)) + "-" + index;
   }
@@ -71,12 +72,13 @@ public record CohortRow(RecordingRow recording, int index, Optional<PersonSummar
     return person.map(PersonSummary::name).orElse("");
   }
 
+  /// Returns how urgently the row needs review. Higher is worse, and 0 means nothing stands out.
   double priority() {
     return person.map(PersonSummary::priority).orElse(0.0);
   }
 
-  /// Returns the outcome of a recording that was analysed. One without a summary counts as not
-  /// judged.
+  /// Returns whether the recording needs review, or empty unless its analysis has finished. A
+  /// finished analysis without an assessment gives `NOT_JUDGED` (it couldn't be assessed).
   Optional<Outcome> outcome() {
     if (recording.state() != RecordingRow.State.DONE) {
       return Optional.empty();
@@ -103,8 +105,9 @@ public record CohortRow(RecordingRow recording, int index, Optional<PersonSummar
     return person.map(PersonSummary::reasons).orElse(List.of());
   }
 
-  /// Returns the first reason for the outcome, or else the worst mild episode, or else an empty
-  /// string.
+  /// Returns the main reason why the recording needs review or couldn't be assessed. If there is no
+  /// such reason, any episodes were mild, and the worst of them is described. Returns an empty
+  /// string if there is no episode either.
   public String finding() {
     return reasons().stream()
         .findFirst()
@@ -118,7 +121,9 @@ public record CohortRow(RecordingRow recording, int index, Optional<PersonSummar
     return assessment().flatMap(Assessment::sparkline).map(SparklinePath::of);
   }
 
-  /// Returns sentences that describe what the result covers.
+  /// Returns the sentences that supplement [#finding]: how many further reasons there are, what was
+  /// checked, how many of the file's rows the analysis kept (if it dropped any), and what has
+  /// happened to the recording since.
   public String scope(Formats formats) {
     List<String> sentences = new ArrayList<>();
     if (reasons().size() > 1) {
@@ -146,22 +151,25 @@ public record CohortRow(RecordingRow recording, int index, Optional<PersonSummar
     return Timeline.of(person.flatMap(PersonSummary::from)).formatStartToMinute().orElse("");
   }
 
+  /// Returns the duration of this person's recording.
   public Optional<Double> seconds() {
     return person.flatMap(PersonSummary::seconds);
   }
 
+  /// Returns the fraction of the time for which there are values, from 0 to 1.
   public Optional<Double> coverage() {
     return person.flatMap(PersonSummary::coverage);
   }
 
   /// Returns the value by which a vital sign is sorted: its minimum or maximum, whichever is closer
-  /// to its limit or further beyond it.
+  /// to its limit or further beyond it. For example, with limits of 50 and 120, a heart rate that
+  /// ranged from 45 to 110 is sorted by 45.
   public Optional<Double> figure(String sign) {
     List<Double> range = range(sign);
     return range.isEmpty()
         ? Optional.empty()
         : Optional.of(
-            distanceBeyondLimit(sign, true) > distanceBeyondLimit(sign, false)
+            distanceBeyondLimit(sign, /* low= */ true) > distanceBeyondLimit(sign, /* low= */ false)
                 ? range.getFirst()
                 : range.getLast());
   }
@@ -182,15 +190,15 @@ public record CohortRow(RecordingRow recording, int index, Optional<PersonSummar
 
   /// Returns whether a value is outside a vital sign's limits.
   public boolean isBeyond(String sign, double value) {
-    return value < limit(sign, true) || value > limit(sign, false);
+    return value < limit(sign, /* low= */ true) || value > limit(sign, /* low= */ false);
   }
 
   /// Returns how far a vital sign went beyond its low or high limit. The result is negative if it
   /// stayed within that limit.
   private double distanceBeyondLimit(String sign, boolean low) {
     return low
-        ? limit(sign, true) - range(sign).getFirst()
-        : range(sign).getLast() - limit(sign, false);
+        ? limit(sign, /* low= */ true) - range(sign).getFirst()
+        : range(sign).getLast() - limit(sign, /* low= */ false);
   }
 
   private double limit(String sign, boolean low) {
@@ -199,6 +207,7 @@ public record CohortRow(RecordingRow recording, int index, Optional<PersonSummar
         .orElse(low ? Double.NEGATIVE_INFINITY : Double.POSITIVE_INFINITY);
   }
 
+  /// Returns the unit in which a sign is shown. An ECG is shown as its heart rate, per minute.
   public String unit(String sign) {
     return sign(sign).map(one -> one.name().equals(Summaries.ECG) ? "/min" : one.unit()).orElse("");
   }

@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 /// A few seconds of an ECG, drawn as on paper at 25 mm/s. All lengths are in millimetres.
 ///
 /// @param seconds the time of the event that the strip shows
+/// @param fromSeconds the time at which the strip begins
 /// @param trace the waveform as an SVG path
 /// @param gain the gain in mm/mV, or empty if the trace is merely scaled to fit, as when the lead's
 ///   unit isn't a voltage
@@ -28,7 +29,10 @@ public record EcgStrip(
   static final int SECONDS = 7;
 
   private static final int MM_PER_SECOND = 25;
+
+  /// The space to the left of the trace for the calibration pulse, which shows the height of 1 mV.
   private static final int PULSE_WIDTH = 10;
+
   public static final int WIDTH = PULSE_WIDTH + MM_PER_SECOND * SECONDS;
   public static final int HEIGHT = 35;
 
@@ -42,8 +46,10 @@ public record EcgStrip(
 
   /// Builds a strip that starts at `from` seconds.
   ///
-  /// @param samples the signal, as the lowest and highest value in each short span of time
-  /// @param beats the heartbeats. A column's value is the ordinal of the beat's `BeatLabel`
+  /// @param samples the signal. Each *column* holds the lowest and highest value in a short span of
+  ///   time
+  /// @param beats the heartbeats, one per column. The column's `max` is the ordinal of the beat's
+  ///   `BeatLabel`
   /// @param unit the unit of the samples, such as `mV`
   static EcgStrip of(
       String title,
@@ -79,6 +85,7 @@ public record EcgStrip(
               .filter(Double::isFinite)
               .distinct()
               .toArray()) {
+        // The middle of the value range goes at `TRACE_CENTRE_Y`. In SVG, y grows downwards.
         double y = TRACE_CENTRE_Y - scale * (value - range.getMin() - span / 2);
         trace.append(command).append(x(column.seconds() - from)).append(' ').append(millimetres(y));
         command = 'L';
@@ -101,6 +108,8 @@ public record EcgStrip(
             .toList());
   }
 
+  /// Returns empty if the unit isn't a voltage. `µV` is listed twice: with the micro sign, and with
+  /// the Greek letter mu.
   private static Optional<Double> millivoltsPerUnit(String unit) {
     return Optional.ofNullable(
         Map.of("mV", 1.0, "mv", 1.0, "uV", 1e-3, "µV", 1e-3, "μV", 1e-3, "V", 1e3).get(unit));
@@ -114,7 +123,8 @@ public record EcgStrip(
     return Double.toString(Math.rint(length * 100) / 100);
   }
 
-  /// Returns the paper's grid lines, `step` millimetres apart, as an SVG path.
+  /// Returns the paper's grid lines, `step` millimetres apart, as an SVG path. In such a path, `M`
+  /// moves to a point, and `v` and `h` draw a vertical and a horizontal line of the given length.
   public static String grid(int step) {
     return Stream.concat(
             IntStream.rangeClosed(0, WIDTH / step).mapToObj(i -> "M" + i * step + " 0v" + HEIGHT),
@@ -122,7 +132,8 @@ public record EcgStrip(
         .collect(Collectors.joining());
   }
 
-  /// Returns the calibration pulse of 1 mV and 0.2 s as an SVG path.
+  /// Returns the calibration pulse as an SVG path: a rectangular step that is 1 mV high and 0.2 s
+  /// (5 mm) wide. Returns empty if the trace isn't drawn to scale.
   public Optional<String> calibration() {
     return gain.map(height -> "M1 25h2v-" + height + "h5v" + height + "h1");
   }

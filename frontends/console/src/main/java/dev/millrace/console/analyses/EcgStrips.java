@@ -18,8 +18,8 @@ import java.util.List;
 import java.util.Optional;
 
 /// Chooses the ECG strips (excerpts of a few seconds) to show with a report. As in the report of a
-/// Holter monitor, they show notable events such as the longest pause and the lowest and highest
-/// rates. Not thread-safe.
+/// Holter monitor (a long-term ECG), they show notable events such as the longest pause and the
+/// lowest and highest heart rates. Not thread-safe.
 final class EcgStrips {
   /// The title of the strip that shows the worst finding.
   static final String FINDING_TITLE = "ECG at the time of the finding";
@@ -27,16 +27,24 @@ final class EcgStrips {
   /// The shortest pause between two beats that gets its own strip.
   private static final double MIN_PAUSE_SECONDS = 2;
 
-  /// The number of samples to read with one call of `ChartReader.view`. A strip with more samples
-  /// is read in several calls.
+  /// The number of samples to read with one call of `ChartReader.view`. A view has a limited number
+  /// of columns, and merges samples that exceed it. To keep the waveform's detail, a strip with
+  /// more samples is therefore read in several views, up to `MAX_VIEWS`.
   private static final int VIEW_SAMPLES = 700;
 
   private static final int MAX_VIEWS = 10;
 
   private final List<EcgStrip> strips = new ArrayList<>();
+
+  /// Describes the chart of the ECG channel (lead) that was analysed.
   private final Report.Chart lead;
+
+  /// Reads that lead's waveform.
   private final ChartReader samples;
+
+  /// Reads the chart of heartbeats, in which each value is the number of a beat's `BeatLabel`.
   private final ChartReader beats;
+
   private final int viewsPerStrip;
 
   private EcgStrips(
@@ -49,8 +57,8 @@ final class EcgStrips {
             (long) Math.ceil(EcgStrip.SECONDS * samplesPerSecond / VIEW_SAMPLES), 1, MAX_VIEWS);
   }
 
-  /// Returns the strips for a report. The list is empty if there is no waveform, or if its chart is
-  /// deleted or damaged, which the charts report themselves.
+  /// Returns the strips for a report. The list is empty if there is no waveform, or if a chart file
+  /// is deleted or damaged. That error isn't raised here, because the page's charts show it.
   static List<EcgStrip> of(
       Millrace millrace, ResultFolder folder, Report report, Assessment assessment) {
     Optional<EcgSummary> ecg = report.ecg();
@@ -85,13 +93,15 @@ final class EcgStrips {
 
   /// Adds a strip for each kind of notable event that the ECG has, and returns them. An event that
   /// lasts, such as a pause or a run, begins 1.5 seconds into its strip. A single beat or a rate is
-  /// centred. A V beat is a premature beat with an unusual shape (ventricular).
+  /// centred. A premature beat is labelled V (ventricular) if it has an unusual shape, and S
+  /// (supraventricular) otherwise.
   private List<EcgStrip> choose(EcgSummary.Events events, Assessment assessment) {
+    // Findings are ordered worst first.
     assessment.findings().stream()
         .findFirst()
         .filter(worst -> worst.sign().equals(Summaries.ECG) && worst.severity() != Severity.MILD)
         .flatMap(CohortOperations.Finding::seconds)
-        .ifPresent(seconds -> add(FINDING_TITLE, seconds, 1.5));
+        .ifPresent(seconds -> add(FINDING_TITLE, seconds, /* before= */ 1.5));
     events
         .longestPause()
         .filter(pause -> pause.value() >= MIN_PAUSE_SECONDS)
@@ -99,7 +109,8 @@ final class EcgStrips {
             add(
                 "Longest pause, " + FindingFormatter.duration(pause.value()),
                 pause.seconds(),
-                1.5));
+                /* before= */ 1.5));
+    // `run.rate()` is a run's mean rate, and `run.rate().seconds()` is the time when it starts.
     events
         .longestVentricularRun()
         .ifPresent(run ->
@@ -119,6 +130,9 @@ final class EcgStrips {
     return strips;
   }
 
+  /// Adds a strip for the first beat with this label, if there is one.
+  ///
+  /// @param count the number of such beats in the recording
   private void addFirstBeatOfKind(BeatLabel label, long count) {
     if (count > 0) {
       beats

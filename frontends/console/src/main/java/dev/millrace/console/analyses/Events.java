@@ -30,16 +30,22 @@ import java.util.stream.Stream;
 /// notable periods of an ECG, such as those without a signal. If there are too many annotations and
 /// ECG periods, the longest are kept. Not thread-safe.
 public final class Events {
+  /// The limit for each of the two lists, `worst` and `longest`.
   private static final int MAX_SHOWN = 200;
+
   private static final int MAX_READ_ROWS = 1_000_000;
 
   /// One event in the list.
   ///
+  /// @param fromSeconds when it begins, relative to the start of the recording
+  /// @param seconds its duration
   /// @param sign the vital sign whose chart shows the event, or an empty string
-  /// @param severity the severity of an episode, which is missing in results from earlier releases
+  /// @param severity the severity of an episode. It is empty for other events, and for episodes in
+  ///   results from release 0.3.0 or earlier
   public record Event(
       double fromSeconds, double seconds, String text, String sign, Optional<Badge> severity) {}
 
+  /// The episodes that have a severity, worst first.
   private final List<Event> worst = new ArrayList<>();
 
   /// The longest events that aren't in `worst`. The head is the next one to drop: the shortest, and
@@ -53,6 +59,9 @@ public final class Events {
 
   private Events() {}
 
+  /// Collects the events from an analysis report and the CSV files in its result folder.
+  ///
+  /// @param person the person in the report whose episodes are listed
   static Events of(
       Millrace millrace, ResultFolder folder, Report report, Optional<Report.Person> person) {
     Events events = new Events();
@@ -84,11 +93,15 @@ public final class Events {
     return Failures.emptyOn(ErrorCode.NO_SUCH_KEY, () -> folder.source(millrace, file));
   }
 
+  /// Counts all of a person's episodes, and adds the worst ones across all vital signs to `worst`.
+  /// For each vital sign, the report gives the total number of episodes but lists only the worst.
   private void addWorst(Report.Person person) {
     person
         .signs()
         .values()
         .forEach(sign -> count += Math.max(sign.episodes(), sign.worstEpisodes().size()));
+    // `withFindingSeverity` raises a mild episode to moderate if the mild episodes beyond the same
+    // limit together amount to a moderate finding.
     person.signs().entrySet().stream()
         .flatMap(sign ->
             sign.getValue().worstEpisodes().stream()
@@ -113,7 +126,8 @@ public final class Events {
         Optional.of(Badge.of(episode.severity())));
   }
 
-  /// Returns the episodes in order of severity, followed by the other events in time order.
+  /// Returns the episodes that have a severity, worst first, followed by the other events in time
+  /// order.
   public List<Event> shown() {
     return Stream.concat(
             worst.stream(), longest.stream().sorted(Comparator.comparingDouble(Event::fromSeconds)))
@@ -147,6 +161,7 @@ public final class Events {
     }
   }
 
+  /// Adds a row of `episodes.csv` if it belongs to `person`. Its `seconds` column is the duration.
   private void addEpisode(NamedCsvRecord row, String person, RecordingClock clock) {
     // In the CSV file, a name that looks like a spreadsheet formula is escaped with an apostrophe.
     if (List.of(person, "'" + person).contains(row.getField("person"))) {
@@ -160,6 +175,7 @@ public final class Events {
     }
   }
 
+  /// Adds a row of `annotations.csv`. In this file, the `seconds` column is the start time.
   private void addAnnotation(NamedCsvRecord row) {
     add(
         number(row, "seconds").orElseThrow(),
@@ -172,7 +188,8 @@ public final class Events {
   }
 
   private void add(double fromSeconds, double seconds, String text) {
-    longest.add(new Event(fromSeconds, seconds, text, "", Optional.empty()));
+    longest.add(
+        new Event(fromSeconds, seconds, text, /* sign= */ "", /* severity= */ Optional.empty()));
     count++;
     if (longest.size() > MAX_SHOWN) {
       longest.remove();

@@ -33,7 +33,11 @@ import java.util.stream.Stream;
 /// The page that lists a folder's patient-monitor recordings, with the state and the main results
 /// of each one's analysis.
 public final class ListPages {
+  /// The maximum number of table rows that one page shows.
   private static final int MAX_LINES = 2000;
+
+  // The maximum numbers of table columns for values computed by users' scripts, and for vital signs
+  // such as the heart rate.
   private static final int MAX_SCRIPT_FIGURES = 2;
   private static final int MAX_SIGNS = 4;
 
@@ -48,6 +52,7 @@ public final class ListPages {
   ///
   /// @param roots the top-level folders that the user can read
   /// @param after the key after which this page begins, or an empty string
+  /// @param order the column and direction by which the table is sorted
   /// @param rows the page's rows, in display order. A recording has one row for each person in it,
   ///   or a single row if it has no result
   public record View(
@@ -67,14 +72,14 @@ public final class ListPages {
           : List.of(new Breadcrumb("Analyses", defaultListUrl(folder.bucket())));
     }
 
-    /// Returns the URL of this list, starting at another position.
+    /// Returns the URL of the page of this list that begins after the key `position`.
     public String url(String position) {
       return url(position, order);
     }
 
     private String url(String position, CohortOrder by) {
       return Url.of(
-          ListPages.url(folder, ""),
+          ListPages.url(folder, /* action= */ ""),
           "after",
           position,
           "by",
@@ -94,8 +99,9 @@ public final class ListPages {
     /// Returns the names of the table's value columns: up to `MAX_SIGNS` vital signs, followed by
     /// the values from users' scripts.
     ///
-    /// Vital signs are ranked by the number of rows in which they occur. A row in which the sign
-    /// has limits or a score counts as `MAX_LINES` rows, so that such signs come first.
+    /// Vital signs that the analysis evaluates, against limits or with a score, come first. Apart
+    /// from that, signs are ranked by the number of rows that have a value for them. Both rules are
+    /// applied through one weight: each row adds 1, or `MAX_LINES` if it evaluates the sign.
     public List<String> signs() {
       Map<String, Integer> weights = new LinkedHashMap<>();
       for (CohortRow cohortRow : page.recordings().stream().flatMap(CohortRow::of).toList()) {
@@ -208,20 +214,24 @@ public final class ListPages {
                 all.stream().filter(root -> !onlyRequestedBucket && !preferred.test(root)))
             .limit(SEARCHED_ROOTS)
             .toList();
+    // A single candidate is chosen without looking into it. If no candidate has analyses or
+    // recordings, the first is used, and without any candidate the user is sent to the file list.
     request.redirect(
         roots.stream()
             .filter(root -> roots.size() == 1 || hasAnalyses(request, root))
             .findFirst()
             .or(() -> roots.stream().filter(root -> hasRecordings(request, root)).findFirst())
             .or(() -> roots.stream().findFirst())
-            .map(root -> url(root, ""))
+            .map(root -> url(root, /* action= */ ""))
             .orElse("/files"));
   }
 
   private static boolean hasAnalyses(ConsoleRequest request, Folder root) {
     var under =
         new AnalysisOperations.Selection(
-            Optional.of(root.bucket() + "/" + root.prefix()), Optional.empty(), Optional.empty());
+            Optional.of(root.bucket() + "/" + root.prefix()),
+            /* input= */ Optional.empty(),
+            /* after= */ Optional.empty());
     return !request.call(AnalysisOperations.LIST_ANALYSES, under).analyses().isEmpty();
   }
 
@@ -248,7 +258,7 @@ public final class ListPages {
     request.page("analyses/list", new View(folder, roots(request), page, after, order, rows));
   }
 
-  /// Sends `cohort.csv` for all pages of the list.
+  /// Sends the results of the folder's recordings, from all pages of the list, as `cohort.csv`.
   private static void export(ConsoleRequest request) {
     Folder folder = Folder.of(request);
     CohortTable table = new CohortTable();

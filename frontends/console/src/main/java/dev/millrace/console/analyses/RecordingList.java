@@ -35,14 +35,20 @@ import java.util.stream.Stream;
 /// One page of the console's list of recordings (files of vital signs or ECG) in a folder and its
 /// subfolders, sorted by key. Each row pairs a recording with its newest analysis, if it has one.
 ///
-/// A stored recording shows the analysis of its current contents (`findByContent`), or else one
-/// that the user may see only because they can read the recording (`findThroughRecordingAccess`).
-/// Analyses are also listed by name (`newestByKey`). That gives rows to recordings that are deleted
-/// or stored elsewhere, and reveals the files that have changed since they were analysed.
+/// The analyses come from three lookups:
 ///
-/// @param next the key after which the next page begins
+/// - `findByContent` finds the analysis of a stored file's current contents.
+/// - `findThroughRecordingAccess` is the fallback for results in folders that the user can't read.
+/// - `newestByKey` lists analyses by name, whatever is stored under that name. It supplies the rows
+///   of recordings that are deleted or stored elsewhere, and reveals which files have changed since
+///   they were analysed.
+///
+/// @param next the key after which the next page begins, or empty on the last page
 public record RecordingList(List<RecordingRow> recordings, Optional<String> next) {
+  /// The maximum number of rows on a page, which is as many as one call can summarise.
   private static final int PAGE_RECORDINGS = CohortOperations.MOST_RESULTS;
+
+  /// The listing for one page stops after about this many files. Not every file gets a row.
   private static final int PAGE_KEYS = 20_000;
 
   /// Orders keys by their UTF-8 bytes, as listings do.
@@ -58,8 +64,8 @@ public record RecordingList(List<RecordingRow> recordings, Optional<String> next
     Page<String> keys = rowKeys(folder, after, end, stored, analyses);
     Map<String, Analysis> byContent = findByContent(millrace, folder, keys.entries());
     if (!analyses.values().containsAll(byContent.values())) {
-      // Looking up analyses by content can make the service notice that a recording was renamed, so
-      // read the lists again.
+      // The lookup by content found an analysis that the list by name lacks. That lookup can make
+      // the analysis service notice that a recording was renamed, so read both again.
       analyses = newestByKey(millrace, folder);
       keys = rowKeys(folder, after, end, stored, analyses);
       byContent = findByContent(millrace, folder, keys.entries());
@@ -74,8 +80,9 @@ public record RecordingList(List<RecordingRow> recordings, Optional<String> next
       Optional<Analysis> analysis =
           Optional.ofNullable(
               (exists ? byContent : analyses).getOrDefault(key, byRecordingAccess.get(key)));
-      // A file with this key was analysed, but no analysis matches what is stored there. So the
-      // file has either changed or been deleted.
+      // The row is outdated if a file with this key was analysed, but neither lookup matches what
+      // is stored there: the file has changed or been deleted. The last test compares the key with
+      // the analysis's main input, to exclude rows that are keyed by a result's path.
       boolean outdated =
           !byContent.containsKey(key)
               && !byRecordingAccess.containsKey(key)
@@ -89,8 +96,8 @@ public record RecordingList(List<RecordingRow> recordings, Optional<String> next
           new RecordingRow(
               ObjectRef.current(folder.bucket(), new ObjectKey(key)),
               analysis,
-              byRecordingAccess.containsKey(key),
-              Optional.empty(),
+              /* ofRecording= */ byRecordingAccess.containsKey(key),
+              /* summary= */ Optional.empty(),
               outdated ? note : ""));
     }
     // If all rows fitted, the next page continues where the listing ended, and otherwise after the
@@ -109,9 +116,8 @@ public record RecordingList(List<RecordingRow> recordings, Optional<String> next
         .byKey();
   }
 
-  /// Finds analyses for the keys that aren't in `found`. The results of these analyses are stored
-  /// in folders that the user can't read. The user may still see them, because they can read the
-  /// recording.
+  /// Finds analyses for the keys that aren't in `found`. A user who can read a recording may see
+  /// its analysis even if the result is stored in a folder that the user can't read.
   private static Map<String, Analysis> findThroughRecordingAccess(
       Millrace millrace, Folder folder, List<String> keys, Map<String, Analysis> found) {
     List<ObjectKey> others =
@@ -130,15 +136,20 @@ public record RecordingList(List<RecordingRow> recordings, Optional<String> next
             byFileContent, findThroughRecordingAccess(millrace, folder, key, byFileContent))
         .flatMap(found -> found.values().stream())
         .map(one ->
-            new RecordingRow(file, Optional.of(one), byFileContent.isEmpty(), Optional.empty(), ""))
+            new RecordingRow(
+                file,
+                Optional.of(one),
+                /* ofRecording= */ byFileContent.isEmpty(),
+                /* summary= */ Optional.empty(),
+                /* note= */ ""))
         .flatMap(
             row -> withSummaries(millrace, List.of(row), Optional.empty()).recordings().stream())
         .findFirst();
   }
 
   /// Returns the keys that get a row: the main file of each stored recording, and the key of each
-  /// analysis in this page's range. Files in result folders and the secondary files of an analysed
-  /// recording get no row.
+  /// analysis in this page's range. A recording can consist of several files, of which only the
+  /// main one gets a row. Files in the folders that hold analysis results get none either.
   ///
   /// @param end the last key that was listed, or empty if the listing reached the end of the folder
   private static Page<String> rowKeys(
@@ -172,6 +183,8 @@ public record RecordingList(List<RecordingRow> recordings, Optional<String> next
     Analyses analyses = new Analyses(millrace, VolunteerUse.NONE);
     Map<String, Analysis> byKey = new HashMap<>();
     Map<String, String> keyByRecording = new HashMap<>();
+    // Combine the analyses that read a file in the folder with those whose result is in it. Process
+    // the oldest first, so that newer ones replace them.
     Stream.concat(
             analyses.dependingOn(folder.bucket(), folder.prefix()).stream(),
             analyses.list(folder.bucket() + "/" + folder.prefix()).stream())
@@ -182,8 +195,9 @@ public record RecordingList(List<RecordingRow> recordings, Optional<String> next
               main.bucket().equals(folder.bucket())
                   && main.key().value().startsWith(folder.prefix());
           String key = (isInFolder ? main.key() : one.path()).value();
-          // Remove the row of an older analysis of the same recording. Each recording gets a single
-          // row, even in a folder that contains only its results.
+          // Each recording gets a single row, even in a folder that contains only its results.
+          // `recording()` is an id that analyses of the same content share, and `put` returns the
+          // row key of the previous such analysis, which is then removed.
           one.recording().map(it -> keyByRecording.put(it, key)).ifPresent(byKey::remove);
           byKey.put(key, one);
         });
@@ -207,7 +221,8 @@ public record RecordingList(List<RecordingRow> recordings, Optional<String> next
     return cursor.map(ListRequest.Cursor::key);
   }
 
-  /// Adds summaries to the rows. If the service summarises only some of them, the page ends there.
+  /// Adds summaries to the rows that have a finished analysis. If only the first summaries fit in
+  /// the response (`answered()` of them), the page ends before the first row that was left out.
   private static RecordingList withSummaries(
       Millrace millrace, List<RecordingRow> rows, Optional<String> next) {
     List<OfResult> results =

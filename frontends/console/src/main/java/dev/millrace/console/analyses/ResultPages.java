@@ -46,8 +46,10 @@ public final class ResultPages {
     routes.get("/findings/{job}", ResultPages::redirectToResult);
   }
 
-  /// Redirects a finding's link, as used in notifications and on the overview page, to its result.
-  /// The link contains a job ID rather than a file name, so it still works after a move.
+  /// Handles the link to a finding (something abnormal that an analysis detected), as used in
+  /// notifications and on the overview page. It redirects to the result or, if there is no report,
+  /// to the list of analyses in the parent folder. The link contains a job ID rather than a file
+  /// name, so it still works after the files are moved.
   private static void redirectToResult(ConsoleRequest request) {
     var job = new AttentionOperations.OfJob(JobId.parse(request.path("job")));
     Finding finding = request.call(AttentionOperations.GET_FINDING, job);
@@ -80,20 +82,24 @@ public final class ResultPages {
         .map(input -> ObjectRef.current(input.bucket(), input.key()));
   }
 
-  /// Finds the analysis that produced a result. Normally `folder.path()` is the result folder. If
-  /// `folder.ofRecording()` is true, it is the key of the recording instead, which is how a user
-  /// who may read the recording but not its result folder reaches the result.
+  /// Finds the analysis that produced a result. Normally `folder.path()` is the result folder.
+  /// However, a user may be allowed to read a recording but not its result folder. In that case
+  /// `folder.ofRecording()` is true, and `folder.path()` is the key of the recording.
   private static Optional<Analysis> analysis(ConsoleRequest request, ResultFolder folder) {
     if (folder.ofRecording()) {
       var recording = new UseOperations.OfFiles(folder.bucket(), List.of(folder.path()));
       return request.call(ResultOperations.FIND, recording).byKey().values().stream().findAny();
     }
+    // `list` matches by prefix, so filter for the exact folder. `VolunteerUse` is irrelevant here,
+    // because it applies only when an analysis is started.
     return new Analyses(request.millrace(), VolunteerUse.NONE)
         .list(folder.bucket() + "/" + folder.path()).stream()
             .filter(one -> one.path().equals(folder.path()))
             .findAny();
   }
 
+  /// Shows the result page. A recording can cover several persons, and the page shows one of them:
+  /// the one whose index is in the `person` parameter, or by default the most urgent one.
   private static void result(ConsoleRequest request) {
     ResultFolder folder = ResultFolder.of(request);
     Millrace millrace = request.millrace();
@@ -116,9 +122,9 @@ public final class ResultPages {
             folder,
             report,
             folder.analysedMillis(millrace),
-            folder.ofRecording() ? List.of() : exports(millrace.files(), folder),
+            /* exports= */ folder.ofRecording() ? List.of() : exports(millrace.files(), folder),
             readableRecording(request, analysis),
-            analysis.isPresent()
+            /* mayDelete= */ analysis.isPresent()
                 && !folder.ofRecording()
                 && request.caller().may(Right.DELETE, folder.bucket(), folder.prefix()),
             index,
@@ -129,10 +135,12 @@ public final class ResultPages {
   }
 
   /// Summarises a report, and marks the summary as outdated if the user's analysis script or the
-  /// recording has changed since. Only the analysis service can always tell, because the user may
-  /// be unable to read those files. It reports such changes among the *obstacles* of its own
-  /// summary: `ScriptFindings.STALE` for the script, and `OutdatedSummaries.REASON` for the
-  /// recording.
+  /// recording has changed since the analysis ran.
+  ///
+  /// The user may be unable to read those two files, so this asks the analysis service for its own
+  /// summary, and looks at the *obstacles* there (problems that make the result unreliable).
+  /// `ScriptFindings.STALE` means that the script has changed, and `OutdatedSummaries.REASON` that
+  /// the recording has.
   private static RecordingSummary summary(
       ConsoleRequest request, ResultFolder folder, Report report) {
     var result = new AnalysisOperations.OfResult(folder.bucket(), folder.path());
@@ -155,10 +163,16 @@ public final class ResultPages {
         : summary;
   }
 
+  /// Returns the names of the files in the result folder, which the page offers for download.
   private static List<String> exports(Files files, ResultFolder folder) {
     var listing =
         new ListRequest(
-            folder.bucket(), folder.prefix(), "/", false, Optional.empty(), MAX_EXPORTS);
+            folder.bucket(),
+            folder.prefix(),
+            /* delimiter= */ "/",
+            /* allVersions= */ false,
+            /* after= */ Optional.empty(),
+            MAX_EXPORTS);
     return files.list(listing).entries().stream().map(file -> Folder.nameOf(file.key())).toList();
   }
 }

@@ -23,15 +23,16 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 /// The data for the console page that shows the analysis result of one recording (a file of vital
-/// signs or ECG). A recording can cover several persons, and the page shows one at a time. A
-/// finding is something abnormal that the analysis detected. An assessment's obstacles are the
-/// problems that make it unreliable, such as an outdated result.
+/// signs or ECG). A recording can cover several persons, and the page shows one at a time.
 ///
 /// @param exports the names of the files that the user may download
 /// @param data the recording's main file, if the user may read it
 /// @param personIndex the index of the person who is shown
 /// @param summary the summary for that person
-/// @param finding the recorded finding, or empty if the result has none
+/// @param finding the record of what the analysis job reported to the user, or empty if there is
+///   none that the user may read. The medical findings are in `assessment()`
+/// @param events the events that the charts can jump to
+/// @param strips ECG excerpts of a few seconds each
 public record ResultView(
     ResultFolder folder,
     Report report,
@@ -77,10 +78,15 @@ public record ResultView(
                 + formats.fullTime(analysedMillis));
   }
 
+  /// Returns the assessment of the person who is shown. Its *findings* are the abnormalities that
+  /// the analysis detected, worst first. Its *obstacles* are the problems that make it unreliable.
   public Assessment assessment() {
     return summary.assessment().orElseThrow();
   }
 
+  /// Returns whether the analysis should be repeated: the report comes from an earlier release and
+  /// lacks statistics, the template's script or its environment has changed (`STALE`), or the
+  /// recording has been replaced.
   public boolean outdated() {
     return Summaries.isOutdated(report)
         || assessment().obstacles().contains(ScriptFindings.STALE)
@@ -127,8 +133,8 @@ public record ResultView(
         .toList();
   }
 
-  /// Returns whether the rhythm section comes before the charts. It does unless the worst finding
-  /// concerns a vital sign other than the ECG.
+  /// Returns whether the page's section on heart rhythm comes before the charts. It does if there
+  /// is no finding, or if the worst one concerns the ECG.
   public boolean rhythmFirst() {
     return assessment().severity().isEmpty()
         || assessment().findings().getFirst().sign().equals(Summaries.ECG);
@@ -144,6 +150,7 @@ public record ResultView(
         .at(point);
   }
 
+  /// Returns whether the result has a file with this name that the user may download.
   public boolean has(String file) {
     return exports.contains(file);
   }

@@ -34,6 +34,8 @@ import java.util.List;
 /// answer.
 public final class StartPages {
   private static final int MAX_RECORDINGS = 500;
+
+  /// The subfolder in which the sample recordings are stored.
   private static final String SAMPLES = "Synthetic samples/";
 
   /// The confirmation page.
@@ -53,12 +55,15 @@ public final class StartPages {
   private static void confirm(ConsoleRequest request, AnalysisPlan plan) {
     List<String> names =
         new Templates(request.millrace()).list().stream().map(NamedTemplate::name).toList();
-    // The selection is in the request body, so this page has no URL of its own.
+    // The selection is in the request body, so this page has no URL of its own. This header tells
+    // htmx to leave the browser's address unchanged.
     request.header("HX-Push-Url", "false");
     request.page(
         "analyses/confirm", new View(Selection.of(request), plan, templateName(request), names));
   }
 
+  /// Starts one analysis for each selected recording. If the user hasn't answered all questions
+  /// yet, shows the confirmation page again instead.
   private static void start(ConsoleRequest request) {
     AnalysisPlan plan = plan(request);
     if (plan.openQuestions() > 0) {
@@ -66,7 +71,8 @@ public final class StartPages {
       return;
     }
     // Ask for confirmation if the results would go to a risky location, such as one where more
-    // users could read them than can read the recordings.
+    // users could read them than can read the recordings. Each result goes to the `analyses/`
+    // subfolder of the folder that contains the recording's main (first) file.
     var preview = new ResultPreview(request);
     plan.items().stream()
         .map(item -> ((StoredSource) item.recording().files().getFirst()).ref())
@@ -76,7 +82,7 @@ public final class StartPages {
     if (preview.respondIfUnconfirmed("Start analysis")) {
       return;
     }
-    // The field `save` has a name if the user wants to keep the answers as a new template.
+    // To keep the answers as a new template, the user enters a name for it in the `save` field.
     String name = request.form().text("save").strip();
     if (!name.isEmpty()) {
       new Templates(request.millrace()).add(plan.templateWithAnswers(name));
@@ -89,7 +95,7 @@ public final class StartPages {
     }
     request.done(
         "Started analysing " + request.formats().count(plan.items().size(), "recording"),
-        ListPages.url(Folder.of(request), ""));
+        ListPages.url(Folder.of(request), /* action= */ ""));
   }
 
   /// Stores Millrace's synthetic sample recordings in a subfolder of the current folder, and starts
@@ -108,7 +114,7 @@ public final class StartPages {
           files.put(Files.PutRequest.of(folder.bucket(), key), sample.stream(0)).ref();
       submit(request, List.of(StoredSource.of(files, stored)), BuiltIn.STANDARD);
     }
-    request.done("Added the synthetic samples", ListPages.url(folder, ""));
+    request.done("Added the synthetic samples", ListPages.url(folder, /* action= */ ""));
   }
 
   /// Describes, for the preview, results that are written to `subfolder` and derive from the files
@@ -119,6 +125,10 @@ public final class StartPages {
         List.of(new KeyScope(folder.bucket(), folder.prefix())));
   }
 
+  /// Starts the analysis job for one recording. The job never runs on volunteers, which are PCs
+  /// that contribute spare CPU time.
+  ///
+  /// @param files the recording's files, the main file first
   private static void submit(ConsoleRequest request, List<StoredSource> files, Template template) {
     ResultFolder result = ResultFolder.forNewResultOf(request.millrace(), files.getFirst().ref());
     new Analyses(request.millrace(), VolunteerUse.NONE)
@@ -129,6 +139,8 @@ public final class StartPages {
             template);
   }
 
+  /// Builds the plan from the selected recordings, the chosen template and the answers in the form.
+  /// The `zone` field, if filled in, answers the question about the recordings' time zone.
   private static AnalysisPlan plan(ConsoleRequest request) {
     Template template = new Templates(request.millrace()).get(templateName(request));
     String zone = request.form().text("zone").strip();
@@ -145,8 +157,8 @@ public final class StartPages {
     return request.form().optional("template").orElse(BuiltIn.STANDARD.name());
   }
 
-  /// Collects the selected recordings. Other kinds of files are skipped, so that the user can
-  /// select a whole page.
+  /// Collects the selected recordings. Other kinds of files are noted as left out instead of
+  /// causing an error, so that the user can simply select every file in a listing.
   private static Recordings recordings(ConsoleRequest request) {
     Selection selection = Selection.of(request);
     Files files = request.files();
@@ -170,6 +182,7 @@ public final class StartPages {
   private static List<Found> requireRecordings(Recordings recordings) {
     List<Found> found = recordings.list();
     if (found.isEmpty()) {
+      // Name the first file that was left out, with the reason, as an example.
       String why =
           recordings.leftOut().entrySet().stream()
               .findFirst()

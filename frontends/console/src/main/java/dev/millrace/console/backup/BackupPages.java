@@ -26,12 +26,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// The Backup page and its dialogs. A *target* is a place where backups are stored.
+/// The web console's Backup page and its dialogs. A *target* is a place where backups are stored.
+///
+/// `request.page` and `request.dialog` render a template with the given value. `request.done` shows
+/// a message, and then loads the given page.
 public final class BackupPages {
 
   public static final String PATH = "/backup";
 
-  /// Maps the fields of the S3 target form to the variables that they set.
+  /// Maps the fields of the S3 target form to the AWS variable names that the API expects.
   private static final Map<String, String> VARIABLES =
       Map.of(
           "accessKey",
@@ -46,6 +49,7 @@ public final class BackupPages {
   public static void addTo(Routes routes) {
     SnapshotPages.addTo(routes);
     routes.get(PATH, request -> request.page("backup/backup", status(request)));
+    // The dialog for a new target. Its value says whether to show the form for an S3 target.
     routes.get(
         PATH + "/new",
         request -> request.dialog("backup/new-target", request.query().optional("s3").isPresent()));
@@ -86,14 +90,15 @@ public final class BackupPages {
     routes.post(PATH + "/schedule", BackupPages::schedule);
     // A store that was restored from a backup stays paused until an administrator confirms the
     // restore. `/expiring` is a dry run that shows what would then expire, and `/resume` confirms.
-    // The first argument of `ResumeStore` says whether to re-enable the accounts and bucket
-    // policies that the restore disabled, and the second requests a dry run.
+    // The `access` box re-enables the accounts and bucket policies that the restore disabled.
     routes.get(
         PATH + "/expiring",
         request ->
             request.dialog(
                 "backup/expiring",
-                request.call(BackupOperations.RESUME, new ResumeStore(false, Optional.of(true)))));
+                request.call(
+                    BackupOperations.RESUME,
+                    new ResumeStore(/* restoreAccess= */ false, /* dryRun= */ Optional.of(true)))));
     routes.post(
         PATH + "/resume",
         request -> {
@@ -127,6 +132,7 @@ public final class BackupPages {
       return "less than a minute";
     }
     Formats formats = request.formats();
+    // Days are used only from two days on, so an age of 30 hours is shown in hours.
     return age.toDays() > 1
         ? formats.count(age.toDays(), "day")
         : age.toHours() > 0
@@ -158,6 +164,8 @@ public final class BackupPages {
             BackupOperations.ADD_TARGET,
             new AddTarget(
                 form.required("target").strip(), variables, form.optional("recoveryKey")));
+    // An empty target gets a new recovery key, which is shown only this once. A target that already
+    // has backups keeps its key.
     if (added.recoveryKey().isPresent()) {
       request.dialog("backup/recovery-key", added);
     } else {
@@ -173,7 +181,7 @@ public final class BackupPages {
       var _ =
           request.call(
               BackupOperations.SCHEDULE,
-              new BackupSchedule(BackupInterval.DAILY, Optional.empty()));
+              new BackupSchedule(BackupInterval.DAILY, /* keep= */ Optional.empty()));
     }
     start(request, BackupAction.RUN, "Started the first backup.");
   }

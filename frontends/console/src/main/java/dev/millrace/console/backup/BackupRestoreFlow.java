@@ -35,7 +35,10 @@ import java.util.stream.Stream;
 public final class BackupRestoreFlow {
   /// The dialog that previews a restore.
   ///
+  /// @param action the URL to which the dialog's form is submitted
+  /// @param files the dry run's request: what to restore, where to, and with which choices
   /// @param report the dry run's report, or empty while it is still running
+  /// @param fields the form's hidden fields
   /// @param outdated whether this dialog replaces a confirmed preview that is no longer accurate
   public record ConfirmationDialog(
       String action,
@@ -51,13 +54,17 @@ public final class BackupRestoreFlow {
       return files.choices().orElseThrow();
     }
 
-    /// Whether to offer the choice about files that have been moved since the backup.
+    /// Whether to offer the choice about files that have been moved since the backup. It applies
+    /// only when restoring to the original folder. It is offered if the plan skips such a file, or
+    /// if the user has already chosen to restore them and may want to change that.
     public boolean anyMoved() {
       return files.from().equals(files.to())
           && (!choices().skipMoved() || plan().count(Consequence.MOVED_SKIPPED) > 0);
     }
 
-    /// Whether to offer the choice about files whose current contents differ from the backup.
+    /// Whether to offer the choice about files whose current contents differ from the backup. It is
+    /// offered if the plan leaves such a file as it is (`KEPT`), or if the user has already chosen
+    /// something other than skipping them.
     public boolean anyDiffer() {
       return choices().differing() != OnDifference.SKIP || plan().count(Consequence.KEPT) > 0;
     }
@@ -71,11 +78,11 @@ public final class BackupRestoreFlow {
     this.preview = new ChangePreview(request);
   }
 
-  /// Starts the first dry run. Its choices skip files that differ from the backup or have been
-  /// moved (`Choices(SKIP, true)`), so that only missing files are restored. The two boolean
-  /// literals in `GetFiles`, `replace` and `dryRun`, are placeholders that [#start] overwrites.
+  /// Starts the first dry run. It skips files that differ from the backup or have been moved, so
+  /// that only missing files are restored.
   void begin() {
     var place = SnapshotPages.Place.of(request);
+    // `replace` and `dryRun` are placeholders here, because `start` overwrites them.
     var files =
         new GetFiles(
             Optional.of(place.snapshot()),
@@ -83,22 +90,28 @@ public final class BackupRestoreFlow {
             SnapshotPages.names(request),
             otherFolder().orElse(place.folder()),
             request.form().checked("versions"),
-            false,
-            true);
+            /* replace= */ false,
+            /* dryRun= */ true);
     showOrStart(
-        start(place.target(), files, new Choices(OnDifference.SKIP, true), true, Optional.empty())
+        start(
+                place.target(),
+                files,
+                new Choices(OnDifference.SKIP, /* skipMoved= */ true),
+                /* dryRun= */ true,
+                /* cutoff= */ Optional.empty())
             .id(),
-        false);
+        /* isRecheck= */ false);
   }
 
-  /// Returns the destination folder, if the user chose a different one. It comes from the picker,
-  /// or from the text field of release 0.5's form. Its bucket must exist.
+  /// Returns the destination folder, if the user chose not to restore to the original one. It comes
+  /// from the folder picker, or from the text field `to` if the form is from release 0.5.
   private Optional<String> otherFolder() {
     Form form = request.form();
     Optional<Folder> folder =
         form.checked("elsewhere")
             ? Optional.of(Picker.target(request))
             : form.optional("to").map(Folder::parse);
+    // List one entry, only so that the request fails if the bucket doesn't exist.
     folder.ifPresent(
         it -> request.files().list(ListRequest.all(it.bucket(), it.prefix()).limitedTo(1)));
     return folder.map(Folder::path);
@@ -121,14 +134,16 @@ public final class BackupRestoreFlow {
                 .filter(it -> it.name().equals(form.text("differing")))
                 .findAny()
                 .orElse(OnDifference.SKIP),
-            !form.checked("moved"));
+            /* skipMoved= */ !form.checked("moved"));
     showOrStart(
-        start(planned.target(), files, chosen, true, preview.cutoff()).id(),
-        files.choices().equals(Optional.of(chosen)));
+        start(planned.target(), files, chosen, /* dryRun= */ true, preview.cutoff()).id(),
+        /* isRecheck= */ files.choices().equals(Optional.of(chosen)));
   }
 
-  /// Polls a dry run. Starts the real restore if the finished dry run needs no confirmation, or
-  /// shows nothing beyond what the user has confirmed. Otherwise, responds with the preview dialog.
+  /// Polls a dry run, and either starts the real restore or responds with the preview dialog.
+  ///
+  /// After a recheck, the restore starts if the user has already confirmed every change that was
+  /// found. After any other dry run, it starts if there are no warnings and no failures.
   ///
   /// @param isRecheck whether this dry run rechecks a preview that the user has confirmed
   private void showOrStart(String id, boolean isRecheck) {
@@ -155,7 +170,7 @@ public final class BackupRestoreFlow {
               task.request().target(),
               files,
               files.choices().orElseThrow(),
-              false,
+              /* dryRun= */ false,
               preview.cutoff());
       request.done("Restoring the files.", BackupPages.PATH);
       return;
@@ -171,7 +186,7 @@ public final class BackupRestoreFlow {
             files,
             report,
             fields,
-            isRecheck && plan.isPresent()));
+            /* outdated= */ isRecheck && plan.isPresent()));
   }
 
   /// Returns whether a restore can proceed without confirmation, which requires a plan without
@@ -183,6 +198,7 @@ public final class BackupRestoreFlow {
             it -> it.consequence() == Consequence.MOVED_COPIED && !files.from().equals(files.to()));
   }
 
+  /// Fetches a backup task, and fails unless it is a restore's dry run that has `Choices`.
   private BackupTask task(String id) {
     BackupTask task = request.call(BackupOperations.TASK, new BackupOperations.OfBackupTask(id));
     if (task.request().files().filter(GetFiles::dryRun).flatMap(GetFiles::choices).isEmpty()) {
@@ -195,8 +211,9 @@ public final class BackupRestoreFlow {
   /// request needs no further confirmation, because the preview has already shown which files that
   /// would destroy.
   ///
-  /// @param cutoff the catalog's position before the preview, which identifies the files that have
-  ///   changed since
+  /// @param target the name of the backup target (the place where the backups are stored)
+  /// @param cutoff the catalog's position before the preview. Files that have changed since then
+  ///   are left as they are
   private BackupTask start(
       String target, GetFiles files, Choices choices, boolean dryRun, Optional<Long> cutoff) {
     var chosen =
@@ -206,7 +223,7 @@ public final class BackupRestoreFlow {
             files.names(),
             files.to(),
             files.versions(),
-            choices.differing() == OnDifference.REPLACE,
+            /* replace= */ choices.differing() == OnDifference.REPLACE,
             dryRun,
             Optional.of(choices),
             cutoff);

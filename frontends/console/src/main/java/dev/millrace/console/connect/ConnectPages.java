@@ -26,12 +26,15 @@ public final class ConnectPages {
   ///
   /// @param localOnly whether the console was opened at a loopback address, which other computers
   ///   can't use
-  /// @param uncoveredHost the S3 host name, if rclone would reject the certificate for that name
+  /// @param uncoveredHost the S3 endpoint's host name if the server's certificate doesn't cover it,
+  ///   in which case rclone would refuse to connect. Otherwise empty
   public record Choice(ClientSystem system, boolean localOnly, Optional<String> uncoveredHost) {}
 
   /// The setup instructions for the chosen tool.
   ///
   /// @param credential "token" or "access key"
+  /// @param label the name that the user gave to the new credential
+  /// @param localOnly whether the instructions use a loopback address
   public record Setup(
       String title,
       String credential,
@@ -66,7 +69,10 @@ public final class ConnectPages {
     Tool tool = chosen(form, "tool", Tool.values());
     String label = form.required("label");
     Optional<Long> lifeMillis = form.number("days").map(TimeUnit.DAYS::toMillis);
-    Optional<KeyLimit> limit = KeyLimit.parse(form.optional("only"), Optional.empty());
+    // The `only` field restricts the credential to `BUCKET` or `BUCKET/PREFIX`.
+    Optional<KeyLimit> limit =
+        KeyLimit.parse(form.optional("only"), /* rights= */ Optional.empty());
+    // rclone uses the S3 API with an access key. The other tools use Millrace's API with a token.
     ClientTarget target =
         tool == Tool.RCLONE ? s3(request) : endpoints.api(consoleUrl(request), isProxied(request));
     var steps =
@@ -75,11 +81,12 @@ public final class ConnectPages {
             target,
             limit.map(it -> it.bucket().orElseThrow() + "/" + it.prefix()));
     boolean local = Hosts.isLoopbackUrl(target.url());
+    // Only one of these two requests is sent. An empty `user` selects the caller's own account.
     var tokenRequest =
-        new AccountOperations.CreateToken(Optional.empty(), label, lifeMillis, limit);
+        new AccountOperations.CreateToken(/* user= */ Optional.empty(), label, lifeMillis, limit);
     var keyRequest =
         new AccessKeyOperations.CreateKey(
-            Optional.empty(), label, lifeMillis, limit, Optional.empty());
+            /* user= */ Optional.empty(), label, lifeMillis, limit, /* policy= */ Optional.empty());
     request.page(
         "connect/setup",
         switch (tool) {
@@ -108,12 +115,16 @@ public final class ConnectPages {
         });
   }
 
+  /// Returns the S3 endpoint that clients should use. The caller's access keys are listed only
+  /// because that response includes the endpoint.
   private ClientTarget s3(ConsoleRequest request) {
     var keys =
         request.call(AccessKeyOperations.LIST, new AccountOperations.OfUser(Optional.empty()));
     return endpoints.s3(consoleUrl(request), isProxied(request), keys.endpoint());
   }
 
+  /// Returns the console's URL as the browser sees it, including any base path and without a
+  /// trailing slash, such as `https://example.org/millrace`.
   private static String consoleUrl(ConsoleRequest request) {
     return request.origin() + request.exchange().external("/").replaceFirst("/$", "");
   }

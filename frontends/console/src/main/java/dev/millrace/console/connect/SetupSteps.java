@@ -4,8 +4,12 @@ import dev.millrace.client.operation.AccessKeyOperations.IssuedAccessKey;
 import java.util.List;
 import java.util.Optional;
 
-/// The instructions and ready-to-paste snippets for each client.
+/// The instructions and ready-to-paste snippets that the web console shows for connecting a client
+/// to this server: the command-line client, Python, or rclone (to mount the files as a drive).
 ///
+/// @param system the user's operating system, which determines the shell syntax
+/// @param target the server's URL. If the client must be told to trust the server's certificate, it
+///   also has that certificate's chain and fingerprint
 /// @param folder the bucket or folder that the credential is limited to
 public record SetupSteps(ClientSystem system, ClientTarget target, Optional<String> folder) {
   private static final String CERTIFICATE_FILE = "\"$HOME/.millrace-certificate.pem\"";
@@ -24,6 +28,7 @@ public record SetupSteps(ClientSystem system, ClientTarget target, Optional<Stri
                 system.quote(token),
                 system.quote(target.url()),
                 target.fingerprint().map(it -> " --fingerprint " + it).orElse(""));
+    // The last step leaves out the folder if Windows would alter special characters in its name.
     return List.of(
         new Step(
             "install",
@@ -48,7 +53,8 @@ public record SetupSteps(ClientSystem system, ClientTarget target, Optional<Stri
   }
 
   List<Step> python(String token) {
-    // A parsed URL, a token and a fingerprint contain neither quotes nor backslashes.
+    // The URL, token and fingerprint need no escaping in a Python string, because they contain
+    // neither quotes nor backslashes.
     String code =
         "import millrace\n\nmr = millrace.connect(\n    \"%s\",\n    token=\"%s\",\n%s)"
             .formatted(
@@ -86,6 +92,7 @@ public record SetupSteps(ClientSystem system, ClientTarget target, Optional<Stri
                 system.quote("access_key_id=" + key.accessKey()),
                 system.quote("secret_access_key=" + key.secretKey()));
     String options = " --vfs-cache-mode writes --dir-cache-time 30s";
+    // If rclone must be told to trust the server's certificate, the snippet saves it in a file.
     if (!target.chain().isEmpty()) {
       setup = system.writeFile(CERTIFICATE_FILE, target.pem().strip()) + "\n" + setup;
       options += " --ca-cert " + CERTIFICATE_FILE;

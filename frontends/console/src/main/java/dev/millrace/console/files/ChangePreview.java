@@ -22,13 +22,16 @@ import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
-/// Limits a move, copy, restore or deletion to what the user confirmed. Not thread-safe. See
-/// decision 222.
+/// Limits a move, copy, restore or deletion in the web console to what the user confirmed in a
+/// preview dialog. Not thread-safe. See decision 222.
 ///
-/// The server keeps nothing between a preview and its confirmation. Instead, the dialog carries two
-/// fields. The `cutoff` is the catalog's position before the preview, and files that change after
-/// it are skipped and reported. The field `shown` has a hash of each line of the preview. On
-/// confirmation the preview is computed again, and any new line brings the dialog back.
+/// The server keeps nothing between a preview and its confirmation. Instead, the dialog's form has
+/// two hidden fields:
+///
+/// - `cutoff` is the catalog's commit sequence number just before the preview. Files that change
+///   after it are skipped and reported.
+/// - `shown` has a hash of each line of the preview. On confirmation the preview is computed again,
+///   and any new line brings the dialog back.
 ///
 /// For example, while a dialog is open, one colleague saves `b.txt` and another shares the
 /// destination folder. Confirming shows the dialog again, now with the link. Confirming once more
@@ -58,17 +61,23 @@ public final class ChangePreview {
 
   /// The dialog for a copy or a restore.
   ///
+  /// @param action the URL to which the dialog's form is submitted
+  /// @param fields the form's hidden fields
   /// @param sections the files, followed by the warnings
   public record Dialog(
       String verb, String action, Map<String, String> fields, List<Section> sections) {}
 
   private final ConsoleRequest request;
   private final Form form;
+
+  /// Empty until the cluster has been upgraded to release 0.6. No file is skipped in that case.
   private final Optional<Long> cutoff;
+
   private final List<String> skippedNames;
   private long skippedCount;
 
-  /// Continues the preview in the request's form, or starts one. Create it before reading any file.
+  /// Takes the cutoff from the request's form, or fetches a new one if the form has none. Create
+  /// this object before reading any file, so that the cutoff precedes the preview.
   public ChangePreview(ConsoleRequest request) {
     this.request = request;
     this.form = request.form();
@@ -87,8 +96,8 @@ public final class ChangePreview {
     return form.checked("confirmed");
   }
 
-  /// Whether the user has confirmed every line of these sections. A form from release 0.5 has no
-  /// hashes, and confirms everything as it did then.
+  /// Whether the user has confirmed every line of these sections. `form.checked` tests whether a
+  /// field is present. A form from release 0.5 has no `shown` field, and confirms everything.
   public boolean hasConfirmedAll(List<Section> sections) {
     Set<String> shown = Set.copyOf(List.of(form.text("shown").split(" ", -1)));
     return isConfirmed()
@@ -121,6 +130,7 @@ public final class ChangePreview {
   /// Previews a copy or a restore, and responds with a dialog if it would destroy, lock or expose
   /// something that the user hasn't confirmed.
   ///
+  /// @param verb the name of the action in the dialog, such as `Restore`
   /// @param files the files that the action would write into `bucket`
   /// @param fields the fields that repeat the request
   /// @return true if it has responded, in which case the caller must change nothing
@@ -138,6 +148,7 @@ public final class ChangePreview {
       Stream<Arrival> files,
       Map<String, String> fields,
       Optional<Long> undoneMillis) {
+    // List each file, apart from folder markers, and the consequences that the server forecasts.
     var builder = new ChangePlan.Builder();
     files
         .filter(it -> !it.key().value().endsWith("/"))

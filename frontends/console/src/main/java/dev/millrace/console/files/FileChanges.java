@@ -20,12 +20,17 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Deletes a selection, one [Batch] per request, and registers the routes for the other ways to
-/// change files.
+/// Deletes the files and folders that a user has selected in the web console, and registers the
+/// routes for the other ways to change files.
+///
+/// Each request processes one [Batch] of the selection. If more remain, the response contains a
+/// form that submits itself to process the next batch.
 public final class FileChanges {
   /// A toast notification with a form that resubmits the selection, either to continue an action or
   /// to undo it.
   ///
+  /// @param action the URL to which the form is submitted
+  /// @param fields the form's hidden fields
   /// @param automatic whether the form submits itself to process the next batch, instead of waiting
   ///   for a click
   public record FollowUp(
@@ -74,6 +79,7 @@ public final class FileChanges {
     Batch batch =
         preview.withoutChanged(
             bucket, Batch.read(files, selection, request.form(), false), preview::skip);
+    // Only the first request suspends the share links. Later ones get the count from the form.
     long links =
         request
             .form()
@@ -94,6 +100,7 @@ public final class FileChanges {
         markers.stream().mapToLong(DeleteMarker::createdMillis).summaryStatistics();
     request.form().number("from").ifPresent(times::accept);
     request.form().number("to").ifPresent(times::accept);
+    // The time span that Undo needs. It is empty if there is nothing to undo.
     Map<String, String> period =
         permanent || times.getCount() == 0
             ? Map.of()
@@ -130,6 +137,7 @@ public final class FileChanges {
     }
   }
 
+  /// Whether the bucket is unversioned, so that a write or deletion replaces the previous content.
   static boolean keepsNoVersions(Files files, BucketName bucket) {
     return files.buckets().stream()
         .anyMatch(it -> it.name().equals(bucket) && it.settings().replaces());
@@ -189,6 +197,7 @@ public final class FileChanges {
   /// @param verb the start of the progress message, such as `Deleting`
   /// @param position the fields that say where the next batch begins, or empty if none remains
   /// @param count the number of files in the batch that this request has processed
+  /// @param carriedFields other hidden fields to pass on to the next request
   static boolean continueIfUnfinished(
       ConsoleRequest request,
       String action,
@@ -204,11 +213,15 @@ public final class FileChanges {
     fields.put("done", Long.toString(request.form().number("done").orElse(0L) + count));
     Selection selection = Selection.of(request);
     String text = verb + ": " + formatTotalFiles(request, count) + " so far. Keep this tab open.";
-    var next = new FollowUp(text, selection.folder().url(action), selection, fields, true);
-    request.done("files/follow-up", next, "");
+    var next =
+        new FollowUp(
+            text, selection.folder().url(action), selection, fields, /* automatic= */ true);
+    // An empty URL keeps the browser on the current page.
+    request.done("files/follow-up", next, /* url= */ "");
     return true;
   }
 
+  /// Formats the total of this batch's `count` and the earlier batches' files, such as "3 files".
   static String formatTotalFiles(ConsoleRequest request, long count) {
     return request.formats().count(request.form().number("done").orElse(0L) + count, "file");
   }

@@ -44,7 +44,7 @@ public record Folder(BucketName bucket, String prefix) {
 
   /// Returns the URL of a file's folder page, with the file's details panel open.
   public static String urlOf(ObjectRef file) {
-    return containing(file.bucket(), file.key().value()).url("", "file", file.key());
+    return containing(file.bucket(), file.key().value()).url(/* action= */ "", "file", file.key());
   }
 
   /// Returns the URL of an action on a file or on one of its versions, such as `/download`.
@@ -68,13 +68,16 @@ public record Folder(BucketName bucket, String prefix) {
     return prefix + FileChanges.checkedName(typed);
   }
 
-  /// Stores a folder marker, so that the folder exists even when it has no files.
+  /// Stores a folder marker (an empty object whose key is the prefix) unless there already is one,
+  /// so that the folder exists even when it has no files.
   void ensureExists(Files files) {
-    if (!prefix.isEmpty() && Listing.newest(files, bucket, prefix, false).isEmpty()) {
+    if (!prefix.isEmpty()
+        && Listing.newest(files, bucket, prefix, /* includeDeleteMarkers= */ false).isEmpty()) {
       files.put(Files.PutRequest.of(bucket, new ObjectKey(prefix)), InputStream.nullInputStream());
     }
   }
 
+  /// The name to display: the last part of the prefix, or the bucket's name for its top folder.
   public String name() {
     return prefix.isEmpty() ? bucket.value() : displayName(parent().relative(prefix));
   }
@@ -108,6 +111,8 @@ public record Folder(BucketName bucket, String prefix) {
     return Url.of(Url.of("/files/" + bucket + action, "folder", prefix), parameters);
   }
 
+  /// Whether the caller has a permission on this folder. Writing is never allowed in a system
+  /// bucket, which is one that Millrace itself uses.
   public boolean allows(Caller caller, Right right) {
     return !(bucket.system() && right == Right.WRITE) && caller.may(right, bucket, prefix);
   }
@@ -117,7 +122,7 @@ public record Folder(BucketName bucket, String prefix) {
   public List<Breadcrumb> crumbs(ConsoleRequest request, boolean itself) {
     List<Breadcrumb> crumbs = new ArrayList<>();
     if (!prefix.isEmpty()) {
-      crumbs.addAll(parent().crumbs(request, true));
+      crumbs.addAll(parent().crumbs(request, /* itself= */ true));
     } else {
       crumbs.add(new Breadcrumb("Files", "/files"));
     }

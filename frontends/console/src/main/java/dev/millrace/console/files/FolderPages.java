@@ -27,8 +27,8 @@ import java.util.stream.Stream;
 /// The page that lists the buckets and folders that a user can access, and the page that lists one
 /// folder's contents. This class also has the endpoints that the browser's upload script calls.
 public final class FolderPages {
-  /// The maximum length of a page's URL. Request headers are limited to 24 KiB, and can contain
-  /// that URL three times.
+  /// The maximum length of the URL that opens the job form with the selected files. A later request
+  /// can repeat a page's URL up to three times in its headers, which are limited to 24 KiB.
   private static final int URL_CHARACTERS = (int) (7 * ByteUnits.KIB);
 
   /// The top-level folders that the user can access.
@@ -38,7 +38,11 @@ public final class FolderPages {
 
   /// The page of a folder.
   ///
+  /// @param query the listing options from the URL: the order, the position, and whether to show
+  ///   deleted files
   /// @param sizes the sizes of the listed subfolders, in display order
+  /// @param details the side panel for one file, if the URL selects one
+  /// @param rules the rules (automations) that read from this folder or write to it
   public record View(
       Folder folder,
       ListQuery query,
@@ -54,7 +58,8 @@ public final class FolderPages {
     /// Returns the URL of this listing at a position, with additional parameters.
     public String url(ListingCursor cursor, Object... parameters) {
       String page =
-          folder.url("", "deleted", deleted() ? "1" : "", "sort", query.order().parameter());
+          folder.url(
+              /* action= */ "", "deleted", deleted() ? "1" : "", "sort", query.order().parameter());
 
       return Url.of(cursor.addTo(page), parameters);
     }
@@ -97,6 +102,7 @@ public final class FolderPages {
     List<String> shared = received.stream().map(it -> it.bucket() + "/" + it.path()).toList();
     List<Folder> folders =
         rootsOf(request).stream().filter(it -> !shared.contains(it.path())).toList();
+    // An ordinary user with only one folder has nothing to choose, so go straight to that folder.
     if (folders.size() == 1 && received.isEmpty() && !request.caller().administrator()) {
       request.redirect(folders.getFirst().url());
     } else {
@@ -104,6 +110,8 @@ public final class FolderPages {
     }
   }
 
+  /// Returns the bucket itself if the user may read all of it. Otherwise, returns the folders in it
+  /// on which the user was granted permissions.
   private static Stream<Folder> accessibleFolders(ConsoleRequest request, Folder bucket) {
     if (bucket.allows(request.caller(), Right.READ)) {
       return Stream.of(bucket);
@@ -145,8 +153,8 @@ public final class FolderPages {
             request.call(RuleOperations.LIST_RULES, new RuleFilter(Optional.of(folder.path())))));
   }
 
-  /// Selects everything in a folder. The selection lists the names, so that an action doesn't
-  /// affect files that arrive later.
+  /// Handles "select all". The selection lists every file and subfolder by name, instead of
+  /// referring to the folder, so that an action doesn't affect files that arrive later.
   private static void selectAll(ConsoleRequest request) {
     Folder folder = Folder.of(request);
     Listing all =
@@ -194,16 +202,20 @@ public final class FolderPages {
   }
 
   /// Tells the upload script which of its files already exist, as a JSON array of booleans. The
-  /// header `Millrace-Replaces` says whether an upload would replace such a file permanently.
-  /// `Millrace-Cutoff` is the catalog's position before this check. The script sends it with those
-  /// uploads, so that a file that changes in the meantime isn't replaced.
+  /// response has two further headers:
+  ///
+  /// - `Millrace-Replaces` is true if the bucket keeps no earlier versions, so that an upload would
+  ///   replace an existing file permanently.
+  /// - `Millrace-Cutoff` is the catalog's commit sequence number just before this check. The script
+  ///   sends it back when it replaces a file, so that a file changed after the check is left alone.
   private static void existing(ConsoleRequest request) {
     BucketName bucket = Folder.of(request).bucket();
     Files files = request.files();
     Optional<Long> cutoff = new ChangePreview(request).cutoff();
     String json =
         request.form().decoded("file").stream()
-            .map(key -> Listing.newest(files, bucket, key, false).isPresent())
+            .map(key ->
+                Listing.newest(files, bucket, key, /* includeDeleteMarkers= */ false).isPresent())
             .map(String::valueOf)
             .collect(Collectors.joining(",", "[", "]"));
     var headers =

@@ -27,20 +27,24 @@ public record Listing(
   static final int PAGE_ENTRIES = 100;
 
   static Listing of(List<Folder> folders) {
-    return new Listing(folders, List.of(), true, Optional.empty());
+    return new Listing(folders, List.of(), /* sorted= */ true, Optional.empty());
   }
 
-  /// Returns a page of a folder's direct children. Subfolders come first, sorted by name. A folder
-  /// that is too large to sort is paged in key order instead. Only its later pages have a key in
-  /// `from.after()`, so they don't try to sort it again.
+  /// Returns a page of a folder's direct children. Normally the whole folder is read and sorted,
+  /// with subfolders first, and `from.skipped()` gives the page's offset.
+  ///
+  /// A folder that is too large to sort is paged in key order instead. From its second page on,
+  /// `from.after()` holds the previous page's last key, and sorting isn't attempted again.
   static Listing of(Files files, Folder folder, Order order, ListingCursor from) {
     Optional<Listing> all =
         from.after().isEmpty() ? readAllSorted(files, folder, order) : Optional.empty();
     if (all.isPresent()) {
       return all.get().page(from.skipped());
     }
-    ListPage page = files.list(request(folder, "/", false, from.after()).limitedTo(PAGE_ENTRIES));
-    return new Listing(folders(folder, page), filesOf(page), false, next(page));
+    ListPage page =
+        files.list(
+            request(folder, "/", /* allVersions= */ false, from.after()).limitedTo(PAGE_ENTRIES));
+    return new Listing(folders(folder, page), filesOf(page), /* sorted= */ false, next(page));
   }
 
   /// Returns all direct children of a folder in sorted order, or empty if there are too many to
@@ -50,18 +54,20 @@ public record Listing(
     List<Listed> entries = new ArrayList<>();
     String after = "";
     while (folders.size() + entries.size() < SORTED_ENTRIES) {
-      ListPage page = files.list(request(folder, "/", false, after));
+      ListPage page = files.list(request(folder, "/", /* allVersions= */ false, after));
       folders.addAll(folders(folder, page));
       entries.addAll(filesOf(page));
       if (page.next().isEmpty()) {
         return Optional.of(
             new Listing(
-                order.sort(folders, it -> new Order.Key(it.name(), 0, 0)),
+                order.sort(
+                    folders,
+                    it -> new Order.Key(it.name(), /* sizeBytes= */ 0, /* changedMillis= */ 0)),
                 order.sort(
                     entries,
                     it ->
                         new Order.Key(Folder.nameOf(it.key()), it.sizeBytes(), it.createdMillis())),
-                true,
+                /* sorted= */ true,
                 Optional.empty()));
       }
       after = page.next().get().key();
@@ -75,11 +81,13 @@ public record Listing(
     long size = (long) folders.size() + files.size();
     long from = skipped < size ? skipped : ListingCursor.ofRow(size - 1).skipped();
     long end = from + PAGE_ENTRIES;
+    // The files follow the folders. With 130 folders, entries 100 to 199 are the last 30 folders
+    // and the first 70 files.
     return new Listing(
         slice(folders, from, end),
         slice(files, from - folders.size(), end - folders.size()),
-        true,
-        end < size ? Optional.of(new ListingCursor("", end)) : Optional.empty());
+        /* sorted= */ true,
+        end < size ? Optional.of(new ListingCursor(/* after= */ "", end)) : Optional.empty());
   }
 
   private static <T> List<T> slice(List<T> all, long from, long to) {
@@ -89,12 +97,14 @@ public record Listing(
   /// Returns the deleted files directly in a folder, and the subfolders that may contain deleted
   /// files.
   static Listing deleted(Files files, Folder folder, String after) {
-    ListPage page = files.list(request(folder, "/", true, after));
+    ListPage page = files.list(request(folder, "/", /* allVersions= */ true, after));
+    // Each deleted file is represented by its delete marker. A *folder marker* is something else:
+    // an empty object whose key ends with `/`, which stands for a folder.
     List<Listed> markers =
         TrashRows.markers(files, folder.bucket(), page).filter(it -> !it.folderMarker()).toList();
     List<Folder> folders =
         folders(folder, page).stream().filter(inner -> mayHaveDeleted(files, inner)).toList();
-    return new Listing(folders, markers, false, next(page));
+    return new Listing(folders, markers, /* sorted= */ false, next(page));
   }
 
   /// Whether a folder may contain deleted files. Only its first page of versions is checked, so a
@@ -108,6 +118,7 @@ public record Listing(
   /// is true.
   public static Optional<Listed> newest(
       Files files, BucketName bucket, String key, boolean includeDeleteMarkers) {
+    // List a single entry with the key as the prefix. If the key exists, it sorts first.
     var first = new ListRequest(bucket, key, "", includeDeleteMarkers, Optional.empty(), 1);
     return files.list(first).entries().stream()
         .filter(entry -> entry.key().value().equals(key))

@@ -24,10 +24,12 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// Renames or moves a selection, asking for confirmation if a file would be replaced or access
-/// would change. The store completes a move on its own, and the browser only polls its progress. A
-/// large selection is split into several moves (*parts*, see `Renames`), which the browser starts
-/// one after another.
+/// Renames or moves the files and folders that a user has selected in the web console, asking for
+/// confirmation if a file would be replaced or access would change.
+///
+/// The store completes a move on its own, and the browser only polls its progress. A large
+/// selection is split into several moves (*parts*, see `Renames`), which the browser starts one
+/// after another.
 ///
 /// Form fields carry the state between requests:
 /// - `join`: the user agreed to merge a folder into an existing one.
@@ -50,6 +52,8 @@ public final class MoveForm {
       Map<String, String> fields,
       Plan plan,
       boolean outdated) {
+    /// Describes the move's side effects that have one of these outcomes, such as someone gaining
+    /// access. Optional effects are left to [#rights].
     public List<String> texts(Outcome... outcomes) {
       return plan.effects().stream()
           .filter(it -> List.of(outcomes).contains(it.outcome()) && !it.optional())
@@ -66,11 +70,18 @@ public final class MoveForm {
   private final ConsoleRequest request;
   private final Form form;
   private final Selection selection;
+
+  /// The URL to which the next request is submitted.
   private final String action;
+
+  /// The hidden form fields for the next request.
   private final Map<String, String> fields = new HashMap<>();
+
   private final ChangePreview preview;
   private boolean lastPart;
 
+  /// @param field the form field that gives the destination: `name` or `target`
+  /// @param value that field's value, which every further request repeats
   private MoveForm(
       ConsoleRequest request, Selection selection, String action, String field, String value) {
     this.request = request;
@@ -113,8 +124,10 @@ public final class MoveForm {
         new KeyScope(
             from.bucket(), KeyPaths.parent(from.path()) + name + (from.folder() ? "/" : ""));
     var form = new MoveForm(request, selection, "/rename", "name", name);
-    // Don't offer to replace a file, because the user can simply type another name.
-    form.startOrContinue("Rename", List.of(new Renamed(from, to)), from.folder())
+    // Offer to replace files only when renaming a folder. If a file's new name is taken, the user
+    // can simply type another.
+    form.startOrContinue(
+            "Rename", List.of(new Renamed(from, to)), /* offersReplace= */ from.folder())
         .ifPresent(progress -> form.report(progress, "Renaming", "Renamed", ""));
   }
 
@@ -123,7 +136,7 @@ public final class MoveForm {
     Folder target = Picker.target(request);
     List<Renamed> renames = selection.renamesInto(target);
     var form = new MoveForm(request, selection, "/move", "target", Url.encode(target.path()));
-    form.startOrContinue("Move", renames, true)
+    form.startOrContinue("Move", renames, /* offersReplace= */ true)
         .ifPresent(progress -> {
           if (progress.done()) {
             selection.keepFolderIfEmptied(request.files());
@@ -173,13 +186,21 @@ public final class MoveForm {
   ///   then doesn't count, because it was given for the names without numbers
   private Optional<Progress> startOrAsk(
       String verb, List<List<Renamed>> parts, boolean offersReplace, boolean renumbers) {
+    // The sum of the parts' plans, which starts as an empty plan.
     var all = new Plan(0, 0, false, 0, List.of(), List.of());
     for (List<Renamed> part : parts) {
-      // The user's answers are left out, so that this plan can be compared with the confirmed one.
+      // Leave out the user's choices in the dialog, so that the plan has the same lines as the one
+      // that the dialog showed, unless the files have changed.
       Plan plan =
           request.call(
               MoveOperations.PLAN,
-              new Request(part, form.checked("join"), Optional.empty(), false, false, cutoff()));
+              new Request(
+                  part,
+                  form.checked("join"),
+                  /* onConflict= */ Optional.empty(),
+                  /* leaveRights= */ false,
+                  /* joinHistories= */ false,
+                  cutoff()));
       // Two cases are errors rather than questions: a merge of folders that the user hasn't agreed
       // to, and a rename to a name that is taken. Starting the part makes the store report them.
       if ((plan.merges() && !form.checked("join"))
@@ -236,15 +257,15 @@ public final class MoveForm {
   }
 
   private Request apiRequest(List<Renamed> part) {
-    // The last three arguments say whether permissions stay with the old path, whether version
-    // histories may be merged (only after a confirmation), and the preview's cutoff.
+    // Moving a file onto the name of a deleted one joins their version histories, which is allowed
+    // only after a confirmation.
     return new Request(
         part,
         form.checked("join"),
         form.optional("conflicts")
             .map(it -> it.equals("replace") ? OnConflict.REPLACE : OnConflict.SKIP),
-        form.text("rights").equals("stay"),
-        preview.isConfirmed(),
+        /* leaveRights= */ form.text("rights").equals("stay"),
+        /* joinHistories= */ preview.isConfirmed(),
         cutoff());
   }
 
@@ -255,6 +276,7 @@ public final class MoveForm {
     lastPart = index == partCount - 1;
     fields.put("part", Integer.toString(part.done() ? index + 1 : index));
     fields.put("move", part.done() ? "" : part.id());
+    // Keep only the first problem, which says why a file wasn't moved.
     part.problem()
         .ifPresent(why -> fields.putIfAbsent("problem", MessageSentences.withoutTerminal(why)));
     return new Progress(
@@ -276,6 +298,10 @@ public final class MoveForm {
     return before + count;
   }
 
+  /// Responds with the final message or, if the move is unfinished, with a progress message and a
+  /// form that submits itself. The tab must stay open until the browser has started the last part.
+  ///
+  /// @param where text that follows the file count in the final message, such as ` to Archive`
   private void report(Progress progress, String ongoingVerb, String pastVerb, String where) {
     String files = request.formats().count(progress.files(), "file");
     if (!progress.done()) {
@@ -288,7 +314,9 @@ public final class MoveForm {
                       request.formats().number(progress.files()),
                       request.formats().count(progress.totalFiles(), "file"));
       request.done(
-          "files/follow-up", new FileChanges.FollowUp(text, action, selection, fields, true), "");
+          "files/follow-up",
+          new FileChanges.FollowUp(text, action, selection, fields, /* automatic= */ true),
+          /* url= */ "");
       return;
     }
     request.done(

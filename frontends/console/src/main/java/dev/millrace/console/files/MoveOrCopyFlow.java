@@ -25,14 +25,16 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// Asks for the destination of a move or copy, and copies a selection there. The move itself is
-/// handled by `MoveForm`. Each request copies a bounded part, and the browser resubmits the
-/// selection with the position of the next part. Copies share their source's chunks, so no file
-/// data is transferred.
+/// Shows the console's destination dialog for moving or copying the selected files and folders (the
+/// *items*), and carries out a copy. A move is carried out by `MoveForm`.
 ///
-/// Before the first part, `ChangePreview` may ask the user to confirm the files that the copy will
-/// create (the arrivals). The moment of that preview is its *cutoff*. Once the user has confirmed,
-/// source files that changed after the cutoff are skipped and reported.
+/// Each request copies a limited number of files, and the browser then resubmits the selection with
+/// the position at which to continue. Copies share their source's chunks, so no file data is
+/// transferred.
+///
+/// Before anything is copied, `ChangePreview` asks for confirmation if the new files (the
+/// *arrivals*) would destroy, lock or expose something. The moment of that preview is its *cutoff*.
+/// Once the user has confirmed, source files that changed after it are skipped and reported.
 public final class MoveOrCopyFlow {
   /// Each selected item costs several commits, so it counts as this many files towards the limit of
   /// one request.
@@ -59,6 +61,8 @@ public final class MoveOrCopyFlow {
   /// The last copied key of the item being copied.
   private Optional<String> after;
 
+  /// The number of files that this request has copied, not counting folder markers (the empty
+  /// entries that stand for folders).
   private long copiedFiles;
 
   private MoveOrCopyFlow(ConsoleRequest request) {
@@ -76,8 +80,12 @@ public final class MoveOrCopyFlow {
   }
 
   public static void addTo(Routes routes) {
-    routes.post("/files/{bucket}/move-dialog", request -> showDestinationDialog(request, true));
-    routes.post("/files/{bucket}/copy-dialog", request -> showDestinationDialog(request, false));
+    routes.post(
+        "/files/{bucket}/move-dialog",
+        request -> showDestinationDialog(request, /* moves= */ true));
+    routes.post(
+        "/files/{bucket}/copy-dialog",
+        request -> showDestinationDialog(request, /* moves= */ false));
 
     routes.post("/files/{bucket}/copy", request -> new MoveOrCopyFlow(request).run());
   }
@@ -90,6 +98,7 @@ public final class MoveOrCopyFlow {
   }
 
   private void run() {
+    // Pair each item's path (`from`) with its path in the target folder (`to`).
     List<Renamed> paths = selection.renamesInto(target);
     // Only the first request of a copy checks the destination and asks for confirmation.
     if (index == 0 && after.isEmpty()) {
@@ -100,6 +109,8 @@ public final class MoveOrCopyFlow {
         return;
       }
     }
+    // Copy until all items are done, or this request has reached its limit of `Batch.ROWS` files.
+    // `rows` is the extra cost charged for the items themselves.
     for (int rows = 0;
         rows + copiedFiles < Batch.ROWS && index < paths.size();
         rows += ROWS_PER_SELECTED_ITEM) {
@@ -147,7 +158,7 @@ public final class MoveOrCopyFlow {
         item.from().folder()
             ? new Selection(selection.folder(), List.of(), List.of(new Folder(source, path)))
             : new Selection(selection.folder(), List.of(new ObjectKey(path)), List.of());
-    return Batch.all(files, itemSelection, false)
+    return Batch.all(files, itemSelection, /* includeDeleted= */ false)
         .flatMap(batch -> preview.withoutChanged(source, batch, _ -> {}).entries().stream())
         .map(it ->
             new Arrival(
@@ -168,7 +179,8 @@ public final class MoveOrCopyFlow {
     String to = newPath.orElseGet(() -> Listing.freePath(files, target.bucket(), item.to().path()));
     newPath = Optional.of(to);
     if (!item.from().folder()) {
-      Optional<Listed> file = Listing.newest(files, source, path, false);
+      Optional<Listed> file =
+          Listing.newest(files, source, path, /* includeDeleteMarkers= */ false);
       // A missing file is an error, unless the user has confirmed a preview. Then it is reported as
       // skipped, like any other file that has changed since the preview.
       if (file.isEmpty() && !preview.isConfirmed()) {
@@ -180,14 +192,19 @@ public final class MoveOrCopyFlow {
     }
     ListPage page =
         files.list(
-            Listing.request(new Folder(source, path), "", false, after.orElse(""))
+            Listing.request(
+                    new Folder(source, path),
+                    /* delimiter= */ "",
+                    /* allVersions= */ false,
+                    after.orElse(""))
                 .limitedTo(Batch.ROWS));
     copy(page.entries(), path, to);
     return page.next().map(ListRequest.Cursor::key);
   }
 
-  /// Copies entries, skipping destinations that changed after the preview's cutoff time. Someone
-  /// may have saved a file in the new folder since an earlier batch created it.
+  /// Copies entries of the item at `path` to `to`. An entry is skipped if its source or destination
+  /// changed after the preview's cutoff. A destination can change because someone may have saved a
+  /// file in the new folder since an earlier batch created it.
   private void copy(List<Listed> entries, String path, String to) {
     Batch batch =
         preview.withoutChanged(source, new Batch(entries, Map.of(), List.of()), preview::skip);

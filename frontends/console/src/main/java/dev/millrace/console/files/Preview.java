@@ -20,7 +20,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/// The beginning of a file, in a form that a page can show.
+/// A file's preview in the web console. `of` chooses the kind of preview. `Lines`, `Table` and
+/// `Sheet` hold the beginning of the file's content, while the other kinds only tell the page how
+/// to present the file.
 public sealed interface Preview {
   long MAX_IMAGE_BYTES = 20 * ByteUnits.MIB;
   int MAX_COLUMNS = 50;
@@ -28,7 +30,7 @@ public sealed interface Preview {
   /// How many bytes are read to detect a table's format. A SQL query reads the same amount.
   int TABLE_HEAD_BYTES = 1 << 20;
 
-  /// Whether this shows all of the file.
+  /// Returns false if this preview holds only part of the file's text, rows or columns.
   default boolean whole() {
     return true;
   }
@@ -47,6 +49,7 @@ public sealed interface Preview {
   /// A Parquet table, whose first rows are fetched by a query after the page has loaded.
   record Parquet() implements Preview {}
 
+  /// An image that the browser can show as it is.
   record Image() implements Preview {}
 
   /// An image that the server converts, because it is large or browsers don't support its format or
@@ -55,6 +58,7 @@ public sealed interface Preview {
 
   /// One sheet of a workbook that has several.
   ///
+  /// @param names the names of all sheets in the workbook
   /// @param index the sheet's position in `names`
   record Sheet(List<String> names, int index, Preview rows) implements Preview {
     @Override
@@ -64,6 +68,8 @@ public sealed interface Preview {
   }
 
   /// A PDF, a sound or a video, which the browser shows or plays itself.
+  ///
+  /// @param type the media type, such as `application/pdf`
   record Media(String type) implements Preview {}
 
   /// No preview is available, because the file is empty, binary or too large.
@@ -75,7 +81,7 @@ public sealed interface Preview {
   /// Builds a preview from about the first `maxBytes` of a text file, showing at most `maxLines`
   /// lines or rows.
   static Preview of(Files files, ObjectInfo file, int maxBytes, int maxLines) {
-    return of(files, file, maxBytes, maxLines, 0);
+    return of(files, file, maxBytes, maxLines, /* sheet= */ 0);
   }
 
   /// Builds a preview, showing the sheet with the given index if the file is a workbook.
@@ -85,7 +91,7 @@ public sealed interface Preview {
       return new None();
     }
     // The server converts an image if browsers can't show its format (it then has no media type),
-    // if it is too large to send, or if it would look too dark.
+    // if it is too large to send, or if it is a 16-bit PNG, which can look almost black.
     if (converts(file.key())
         && (type.mediaType().isEmpty()
             || file.sizeBytes() > MAX_IMAGE_BYTES
@@ -105,6 +111,8 @@ public sealed interface Preview {
     if (type.equals(FileType.WORKBOOK)) {
       return workbook(files, file, sheet, maxLines);
     }
+    // Treat anything else as text. For a table, such as a CSV file, more bytes are read to detect
+    // its format, but the preview still covers only the first `maxBytes`.
     boolean isTable = type.equals(FileType.TABLE);
     byte[] head = head(files, file, isTable ? TABLE_HEAD_BYTES : maxBytes);
     String text =
@@ -135,6 +143,7 @@ public sealed interface Preview {
     if (!FileType.of(file.key()).mediaType().equals(Optional.of("image/png"))) {
       return false;
     }
+    // A PNG file starts with the byte 0x89 and "PNG", and has its bit depth at offset 24.
     int depthOffset = 24;
     byte[] header = head(files, file, depthOffset + 1);
     return header.length > depthOffset && header[1] == 'P' && header[depthOffset] == Short.SIZE;
@@ -155,7 +164,7 @@ public sealed interface Preview {
     return WorkbookHead.read(
             () -> head(files, file, WorkbookHead.MAX_BYTES), index, maxRows + 1, MAX_COLUMNS + 1)
         .map(head -> {
-          Preview rows = clipped(List.of(), head.rows(), true, maxRows);
+          Preview rows = clipped(/* title= */ List.of(), head.rows(), /* whole= */ true, maxRows);
           return head.sheets().size() == 1 ? rows : new Sheet(head.sheets(), index, rows);
         })
         .orElseGet(None::new);
@@ -172,7 +181,9 @@ public sealed interface Preview {
   /// @param file the bytes that were read to detect the format, which can be far more than the
   ///   preview shows
   /// @param lines the number of lines in the previewed text. Later rows are left out
-  /// @param cellChars the length at which a cell is truncated
+  /// @param cellChars the length at which a cell is truncated. The caller passes the length of the
+  ///   previewed text, because a cell in `file` can be far longer than that
+  /// @param whole whether the previewed text is the entire file
   private static Optional<Preview> table(
       Source file, long lines, int cellChars, boolean whole, int maxRows) {
     TableHead head;
@@ -181,8 +192,8 @@ public sealed interface Preview {
     } catch (IOException | UnreadableTableException _) {
       return Optional.empty();
     }
-    // `head.first()` is the first row after any title lines. Give up if the title alone fills the
-    // preview.
+    // `head.first()` is the first row after any title lines, and `number()` is a row's line number.
+    // Give up if the title alone fills the preview.
     int first = head.rows().indexOf(head.first());
     if (head.first().number() > lines || first >= maxRows) {
       return Optional.empty();
@@ -204,6 +215,9 @@ public sealed interface Preview {
     return Optional.of(clipped(title, rows, whole, maxRows));
   }
 
+  /// Builds a table of at most `maxRows` rows and `MAX_COLUMNS` columns.
+  ///
+  /// @param whole whether `rows` was parsed from the entire file
   private static Preview clipped(
       List<String> title, List<List<String>> rows, boolean whole, int maxRows) {
     if (rows.isEmpty()) {

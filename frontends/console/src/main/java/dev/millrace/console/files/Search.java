@@ -31,7 +31,8 @@ import java.util.function.Consumer;
 /// @param near the path of the folder in which the user typed the search. It doesn't restrict the
 ///   search, but the page offers it as a choice for `in`
 /// @param kind the type of file to find, such as `image`; see [FileKind]
-/// @param from the first day, such as `2026-03-01`; `to` is the last day
+/// @param from the earliest day on which a matching file was last changed, such as `2026-03-01`
+/// @param to the latest such day
 /// @param sort the order, as [Order#parse] reads it. If it is empty, matches are shown as they are
 ///   found
 /// @param deleted whether to search the trash instead of the current files
@@ -44,7 +45,7 @@ public record Search(
     String to,
     String sort,
     boolean deleted) {
-  /// The time limit for sorting or selecting matches, both of which need all matches.
+  /// The time limit for a search that must find every match, in order to sort or select them all.
   private static final Duration FULL_SEARCH_TIME_LIMIT = Duration.ofSeconds(20);
 
   /// A page of matches.
@@ -68,7 +69,7 @@ public record Search(
     return new Search(words, folder.path(), folder.path(), kind, from, to, sort, deleted);
   }
 
-  /// Returns the same search in the trash, or among the current files if this one is in the trash.
+  /// Returns the same search, switched from the current files to the trash or vice versa.
   public Search opposite() {
     return new Search(words, in, near, kind, from, to, sort, !deleted);
   }
@@ -115,6 +116,7 @@ public record Search(
   private Page sorted(ConsoleRequest request, int skipped) {
     int end = skipped + Listing.PAGE_ENTRIES;
     Order order = Order.parse(sort);
+    // The matches that sort first so far, each with the values by which it is sorted.
     List<Map.Entry<Order.Key, Match>> best = new ArrayList<>();
     boolean complete =
         forEachBatch(
@@ -131,6 +133,7 @@ public record Search(
               best.sort(Map.Entry.comparingByKey(order.comparator()));
               best.subList(Math.min(end + 1, best.size()), best.size()).clear();
             });
+    // Only the first `SORTED_ENTRIES` matches can be paged through.
     return new Page(
         best.stream().limit(end).skip(skipped).map(Map.Entry::getValue).toList(),
         complete,
@@ -166,8 +169,8 @@ public record Search(
           nonEmpty(kind).map(it -> FileKind.valueOf(it.toUpperCase(Locale.ROOT))),
           nonEmpty(from).map(day -> startMillis(LocalDate.parse(day), zone)),
           nonEmpty(to).map(day -> startMillis(LocalDate.parse(day).plusDays(1), zone)),
-          Optional.empty(),
-          0,
+          /* after= */ Optional.empty(),
+          /* limit= */ 0,
           Optional.of(deleted));
     } catch (IllegalArgumentException | DateTimeException | ArithmeticException e) {
       throw invalid("The file type or a date is not valid. Check the search filters", e);

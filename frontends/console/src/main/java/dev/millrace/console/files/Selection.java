@@ -22,8 +22,9 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// The files and folders selected in a form. They come from the `file` and `subfolder` fields, and
-/// from `items`, a space-separated list of values written by [#item].
+/// The files and folders that the user has selected in the console, for an action such as a move.
+/// They come from the submitted form's `file` and `subfolder` fields, and from its `items` field, a
+/// space-separated list of values written by [#item].
 ///
 /// @param folder the folder being displayed
 public record Selection(Folder folder, List<ObjectKey> files, List<Folder> folders) {
@@ -117,8 +118,8 @@ public record Selection(Folder folder, List<ObjectKey> files, List<Folder> folde
   /// Returns the value of the `items` field that resubmits this selection.
   public String items() {
     return Stream.concat(
-            files.stream().map(key -> item(folder.bucket(), key.value(), false)),
-            folders.stream().map(it -> item(it.bucket(), it.prefix(), true)))
+            files.stream().map(key -> item(folder.bucket(), key.value(), /* isFolder= */ false)),
+            folders.stream().map(it -> item(it.bucket(), it.prefix(), /* isFolder= */ true)))
         .collect(Collectors.joining(" "));
   }
 
@@ -153,8 +154,9 @@ public record Selection(Folder folder, List<ObjectKey> files, List<Folder> folde
         .toList();
   }
 
-  /// Returns an example of an item that keeps part of its path at the destination, because several
-  /// selected items have the same name.
+  /// Returns an example of a path that is kept at the destination, or empty if none is. Items
+  /// normally arrive under their names alone. But if two have the same name, such as `lab/m1/w.csv`
+  /// and `lab/m2/w.csv`, they arrive as `m1/w.csv` and `m2/w.csv`.
   public Optional<String> keptPath() {
     return KeyPaths.distinctNames(keys()).stream()
         .filter(it -> !KeyPaths.parent(it).isEmpty())

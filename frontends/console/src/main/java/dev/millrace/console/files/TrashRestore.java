@@ -39,7 +39,7 @@ final class TrashRestore {
   private final BucketName bucket;
   private final ChangePreview preview;
 
-  /// The time of the deletion to undo, if the user chose Undo.
+  /// When the deletion to undo began. Present only if the user chose Undo.
   private final Optional<Long> undoneMillis;
 
   /// The fields for the next request: which deletions to undo, and the totals so far.
@@ -63,11 +63,12 @@ final class TrashRestore {
     if (form.number("done").isEmpty() && respondIfUnconfirmed(shouldRestore)) {
       return;
     }
-    // `true` includes the keys that are currently deleted.
-    Batch batch = candidates(Batch.read(files, selection, form, true), preview::skip);
+    Batch batch =
+        candidates(Batch.read(files, selection, form, /* includeDeleted= */ true), preview::skip);
     List<Arrival> restored =
         batch.apply(entry -> arrival(entry, shouldRestore).filter(it -> restore(entry, it)));
     long count = FileChanges.countFiles(restored.stream().map(Arrival::key));
+    // The form fields `beside`, `left` and `covered` carry the next three totals between batches.
     long restoredAsCopies =
         addToTotal(
             "beside", restored.stream().filter(it -> it.source().isPresent()).map(Arrival::key));
@@ -79,6 +80,7 @@ final class TrashRestore {
                 .filter(it -> it.deleteMarker() && !shouldRestore.test(it))
                 .map(Listed::key));
     // Files in a selected folder that stay in the trash because a newer file has taken their name.
+    // For Undo, only the files from the deletion being undone are counted.
     long blockedByNewerFile =
         addToTotal(
             "covered",
@@ -114,19 +116,26 @@ final class TrashRestore {
         selection.folder().url());
   }
 
+  /// Previews the restore of the whole selection. If the user has yet to confirm its consequences,
+  /// responds with a dialog and returns true.
   private boolean respondIfUnconfirmed(Predicate<Listed> shouldRestore) {
     Map<String, String> fields = new HashMap<>(nextRequestFields);
     fields.put("items", selection.items());
     Stream<Arrival> arrivals =
-        Batch.all(files, selection, true)
+        Batch.all(files, selection, /* includeDeleted= */ true)
             .flatMap(batch -> candidates(batch, _ -> {}).entries().stream())
             .flatMap(entry -> arrival(entry, shouldRestore).stream());
     return preview.respondIfUnconfirmed("Restore", bucket, arrivals, fields, undoneMillis);
   }
 
-  /// Narrows a batch to the keys that may have something to restore: those that are currently
-  /// deleted and, except for Undo, those that were selected individually, where a newer file may
-  /// hide a deleted one. Keys that changed after the preview are dropped and passed to `onChanged`.
+  /// Narrows a batch to the keys that may have something to restore:
+  ///
+  /// - Keys that are currently deleted.
+  /// - Keys that were selected individually, because a newer file may hide a deleted one. This
+  ///   doesn't apply to Undo.
+  ///
+  /// Keys that changed after the confirmation dialog was shown are dropped, and are passed to
+  /// `onChanged`.
   private Batch candidates(Batch batch, Consumer<ObjectKey> onChanged) {
     return preview.withoutChanged(
         bucket,
@@ -163,7 +172,8 @@ final class TrashRestore {
         .source()
         .ifPresentOrElse(
             it -> files.copy(it, bucket, arrival.key()), () -> files.destroy(newest.in(bucket)));
-    return Listing.newest(files, bucket, arrival.key().value(), false).isPresent();
+    return Listing.newest(files, bucket, arrival.key().value(), /* includeDeleteMarkers= */ false)
+        .isPresent();
   }
 
   /// Adds the files among `keys` to a running total, which the form field `field` carries from one
@@ -185,6 +195,7 @@ final class TrashRestore {
       Period undone = period("", selection.folder());
       return marker -> undone.contains(marker.createdMillis());
     }
+    // Each selected folder has its own time span, in the fields `from-0`, `to-0`, `from-1`, etc.
     List<Folder> folders = selection.folders();
     List<Period> periods =
         IntStream.range(0, folders.size()).mapToObj(i -> period("-" + i, folders.get(i))).toList();

@@ -26,21 +26,22 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// One request from a browser. It provides the caller, the submitted fields, and the methods for
-/// responding. Not thread-safe.
+/// One request from a browser to the web console. It provides the caller, the submitted fields, and
+/// the methods for responding. Not thread-safe.
 ///
 /// A template is identified by its path in `src/main/jte` without `.jte`, and has the parameters
 /// `request` and `view`.
 ///
 /// htmx handles all links and forms. A new page replaces only the `#app` element, so uploads and
 /// toasts survive navigation. A form that fails stays on screen, and `console.js` inserts the error
-/// message into it.
+/// message into it. The `HX-…` response headers tell htmx where to put a response, and the
+/// `Millrace-…` ones are read by `console.js`.
 public final class ConsoleRequest {
   /// Matches the cookie with the browser's time zone, which `console.js` sets.
   private static final Pattern ZONE_COOKIE = Pattern.compile("(?:^|; ?)millrace-zone=([^;]*)");
 
-  /// The maximum form size, which fits the largest selection with names of 400 characters after
-  /// double encoding.
+  /// The maximum form size. It fits the largest selection of files that a user can submit, if each
+  /// name takes 400 characters after being URL-encoded twice.
   private static final int MAX_FORM_BYTES = (int) (4 * ByteUnits.MIB);
 
   private static final int MAX_ANONYMOUS_FORM_BYTES = (int) (64 * ByteUnits.KIB);
@@ -89,7 +90,7 @@ public final class ConsoleRequest {
 
   private Caller callerOf(String token, String address) {
     // Pages send these requests automatically, even while the user is away, so they don't count as
-    // activity.
+    // activity in the user's session.
     if (exchange.path().equals("/events") || exchange.header("Millrace-Background").isPresent()) {
       return access.authenticateInBackground(token, address, exchange.confidential());
     }
@@ -158,6 +159,7 @@ public final class ConsoleRequest {
     return form;
   }
 
+  /// Returns the formatter for times and numbers, which uses the browser's time zone if known.
   public Formats formats() {
     if (formats == null) {
       Matcher zone = ZONE_COOKIE.matcher(exchange.header("Cookie").orElse(""));
@@ -191,6 +193,8 @@ public final class ConsoleRequest {
   }
 
   public void page(int status, String template, Object view) {
+    // After a link or form navigation, have htmx replace the contents of `#app` with those of the
+    // new page's `#app`, and scroll to the top.
     if (isHtmxNavigation()) {
       header("HX-Retarget", "#app");
       header("HX-Reselect", "#app > *");
@@ -205,7 +209,8 @@ public final class ConsoleRequest {
     send(200, template, view);
   }
 
-  /// Opens a dialog, or replaces the open one. The template uses `frame.dialog`.
+  /// Opens a dialog, or replaces the open one. The template must wrap its content in the template
+  /// `frame.dialog`.
   public void dialog(String template, Object view) {
     header("HX-Retarget", "#dialog");
     header("HX-Reswap", "innerHTML");
@@ -261,14 +266,17 @@ public final class ConsoleRequest {
       header("Millrace-Session", "ended");
       exchange.respond(new Response(401, headers, new byte[0]));
     } else {
+      // After signing in, return to this URL, unless the request was a form submission or was for
+      // the home page.
       String next =
           exchange.path() + (exchange.rawQuery().isEmpty() ? "" : "?") + exchange.rawQuery();
       redirect(Url.of("/sign-in", "next", isGet() && !next.equals("/") ? next : ""));
     }
   }
 
-  /// Converts a failure to a message for the caller, with buttons for the folder in the request's
-  /// URL.
+  /// Converts a failure to a message for the caller, which may have buttons that lead to a remedy.
+  /// If the request's URL names a folder or a file in an ordinary bucket, the buttons can refer to
+  /// that folder, or to the file's folder.
   public Problem problem(MillraceException failure) {
     Optional<KeyScope> folder =
         Failures.emptyOn(

@@ -9,9 +9,12 @@ import dev.millrace.model.TaskFailure;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/// The console's wording of a stored failure, built from the failure's [ErrorInfo]. If the console
-/// has no wording for the reason, or the record is from an earlier release, the original message is
-/// shown without its command-line advice. All parts are plain text.
+/// The console's wording of a failed job, task or rule. The stored message is written for the
+/// command line, so this class builds a new text from the failure's [ErrorInfo], which holds a
+/// machine-readable reason and named details. All parts are plain text.
+///
+/// If the console has no wording for the reason, or an earlier release stored no `ErrorInfo`, the
+/// original message is shown without its command-line advice.
 ///
 /// @param title a heading such as `Command not found: awkk`, without a full stop
 /// @param advice complete sentences, or an empty string
@@ -33,9 +36,10 @@ public record FailureText(String title, String advice, String location, String t
   /// Describes the failure of a rule (which runs jobs on files automatically), or of one of its
   /// files.
   public static FailureText of(String message, Optional<ErrorInfo> info) {
-    return of(new ErrorMessage(message, info), false);
+    return of(new ErrorMessage(message, info), /* query= */ false);
   }
 
+  /// @param query whether the failed job is an SQL query, whose page has different options
   private static FailureText of(ErrorMessage error, boolean query) {
     String location = error.info().map(FailureText::location).orElse("");
     Optional<Wording> consoleWording = error.info().flatMap(info -> wording(info, query));
@@ -50,6 +54,8 @@ public record FailureText(String title, String advice, String location, String t
               .orElse(consoleWording.get().advice());
       return new FailureText(consoleWording.get().title(), advice, location, error.text());
     }
+    // Replace options such as `--as-file` with the labels of their form fields, and then remove any
+    // advice that needs a terminal.
     String plain =
         MessageSentences.withoutTerminal(
             query ? OptionLabels.ofQuery(error.text()) : OptionLabels.ofJob(error.text()));
@@ -67,6 +73,7 @@ public record FailureText(String title, String advice, String location, String t
     if (info.is(ErrorCode.QUOTA_EXCEEDED)) {
       return quota(info);
     }
+    // `lastLine` is the last line that the command wrote to standard error.
     String lastLineSuffix = info.detail("lastLine").map(line -> ": “" + line + "”").orElse("");
     String defaultAdvice = "Check the command and its input.";
     return switch (info.reason()) {
@@ -123,6 +130,7 @@ public record FailureText(String title, String advice, String location, String t
   }
 
   private static Optional<Wording> quota(ErrorInfo info) {
+    // The detail `summary` names a rule's summary file, if that is what couldn't be written.
     String summary = info.detail("summary").map(name -> name + " is out of date. ").orElse("");
     return info.detail("bucket")
         .map(name -> "bucket “" + name + "”")
@@ -160,11 +168,14 @@ public record FailureText(String title, String advice, String location, String t
         : millis % second == 0 ? millis / second + " s" : millis + " ms";
   }
 
+  /// Turns a command-line hint into a sentence for the console, or into "" if nothing is left.
   private static String hint(String hint) {
     String text = MessageSentences.withoutTerminal(OptionLabels.ofJob(hint));
     return text.isEmpty() ? "" : Character.toUpperCase(text.charAt(0)) + text.substring(1) + ".";
   }
 
+  /// Says which input a task failed on. If the task had several, the details give only the first
+  /// (`INPUT`), the last (`lastInput`) and their number (`inputs`).
   private static String location(ErrorInfo info) {
     return info.detail(ErrorInfo.INPUT)
         .map(FailureText::path)

@@ -47,15 +47,20 @@ public final class Form {
     return MillraceException.invalid(sentences).with(FIELD, field);
   }
 
-  /// Runs a step that parses a field, so that a user error is shown at that field. The message is
-  /// reworded as in [#withSentenceErrors], but loses its subject (`what`) unless that quotes the
-  /// user's input. Errors about missing files, or that already have a field, are left unchanged.
+  /// Runs a step that parses a field, so that a user error is shown at that field.
+  ///
+  /// Error messages have the command line's format, `what: why: what to do`, and are rewritten here
+  /// into sentences. The field already shows what the error is about, so the `what` part is dropped
+  /// unless it quotes the user's input. An error is left unchanged if it is about a missing file or
+  /// is already tied to a field.
   public static <T> T parseField(String field, Supplier<T> parser) {
     try {
       return parser.get();
     } catch (MillraceException e) {
       throw needsWording(e)
-          ? invalid(field, MessageSentences.sentences(String.valueOf(e.getMessage()), true))
+          ? invalid(
+              field,
+              MessageSentences.sentences(String.valueOf(e.getMessage()), /* atField= */ true))
           : e;
     }
   }
@@ -67,7 +72,8 @@ public final class Form {
       action.run();
     } catch (MillraceException e) {
       throw needsWording(e)
-          ? e.reworded(MessageSentences.sentences(String.valueOf(e.getMessage()), false))
+          ? e.reworded(
+              MessageSentences.sentences(String.valueOf(e.getMessage()), /* atField= */ false))
           : e;
     }
   }
@@ -107,7 +113,8 @@ public final class Form {
     return List.copyOf(fields.getOrDefault(name, List.of()));
   }
 
-  /// Decodes all values of a field that the page wrote with [Url#encode]. File names are sent this
+  /// Returns all values of a field, decoded a second time. Use this if the page itself encoded the
+  /// values with [Url#encode], before the browser encoded the whole form. File names are sent this
   /// way, because browsers alter line breaks in form values.
   public List<String> decoded(String name) {
     return all(name).stream().map(Form::decode).toList();

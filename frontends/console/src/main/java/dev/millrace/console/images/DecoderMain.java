@@ -35,10 +35,11 @@ import javax.imageio.stream.ImageInputStream;
 /// The main class of the sandboxed process that decodes users' images. It exits when its standard
 /// input closes or its parent exits.
 ///
-/// A request consists of three 32-bit numbers (the maximum side length, the zero-based page, and
-/// the number of later pages to count) and the 64-bit file size. Whenever the decoder needs bytes
-/// from the file, it sends [#READ] with a 64-bit offset and a 32-bit length. It finishes with
-/// [#PICTURE] followed by a [Picture], or with a single error byte.
+/// A request arrives on standard input. It consists of three 32-bit numbers (the result's maximum
+/// width and height, the zero-based page, and how many of the following pages to count) and the
+/// 64-bit file size. The decoder has no access to the file itself. Whenever it needs bytes, it
+/// writes [#READ] with a 64-bit offset and a 32-bit length, and the parent sends them. It finishes
+/// with [#PICTURE] followed by a [Picture], or with a single error byte.
 final class DecoderMain {
   static final byte UNREADABLE = 0;
   static final byte TOO_LARGE = 1;
@@ -68,6 +69,7 @@ final class DecoderMain {
     var in = new DataInputStream(System.in);
     var out =
         new DataOutputStream(new BufferedOutputStream(new FileOutputStream(FileDescriptor.out)));
+    // Standard output carries the protocol, so discard anything that a library prints.
     System.setOut(new PrintStream(OutputStream.nullOutputStream(), false, UTF_8));
     while (true) {
       respond(in, out);
@@ -80,6 +82,7 @@ final class DecoderMain {
     int laterPages = in.readInt();
     var file = new PipedFile(in, out, in.readLong());
     try {
+      // Only a TIFF has selectable pages. After `select`, readers see the chosen page as image 0.
       Optional<TiffPages> tiff =
           TiffPages.of(file, page + 1 + laterPages).filter(it -> it.count() > 0);
       if (page >= tiff.map(TiffPages::count).orElse(1)) {
@@ -104,6 +107,7 @@ final class DecoderMain {
       PipedFile file, Optional<TiffPages> tiff, int sidePixels, DataOutputStream out)
       throws IOException {
     Optional<Directory> tags = tags(file, tiff.isPresent());
+    // The encoding says how to interpret the pixel values. That of PNG serves for every non-TIFF.
     Samples.Encoding encoding =
         tiff.isPresent() ? exposeRawSamples(tiff.get(), tags) : Samples.Encoding.PNG;
     ImageReader reader = readerOf(file, encoding.bits() == Double.SIZE);
@@ -124,6 +128,7 @@ final class DecoderMain {
       }
       BufferedImage image = reader.read(0, readParam);
       Optional<Picture.Contrast> contrast = Optional.empty();
+      // Stretching maps signed values, or those of more than 8 bits, to the JPEG's range.
       boolean stretch = Samples.needStretching(image, encoding);
       ColorModel model = image.getColorModel();
       // A TIFF can have more channels than the JPEG shows, so count the others for the caption.
@@ -144,6 +149,7 @@ final class DecoderMain {
       var jpeg = new ByteArrayOutputStream();
       ImageIO.write(image, "jpeg", jpeg);
       int pages = tiff.map(TiffPages::count).orElse(1);
+      // Whether the file has pages or frames beyond those counted in `pages`.
       boolean morePages =
           tiff.isPresent()
               ? !tiff.get().allPagesCounted() || (pages == 1 && isImageJStack(tags))
@@ -164,17 +170,20 @@ final class DecoderMain {
     int bits = tagValue(tags, TIFF.TAG_BITS_PER_SAMPLE);
     int format = tagValue(tags, TIFF.TAG_SAMPLE_FORMAT);
     boolean whiteIsZero = tagValue(tags, TIFF.TAG_PHOTOMETRIC_INTERPRETATION) == 0;
+    // Floating-point samples must have 16, 32 or 64 bits, and integers at most 32.
     if (format == Samples.FLOAT ? !List.of(16, 32, 64).contains(bits) : bits > Integer.SIZE) {
       throw new IOException("samples of " + bits + " bits");
     }
-    // `Samples` inverts the images that it stretches, so tell the reader that black is zero (1).
+    // If the image will be stretched, `Samples` inverts it. Keep the reader from doing so too, by
+    // giving the tag the value 1, which means "black is zero".
     if (whiteIsZero && (bits > Byte.SIZE || format == Samples.SIGNED)) {
       tiff.override(TIFF.TAG_PHOTOMETRIC_INTERPRETATION, 1);
     }
+    // 64-bit samples stay floating-point, and get a different reader instead (see `readerOf`).
     if (bits < Double.SIZE) {
       tiff.override(TIFF.TAG_SAMPLE_FORMAT, Samples.UNSIGNED);
     }
-    return new Samples.Encoding(format, bits, whiteIsZero, false);
+    return new Samples.Encoding(format, bits, whiteIsZero, /* transparent= */ false);
   }
 
   /// Returns the reader for a file. The preferred TIFF reader clips 64-bit floating-point values at
@@ -185,7 +194,7 @@ final class DecoderMain {
     if (hasDoubleSamples) {
       reader = readers.next();
     }
-    reader.setInput(file.open(), false, true);
+    reader.setInput(file.open(), /* seekForwardOnly= */ false, /* ignoreMetadata= */ true);
     return reader;
   }
 

@@ -29,8 +29,9 @@ final class DecoderProcess {
 
   private final Sandbox sandbox;
   private final Supplier<Duration> timeLimit;
-  private final ReentrantLock lock = new ReentrantLock(true);
+  private final ReentrantLock lock = new ReentrantLock(/* fair= */ true);
 
+  /// The process that the last conversion left running. Its idle timer may have killed it since.
   @GuardedBy("lock")
   private @Nullable UnclaimedProcess idle;
 
@@ -64,8 +65,10 @@ final class DecoderProcess {
       return new UnclaimedProcess(process, claimed);
     }
 
-    /// Cancels the kill timer. Returns false if the process can't be used any more.
+    /// Cancels the kill timer. Returns false if the process can't be used any more, because the
+    /// timer has already expired or the process has ended.
     boolean claim() {
+      // The sandbox has a time limit of its own. Restarting that fails if the process has ended.
       boolean alive = process.restartTimeLimit();
       return claimed.complete(alive) && alive;
     }
@@ -73,8 +76,8 @@ final class DecoderProcess {
 
   /// Creates a decoder, whose process starts with the first conversion.
   ///
-  /// @param timeLimit the time allowed for converting one image, and separately for waiting for the
-  ///   decoder
+  /// @param timeLimit the time allowed for converting one image. A request may also wait this long
+  ///   for its turn
   DecoderProcess(Sandbox sandbox, Supplier<Duration> timeLimit) {
     this.sandbox = sandbox;
     this.timeLimit = timeLimit;

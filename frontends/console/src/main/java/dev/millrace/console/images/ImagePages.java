@@ -22,7 +22,10 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 
-/// Serves thumbnails and previews of images as JPEG. Thread-safe.
+/// Serves thumbnails and larger previews of stored images to the web console, as JPEG. Thread-safe.
+///
+/// A preview takes two requests. `picture-view` converts the image, and returns an HTML fragment
+/// with its caption and page buttons. The fragment's `<img>` then fetches the JPEG from `picture`.
 public final class ImagePages {
   private static final int THUMBNAIL_PIXELS = 256;
   private static final int PREVIEW_PIXELS = 2048;
@@ -45,6 +48,7 @@ public final class ImagePages {
 
   /// A preview of one page, counted from 1.
   public record View(ObjectRef file, int page, Picture picture) {
+    /// Returns the URL of a route for this file, such as `/picture`, with the given page number.
     public String url(String action, Object otherPage) {
       return Url.of(Folder.urlOf(file, action), "page", otherPage);
     }
@@ -55,7 +59,7 @@ public final class ImagePages {
   /// Holds up to 768 thumbnails of at most 32 KiB each.
   private final ThumbnailCache thumbnails = new ThumbnailCache(768, 32 << 10);
 
-  /// Holds a preview between the request for its caption and the request for its JPEG.
+  /// Holds a preview between its two requests. There is space for 4 of at most 2 MiB each.
   private final ThumbnailCache previews = new ThumbnailCache(4, 2 << 20);
 
   private ImagePages(Sandbox sandbox, Clock clock) {
@@ -74,8 +78,9 @@ public final class ImagePages {
     return pages;
   }
 
-  /// Returns the URL of the image to show for a file in a grid. WebP files are sent at full size,
-  /// and scaled by the browser.
+  /// Returns the URL of the image to show for a file in a grid, if there is one. An image that the
+  /// server can't convert, such as WebP, is sent at full size unless it is too large, and the
+  /// browser scales it.
   public static Optional<String> thumbnailUrl(ObjectRef file, long sizeBytes) {
     if (Preview.converts(file.key())) {
       return Optional.of(Folder.urlOf(file, "/thumbnail"));
@@ -103,13 +108,15 @@ public final class ImagePages {
     request.fragment("files/picture", new View(file.ref(), page, picture));
   }
 
+  /// Sends one page of an image as a JPEG whose width and height are at most `sidePixels`.
   private void send(ConsoleRequest request, ThumbnailCache cache, int sidePixels) {
     Files files = request.files();
     ObjectInfo file = files.stat(FilePages.ref(request));
     int page = page(request);
     Optional<byte[]> cached = cache.get(cacheSecret(file, page));
     byte[] jpeg =
-        cached.orElseGet(() -> convert(files, file, sidePixels, page, 0).jpeg().toArray());
+        cached.orElseGet(
+            () -> convert(files, file, sidePixels, page, /* laterPages= */ 0).jpeg().toArray());
     if (cached.isPresent()) {
       // Read a byte even on a cache hit, because the audit log must record everyone who has seen
       // the image.
@@ -122,8 +129,11 @@ public final class ImagePages {
 
   /// Sends the thumbnail of a file in a share link.
   public void sendThumbnail(ConsoleRequest request, PublicLinks.PreviewSource source) {
-    String secret = cacheSecret(source.file(), 1);
-    var conversion = new DecoderProcess.Request(THUMBNAIL_PIXELS, 0, 0, source.file().sizeBytes());
+    // This is the first page, which the cache numbers 1 and the decoder 0.
+    String secret = cacheSecret(source.file(), /* page= */ 1);
+    var conversion =
+        new DecoderProcess.Request(
+            THUMBNAIL_PIXELS, /* page= */ 0, /* laterPages= */ 0, source.file().sizeBytes());
     byte[] jpeg =
         thumbnails
             .get(secret)
@@ -140,7 +150,8 @@ public final class ImagePages {
   }
 
   /// Returns the secret from which [ThumbnailCache] derives the lookup key and the encryption key
-  /// for one page of a file version.
+  /// for one page of a file version. It comes from the version's metadata, so once the version has
+  /// been erased, nobody can decrypt its cached images.
   private static String cacheSecret(ObjectInfo file, int page) {
     return file.id() + " " + file.etag() + " " + file.createdMillis() + " " + page;
   }
@@ -150,8 +161,8 @@ public final class ImagePages {
   /// @param page counted from 1, whereas the decoder counts from 0
   /// @param laterPages the maximum number of pages to count after this one
   private Picture convert(Files files, ObjectInfo file, int sidePixels, int page, int laterPages) {
-    // Unlike a full read, a range read doesn't count as a download that extends the file's
-    // retention.
+    // The decoder reads byte ranges. In some buckets, a full download makes the file expire later,
+    // but reading ranges doesn't count as one.
     return decoder.convert(
         new DecoderProcess.Request(sidePixels, page - 1, laterPages, file.sizeBytes()),
         (range, sink) -> files.get(file.ref(), range, sink));

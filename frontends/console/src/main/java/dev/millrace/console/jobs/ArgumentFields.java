@@ -26,6 +26,7 @@ public final class ArgumentFields {
   /// One option with its value, or one positional argument.
   ///
   /// @param option the declared option, or empty if the instruction doesn't declare it
+  /// @param value the value; empty for a flag or an undeclared option
   /// @param words the command-line words that pass it
   private record Argument(
       Optional<Option> option, String value, List<String> words, boolean positional) {}
@@ -34,6 +35,10 @@ public final class ArgumentFields {
   private final List<String> original;
   private final List<Argument> arguments = new ArrayList<>();
 
+  /// Parses a command line into `arguments`. The options are read first, and the positional words
+  /// are then matched, in order, to the positional arguments that the instruction declares.
+  ///
+  /// @param original the arguments with which the form starts
   ArgumentFields(InstructionInfo instruction, List<String> original) {
     this.instruction = instruction;
     this.original = original;
@@ -47,8 +52,11 @@ public final class ArgumentFields {
         positional.addAll(rest);
         rest.clear();
       } else if (!word.matches("(?s)-.+")) {
+        // The word isn't an option: it has no leading hyphen, or is just `-`.
         positional.add(word);
       } else if (knownOptions.read(word) instanceof KnownOptions.Word.Options options) {
+        // One word can hold several options, as `-rk` does. The next word may be the last one's
+        // value.
         List<KnownOptions.GivenOption> given = new ArrayList<>(options.given());
         if (options.valueFollows() && !rest.isEmpty()) {
           given.add(knownOptions.withValue(given.removeLast(), rest.remove()));
@@ -59,15 +67,23 @@ public final class ArgumentFields {
           expectedPositionals.clear();
         }
       } else {
-        arguments.add(new Argument(Optional.empty(), "", List.of(word), false));
+        // An unknown option is preserved as it was typed.
+        arguments.add(
+            new Argument(
+                Optional.empty(), /* value= */ "", List.of(word), /* positional= */ false));
       }
     }
     for (String word : positional) {
       arguments.add(
-          new Argument(Optional.ofNullable(expectedPositionals.poll()), word, List.of(word), true));
+          new Argument(
+              Optional.ofNullable(expectedPositionals.poll()),
+              word,
+              List.of(word),
+              /* positional= */ true));
     }
   }
 
+  /// The name of the option's form field.
   public static String name(Option option) {
     return "option-" + option.name();
   }
@@ -83,8 +99,8 @@ public final class ArgumentFields {
         || (option.use() == Option.Use.WORD && option.usual().isEmpty());
   }
 
-  /// Whether the field must be filled in. A main option isn't required if the original arguments
-  /// did without it: `grep -e PATTERN`, for example, has no positional pattern.
+  /// Whether the field must be filled in. That is true of a main option, unless the form started
+  /// with arguments that omit it. For example, `grep -e PATTERN` has no positional pattern.
   public boolean isRequired(Option option) {
     return isMain(option) && (original.isEmpty() || !values(option).isEmpty());
   }
@@ -114,7 +130,7 @@ public final class ArgumentFields {
       } else if (isMultiline(option)) {
         fields.putText(name(option), last);
       } else {
-        // A number field discards a value with a plus sign.
+        // The browser would blank a number field whose value has a plus sign, so remove the sign.
         boolean number = option.value() instanceof Option.Value.Range;
         fields.put(name(option), number ? last.replace("+", "") : last);
       }
@@ -139,11 +155,14 @@ public final class ArgumentFields {
     return updated.equals(arguments) ? original : words(updated);
   }
 
+  /// Returns one option's values in the submitted form, or its original values if the field is
+  /// unchanged. An empty list means that the option isn't given.
   private List<String> read(Form form, FieldValues fields, Option option) {
     String name = name(option);
     List<String> values = values(option);
     if (option.value() instanceof Option.Value.Flag) {
-      // A flag has one empty value for each time it was given. Keep them if it stays checked.
+      // A flag has one empty value for each time it is given. So an unchecked flag has none, a
+      // newly checked flag has one, and a flag that stays checked keeps its original number.
       return !form.checked(name) ? List.of() : values.isEmpty() ? List.of("") : values;
     }
     return option.use() == Option.Use.REPEATED
@@ -165,6 +184,8 @@ public final class ArgumentFields {
   private List<String> words(List<Argument> all) {
     List<String> words = new ArrayList<>();
     all.stream().filter(it -> !it.positional()).forEach(it -> words.addAll(it.words()));
+    // Go through the declared options and then `Optional.empty()`, which stands for "undeclared",
+    // and collect the positional arguments that belong to each.
     List<String> positional =
         Stream.concat(
                 instruction.options().stream().map(Optional::of),
@@ -180,6 +201,7 @@ public final class ArgumentFields {
     return words;
   }
 
+  /// Returns an option's values on the original command line, one for each time it was given.
   private List<String> values(Option option) {
     return arguments.stream()
         .filter(it -> it.option().equals(Optional.of(option)))
@@ -199,12 +221,13 @@ public final class ArgumentFields {
             .value()
             .map(it -> typed.startsWith("--") ? List.of(typed + "=" + it) : List.of(typed, it))
             .orElse(List.of(typed));
-    return new Argument(Optional.empty(), "", words, false);
+    return new Argument(Optional.empty(), /* value= */ "", words, /* positional= */ false);
   }
 
+  /// Creates the argument that gives a declared option this value.
   private Argument declared(Option option, String value) {
     if (option.use() == Option.Use.WORD) {
-      return new Argument(Optional.of(option), value, List.of(value), true);
+      return new Argument(Optional.of(option), value, List.of(value), /* positional= */ true);
     }
     // `typed()` lists the option's spellings, shortest first, so this picks `--lines` over `-l`.
     String typed = option.typed().getLast();
@@ -215,6 +238,6 @@ public final class ArgumentFields {
             : instruction.name().equals(Program.SQL)
                 ? List.of(typed + "=" + value)
                 : List.of(typed, value);
-    return new Argument(Optional.of(option), value, words, false);
+    return new Argument(Optional.of(option), value, words, /* positional= */ false);
   }
 }

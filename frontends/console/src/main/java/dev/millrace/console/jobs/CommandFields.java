@@ -17,9 +17,16 @@ import java.util.stream.Stream;
 
 /// Converts between a job's shell command, with its options, and the fields of the job form. The
 /// options include the [Cut], which says how the input is split between tasks. Has no side effects.
+///
+/// [#fillIn] sets the values that the form shows, and [#read] parses the submitted form. Only the
+/// text fields that the user changed are parsed: `fields.read(form, name, original, parse)` returns
+/// `original` for an unchanged field, and otherwise applies `parse` to the submitted text.
 final class CommandFields {
   private CommandFields() {}
 
+  /// Sets the form's initial values from `command`. The field `environment` holds environment
+  /// variables, whereas `software` selects a stored conda environment or venv. The field `with`
+  /// lists additional stored files that the command can read.
   static void fillIn(Executable command, FieldValues fields) {
     ProgramSettings settings = command.settings();
     // At most one of a cut's `recordStart`, `recordEnd` and `recordLines` is set, so the three
@@ -73,6 +80,8 @@ final class CommandFields {
             text -> Optional.of(text).filter(it -> !it.isBlank()));
     ProgramSettings common = settings(form, fields, original.settings());
     Cut cut = resultPerFile ? original.cut() : cut(form, fields, original.cut());
+    // With a result per file, read the companion files. Otherwise, read the two header options,
+    // which belong to splitting the input, and clear the companion files.
     ProgramSettings settings =
         resultPerFile
             ? withCompanions(form, fields, common)
@@ -80,6 +89,8 @@ final class CommandFields {
                 .read(form, "header-prefix", common, common::withHeaderPrefix)
                 .withKeepHeader(form.checked("keep-header"))
                 .withCompanions(CompanionRule.NONE);
+    // `parseField` shows any validation error from the constructor at the field `command`. The form
+    // can't change the files that are shipped with the command.
     Executable result =
         Form.parseField(
             "command",
@@ -92,6 +103,8 @@ final class CommandFields {
     return result;
   }
 
+  /// Reads the options that don't depend on whether each file gets its own result. Each step
+  /// applies one field to the settings that the previous step returned.
   private static ProgramSettings settings(Form form, FieldValues fields, ProgramSettings original) {
     List<String> variables = fields.readLines(form, "environment", variables(original));
     ProgramSettings withVariables =
@@ -145,6 +158,7 @@ final class CommandFields {
 
   private static Cut cut(Form form, FieldValues fields, Cut original) {
     int header = fields.read(form, "header", original.headerLines(), it -> lines("header", it));
+    // If the way of splitting is unchanged, only the number of header lines can differ.
     if (!fields.changed(form, "split", "record")) {
       return new Cut(
           original.unit(),
@@ -155,7 +169,8 @@ final class CommandFields {
     }
     String split = form.optional("split").orElse("auto");
     String record = form.text("record");
-    // The field `record` must be filled in for a “By record” choice, and empty for any other.
+    // Reject the two mismatches: a “By record” choice with an empty `record` field, and any other
+    // choice with a non-empty one.
     if (split.startsWith("record-") == record.isEmpty()) {
       throw Form.invalid(
           "record",
@@ -164,13 +179,20 @@ final class CommandFields {
               : "Choose a “By record” option under “Split input”, or clear this field");
     }
     return switch (split) {
-      case "record-start" -> new Cut(Unit.RECORDS, header, "", record, 0);
-      case "record-end" -> new Cut(Unit.RECORDS, header, record);
-      case "record-lines" -> new Cut(Unit.RECORDS, header, "", "", lines("record", record));
+      case "record-start" ->
+          new Cut(Unit.RECORDS, header, /* recordEnd= */ "", record, /* recordLines= */ 0);
+      case "record-end" -> new Cut(Unit.RECORDS, header, /* recordEnd= */ record);
+      case "record-lines" ->
+          new Cut(
+              Unit.RECORDS,
+              header,
+              /* recordEnd= */ "",
+              /* recordStart= */ "",
+              lines("record", record));
       default ->
           Stream.of(Unit.values())
               .filter(unit -> unit.name().equalsIgnoreCase(split))
-              .map(unit -> new Cut(unit, header, ""))
+              .map(unit -> new Cut(unit, header, /* recordEnd= */ ""))
               .findFirst()
               .orElseThrow(() -> Form.invalid("split", "Choose an entry from the list"));
     };
@@ -187,6 +209,7 @@ final class CommandFields {
         : cut.recordStart().isEmpty() ? "record-end" : "record-start";
   }
 
+  /// Parses a number of lines. A blank field means 0.
   private static int lines(String field, String typed) {
     if (!typed.strip().matches("\\d{0,9}")) {
       throw Form.invalid(field, "Enter a number of lines, such as 4");
@@ -204,10 +227,12 @@ final class CommandFields {
         .toList();
   }
 
+  /// Formats an additional file or folder as a line of the field `with`.
   private static String path(WithFiles files) {
     return files.bucket() + "/" + files.path();
   }
 
+  /// Parses a line of the field `with`, which has the form `BUCKET/PATH`.
   private static WithFiles withFiles(String typed) {
     Location place = Location.parse(typed);
     return new WithFiles(place.bucket(), place.path());

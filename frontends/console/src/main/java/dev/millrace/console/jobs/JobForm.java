@@ -31,6 +31,8 @@ public final class JobForm {
   ///
   /// @param earlier the job that the form is filled in from
   /// @param sameInputs describes that job's inputs, if the form offers to use them again
+  /// @param inputs the picker for the input files
+  /// @param output the picker for the folder in which the result is saved
   /// @param name the name of the result, or empty for the default
   /// @param action the URL to which the form is posted
   /// @param optionsUrl the URL that returns the fields of the program that the user selects
@@ -58,17 +60,26 @@ public final class JobForm {
 
   public static void addTo(Routes routes) {
     routes.get("/jobs/new", request -> request.page("jobs/new", empty(request)));
-    routes.get("/jobs/{id}/edit", request -> request.page("jobs/new", filledIn(request, true)));
-    routes.get("/jobs/{id}/reuse", request -> request.page("jobs/new", filledIn(request, false)));
+    routes.get(
+        "/jobs/{id}/edit",
+        request -> request.page("jobs/new", filledIn(request, /* keepInputs= */ true)));
+    routes.get(
+        "/jobs/{id}/reuse",
+        request -> request.page("jobs/new", filledIn(request, /* keepInputs= */ false)));
     routes.get(
         "/jobs/new/options",
         request ->
             request.fragment(
                 "jobs/options",
-                program(request, request.query().required("program"), earlier(request, 0))));
+                program(
+                    request,
+                    request.query().required("program"),
+                    earlier(request, /* inputs= */ 0))));
     routes.post("/jobs", request -> Form.withSentenceErrors(() -> submit(request)));
   }
 
+  /// Returns the form for a new job. The query may preselect inputs and a program. The default
+  /// program is `compress` for a single file, and `archive` for anything else.
   private static View empty(ConsoleRequest request) {
     List<Location> inputs = request.query().all("input").stream().map(Location::parse).toList();
     List<String> paths = inputs.stream().map(Location::toString).toList();
@@ -81,11 +92,11 @@ public final class JobForm {
     return new View(
         program(
             request, request.query().optional("program").orElse(defaultProgram), Optional.empty()),
-        Optional.empty(),
-        Optional.empty(),
+        /* earlier= */ Optional.empty(),
+        /* sameInputs= */ Optional.empty(),
         Picker.ofInputs(request, paths),
         Picker.ofFolder(request, commonFolder),
-        "",
+        /* name= */ "",
         "/jobs",
         "/jobs/new/options");
   }
@@ -97,6 +108,7 @@ public final class JobForm {
     Explanation earlier = request.jobs().explain(JobPages.id(request), MAX_PRESELECTED_INPUTS);
     JobSpec spec = earlier.job().spec();
     Optional<Folder> inputFolder = JobInputs.folderOf(earlier).map(Folder::parse);
+    // Inputs in a system bucket, such as local files that the command line uploaded, are left out.
     List<String> picked =
         keepInputs && earlier.inputCount() <= MAX_PRESELECTED_INPUTS
             ? earlier.inputs().stream()
@@ -132,12 +144,13 @@ public final class JobForm {
   private static ProgramForm program(
       ConsoleRequest request, String choice, Optional<Explanation> earlier) {
     return new ProgramForm(
-        request, choice, earlier.map(it -> JobSettings.of(it.job().spec())), false);
+        request, choice, earlier.map(it -> JobSettings.of(it.job().spec())), /* forRule= */ false);
   }
 
   private static void submit(ConsoleRequest request) {
     Form form = request.form();
     boolean keepInputs = form.checked("same-inputs");
+    // List all of the earlier job's inputs if they will be used again, and otherwise none.
     Optional<Explanation> earlier = earlier(request, keepInputs ? Integer.MAX_VALUE : 0);
     ProgramForm fields = program(request, form.required("program"), earlier);
     // The earlier job may have run once for each row of a parameter table. That setting doesn't
@@ -152,6 +165,7 @@ public final class JobForm {
     Optional<Location> output =
         JobOutput.of(
             request, program, inputs.selection(), makesFiles, earlier.map(it -> it.job().spec()));
+    // If the result is saved in a user's bucket, the user may have to confirm overwriting files.
     Optional<Overwrite> confirmed =
         output.isPresent()
             ? JobOutput.confirm(
@@ -184,6 +198,7 @@ public final class JobForm {
       }
       throw e;
     }
+    // Go to the job's page. `confirmed` is set if this request came from the confirmation dialog.
     if (form.checked("confirmed")) {
       request.done("Started the job.", page);
     } else {

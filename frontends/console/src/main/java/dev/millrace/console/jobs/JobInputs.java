@@ -16,8 +16,8 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// The inputs of a job that is started from the form. An input in a system bucket is a copy of a
-/// local file that the command line uploaded for an earlier job.
+/// The inputs of a job that is started from the console's job form. An input in a system bucket is
+/// a copy of a local file that the command line uploaded for an earlier job.
 ///
 /// @param selection the files and folders as the user chose them
 /// @param files the input files that are listed individually
@@ -28,8 +28,8 @@ record JobInputs(
     List<ObjectRef> files,
     List<String> labels,
     List<PrefixInput> folders) {
-  /// The maximum number of files in a selection of several folders, which must be listed before the
-  /// job starts.
+  /// The maximum number of files that the console lists itself before it starts a job. It does so
+  /// only for a job with one result for each file (see `forResultPerFile`).
   private static final int MAX_LISTED_FILES = 100_000;
 
   /// The files and folders that were selected in the picker.
@@ -42,6 +42,7 @@ record JobInputs(
     if (selection.isEmpty()) {
       throw Form.invalid("input-picker", "Select at least one input file or folder");
     }
+    // `each()` means that the job produces a separate result for each input file.
     if (program.settings().each()) {
       return forResultPerFile(request, selection);
     }
@@ -70,8 +71,12 @@ record JobInputs(
   private static JobInputs forResultPerFile(ConsoleRequest request, List<Location> selection) {
     if (selection.size() == 1 && selection.getFirst().isFolder()) {
       return new JobInputs(
-          selection, List.of(), List.of(), List.of(folder(0, selection.getFirst())));
+          selection,
+          /* files= */ List.of(),
+          /* labels= */ List.of(),
+          List.of(folder(/* position= */ 0, selection.getFirst())));
     }
+    // Drop duplicates, and items that are inside another selected folder.
     List<Location> outermost =
         selection.stream()
             .distinct()
@@ -84,6 +89,8 @@ record JobInputs(
     for (int i = 0; i < outermost.size(); i++) {
       Location item = outermost.get(i);
       Stream<Location> found = item.isFolder() ? item.files(request.files()) : Stream.of(item);
+      // List at most one file more than the limit, which is enough for the check below. A label is
+      // the item's name followed by the file's path within the item.
       for (Location file : found.limit(MAX_LISTED_FILES + 1L - files.size()).toList()) {
         files.add(file.ref());
         labels.add(names.get(i) + file.path().substring(item.path().length()));
@@ -109,9 +116,9 @@ record JobInputs(
 
   /// Returns the current versions of an earlier job's inputs, in the same order.
   ///
-  /// The earlier labels are kept, unless the new program differs from the earlier one in whether it
-  /// produces a result for each file, or an archive. Such programs use labels differently, so the
-  /// labels are then rebuilt from the files' paths.
+  /// Two kinds of program use labels in their own way: those that produce a result for each file,
+  /// and `archive`. If the user switches to or from either kind, the labels are rebuilt from the
+  /// files' paths. Otherwise the earlier labels are kept.
   static JobInputs sameAs(ConsoleRequest request, Explanation earlier, Program program) {
     List<ObjectRef> files =
         earlier.inputs().stream()
@@ -131,6 +138,7 @@ record JobInputs(
             .mapToObj(i ->
                 files.get(i).bucket().system() ? labels.get(i) : Location.SCHEME + selection.get(i))
             .toList();
+    // With a result for each file, the labels name the results, so remove their common folder.
     int common = program.settings().each() ? KeyPaths.commonParent(paths.stream()).length() : 0;
     return new JobInputs(
         selection, files, paths.stream().map(it -> it.substring(common)).toList(), List.of());
@@ -151,8 +159,8 @@ record JobInputs(
     }
     Explanation.Input first = job.inputs().getFirst();
     String path = Location.of(first.ref()).toString();
-    // Fall back to the inputs' common folder unless removing the label gives that folder or one
-    // above it.
+    // `inputFolder()` is the deepest folder that contains all inputs. Removing the label must give
+    // that folder or one above it. If it doesn't, fall back to `inputFolder()`.
     return job.inputFolder()
         .map(common ->
             path.endsWith("/" + first.label())

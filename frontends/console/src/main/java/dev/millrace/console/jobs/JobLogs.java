@@ -53,6 +53,7 @@ public final class JobLogs {
   /// @param shown the digests of the stored logs on this page. The browser sends them back with its
   ///   next update request, so that these logs aren't read again
   /// @param liveUrl the URL from which the browser fetches the next update of the job's page
+  /// @param next the URL of the next page of logs, if there is one
   public record Logs(
       List<Log> logs,
       int hidden,
@@ -61,7 +62,10 @@ public final class JobLogs {
       String liveUrl,
       Optional<String> next) {}
 
-  /// A page of attempts, with the address of the next one.
+  /// A page of attempts.
+  ///
+  /// @param next the URL of the next page, if there is one
+  /// @param names looks up the display name of a node
   public record Attempts(
       JobSummary summary,
       List<TaskAttempt> attempts,
@@ -135,7 +139,7 @@ public final class JobLogs {
             .map(it ->
                 new Log(
                     new LogName(id, it.task(), it.attempt()),
-                    Optional.empty(),
+                    /* file= */ Optional.empty(),
                     Optional.of(it.log())))
             .filter(log -> stored.stream().noneMatch(it -> it.key().equals(log.name().key())))
             .sorted(Comparator.comparing(Log::name, LogName.ORDER))
@@ -143,14 +147,16 @@ public final class JobLogs {
     List<String> shown = List.of(query.text("shown").split(",", -1));
     String page = Url.of(JobPages.url(id), "task", task);
     String digests = stored.stream().map(JobLogs::digest).collect(Collectors.joining(","));
+    // The next page continues in this batch if it has more entries, and otherwise starts the next
+    // batch.
     return new Logs(
         Stream.concat(
                 live.stream().limit(PAGE_LOGS),
                 stored.stream().flatMap(it -> readStoredLog(request.files(), it, shown).stream()))
             .toList(),
-        Math.max(0, live.size() - PAGE_LOGS),
-        !isFirstPage || !task.isEmpty(),
-        digests,
+        /* hidden= */ Math.max(0, live.size() - PAGE_LOGS),
+        /* partial= */ !isFirstPage || !task.isEmpty(),
+        /* shown= */ digests,
         Url.of("/live" + page, "after", after, "from", from, "shown", digests),
         from + PAGE_LOGS < listing.entries().size()
             ? Optional.of(Url.of(page, "after", after, "from", from + PAGE_LOGS))
@@ -162,7 +168,7 @@ public final class JobLogs {
     LogName name = LogName.parse(entry.key());
     ObjectRef file = entry.in(BucketName.LOGS);
     if (shown.contains(digest(entry))) {
-      return Optional.of(new Log(name, Optional.of(file), Optional.empty()));
+      return Optional.of(new Log(name, Optional.of(file), /* content= */ Optional.empty()));
     }
     var bytes = new ByteArrayOutputStream();
     return Failures.emptyOn(
@@ -172,6 +178,7 @@ public final class JobLogs {
         .map(content -> new Log(name, Optional.of(file), Optional.of(content)));
   }
 
+  /// Returns a short identifier of a stored log, for the `shown` parameter.
   private static String digest(Listed log) {
     return Integer.toHexString(
         (log.key() + " " + log.version() + " " + log.createdMillis()).hashCode());

@@ -21,7 +21,9 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/// Where a job from the console stores its result, and which files it may replace there.
+/// Handles the output fields of the web console's job form: where the job stores its result, and
+/// which files it may replace there. The caller reads the location with [#of], gets the overwrite
+/// policy from [#confirm], and then starts the job with [#submit].
 public final class JobOutput {
   private static final int LISTED_FILES = 100;
 
@@ -46,12 +48,16 @@ public final class JobOutput {
     if (preview.respondIfUnconfirmed("Start job")) {
       return Optional.empty();
     }
+    // The cutoff marks the moment of the preview. A file that is saved after it counts as changed.
     return Optional.of(
         replace
-            ? new Overwrite(Overwrite.Mode.UNCHANGED, preview.cutoff(), Optional.empty())
+            ? new Overwrite(
+                Overwrite.Mode.UNCHANGED, preview.cutoff(), /* rerunOf= */ Optional.empty())
             : Overwrite.of(Overwrite.Mode.NEVER));
   }
 
+  /// Returns the preview section for the files that already exist at `output`. It counts all of
+  /// them, but lists only the first `LISTED_FILES`.
   private static ChangePreview.Section existingFiles(ConsoleRequest request, Location output) {
     Stream<Location> files =
         output.isFolder()
@@ -88,7 +94,9 @@ public final class JobOutput {
     }
   }
 
-  /// Returns whether a program's result is a folder of files.
+  /// Returns whether a program's result is a folder of files. That is the case if the job produces
+  /// a separate result for each input (`each()`), or if the program itself writes files instead of
+  /// a single output stream (`files()`).
   static boolean producesFolder(ConsoleRequest request, Program program) {
     return program.settings().each()
         || switch (program) {
@@ -98,7 +106,8 @@ public final class JobOutput {
         };
   }
 
-  /// The folder that holds a job's result, unless the result is temporary.
+  /// Returns the folder that holds a job's result, or empty if the result is only kept temporarily
+  /// in a system bucket.
   static Optional<Folder> folderOf(JobSpec job) {
     return Optional.of(Folder.containing(job.outputBucket(), job.outputKey().value()))
         .filter(it -> !it.bucket().system());
@@ -112,7 +121,7 @@ public final class JobOutput {
 
   /// Reads the output location from the form: either the picked folder plus the `name` field, or
   /// the full path in the `output` field. The path ends with a slash if the result is a folder.
-  /// Returns empty if the result isn't to be saved to Files.
+  /// Returns empty if the user doesn't want to save the result among their files.
   ///
   /// @param makesFiles whether the result is a folder of files
   /// @param earlier the job that the form was filled in from
@@ -123,12 +132,15 @@ public final class JobOutput {
       boolean makesFiles,
       Optional<JobSpec> earlier) {
     Form form = request.form();
-    // Use the picked folder (`target`) if the user checked `save`. A job with one result for each
-    // file must be saved, so it needs only the folder. `checked` tests whether a field was sent.
+    // The folder picker sends its choice in the `target` field, and `form.checked` tests whether a
+    // field was sent. Normally the picked folder is used only if the `save` box is checked. A job
+    // with a separate result for each input is always saved, so picking a folder is enough.
     Optional<Location> output =
         form.checked("save") || (program.settings().each() && form.checked("target"))
             ? Optional.of(pickedLocation(request, program, inputs, makesFiles, earlier))
             : form.optional("output").map(Location::parse);
+    // A result that consists of files must be saved, and not directly at the top of a bucket. The
+    // error is shown next to the field that the user has to fill in.
     if (makesFiles && output.filter(it -> !it.path().isEmpty()).isEmpty()) {
       throw program.settings().each()
           ? Form.invalid("folder-picker", "Choose a folder for the results")
@@ -153,6 +165,8 @@ public final class JobOutput {
       return new Location(
           folder.bucket(), folder.prefix() + Folder.nameOf(earlier.get().outputKey()));
     }
+    // The default name is based on the only input's name, or on the name of the folder that
+    // contains all the inputs.
     String input =
         KeyPaths.name(
             inputs.size() == 1

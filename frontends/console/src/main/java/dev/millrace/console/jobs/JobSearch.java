@@ -49,8 +49,8 @@ public record JobSearch(
     String url = Url.of("/jobs", "state", state, "q", text, "mine", mine ? "on" : "");
     JobList newest = data.jobs(request);
     if (state.isEmpty() && text.isEmpty() && !mine && before.isEmpty()) {
-      // The next page starts before the oldest ended job. Active jobs are listed whatever their
-      // age, so they can't mark the position.
+      // Job ids sort by time. The next page lists the jobs that are older than this page's oldest
+      // ended job. Active jobs are listed whatever their age, so they can't mark the position.
       Optional<JobId> last =
           newest.jobs().stream()
               .filter(it -> it.job().state().ended())
@@ -61,7 +61,7 @@ public record JobSearch(
           state,
           text,
           mine,
-          true,
+          /* live= */ true,
           newest,
           more ? last.map(it -> Url.of(url, "before", it)) : Optional.empty());
     }
@@ -84,7 +84,7 @@ public record JobSearch(
         state,
         text,
         mine,
-        false,
+        /* live= */ false,
         JobList.of(request.millrace(), found, newest.counts()),
         last.map(it -> Url.of(url, "before", it.job().id())));
   }
@@ -92,9 +92,8 @@ public record JobSearch(
   /// Whether a job matches the state filter. This uses the state that the list displays: an
   /// analysis that couldn't read its file counts as failed, although its job succeeded.
   private static boolean hasState(ConsoleRequest request, JobProgress job, String state) {
-    // First handle the filters that don't depend on an analysis's outcome. With `cancelled`, the
-    // job must be cancelled. With no filter, every job matches, and the same goes for `active`,
-    // because the store has then listed only active jobs.
+    // Only `done` and `failed` depend on an analysis's outcome. Of the other filters, only
+    // `cancelled` needs a check here, because the store has already applied `active`.
     if (!state.equals("done") && !state.equals("failed")) {
       return !state.equals("cancelled") || job.job().state() == JobState.CANCELLED;
     }
@@ -112,6 +111,7 @@ public record JobSearch(
   private static boolean matchesText(ConsoleRequest request, JobProgress job, String text) {
     var summary = new JobSummary(job, Optional.empty());
     List<String> missing = new ArrayList<>(List.of(lower(text).split("\\s+", -1)));
+    // Remove the words that occur in the job's description. `run` is its workflow run, if any.
     missing.removeIf(
         lower(
                 String.join(
@@ -126,6 +126,8 @@ public record JobSearch(
     return missing.isEmpty() || missing.stream().allMatch(inputs(request, job)::contains);
   }
 
+  /// Returns the names of the job's first inputs as one lower-case text, which is empty if the job
+  /// no longer exists.
   private static String inputs(ConsoleRequest request, JobProgress job) {
     return Failures.emptyOn(
             ErrorCode.NO_SUCH_JOB, () -> request.jobs().explain(job.job().id(), SEARCHED_INPUTS))

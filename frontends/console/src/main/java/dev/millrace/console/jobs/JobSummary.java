@@ -19,7 +19,9 @@ import dev.millrace.sql.Query;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/// Describes a job's state for display in the console.
+/// Describes a job's state for display in the web console. A job runs a shell command, a SQL query,
+/// an analysis or another built-in program. It can also be a *step*: one command that an external
+/// workflow engine submitted.
 ///
 /// @param analysis the outcome of the analysis, if the job analyses a recording of vital signs and
 ///   the outcome is known. It can differ from the job's state, because a job that can't read its
@@ -42,7 +44,7 @@ public record JobSummary(JobProgress progress, Optional<AnalysisOperations.State
     return job().stepResult().map(StepResult::exitStatus).orElse(0);
   }
 
-  /// The workflow run of which the job is a step.
+  /// If the job is a step, returns the id of the workflow run that it belongs to, if it has one.
   public Optional<String> run() {
     return job().step().map(Step::run).filter(it -> !it.isEmpty());
   }
@@ -64,7 +66,8 @@ public record JobSummary(JobProgress progress, Optional<AnalysisOperations.State
     return job().state().ended();
   }
 
-  /// Returns the display name of the job's program.
+  /// Returns the display name of the job's program. For a shell command, that is the step's name if
+  /// it has one, or else the name of the program that the command runs, such as `awk`.
   public String title() {
     return switch (job().spec().program()) {
       case Program.Executable it ->
@@ -103,8 +106,9 @@ public record JobSummary(JobProgress progress, Optional<AnalysisOperations.State
         source().orElse(arguments).strip().replaceAll("\\s+", " "), EXCERPT_CHARACTERS);
   }
 
-  /// Returns whether the job form can represent this job. Analyses have their own form, as do
-  /// queries that name their own files. Workflow steps are started only by their engine.
+  /// Returns whether the console's general form for starting jobs can represent this job. A query
+  /// fits only if its inputs are chosen separately (an `InputQuery`). A query that names its own
+  /// files has another form, and so does an analysis. Steps are started only by their engine.
   public boolean fitsForm() {
     Program program = job().spec().program();
     return !program.isAnalysis()
@@ -119,12 +123,16 @@ public record JobSummary(JobProgress progress, Optional<AnalysisOperations.State
         : Query.of(job().spec().program()).map(_ -> "/sql/" + job().id());
   }
 
+  /// Returns who started the job. A job without an owner was submitted with the node's own
+  /// administrator token, which is shown as "command line".
   public String owner() {
     return job().spec().owner().map(JobOwner::name).orElse("command line");
   }
 
   /// Returns where the result is stored, if the user chose a location.
   public Optional<Location> output() {
+    // A result that consists of files is a folder. A job without a chosen location stores its
+    // result in the system bucket `RESULTS`.
     String key = job().spec().outputKey() + (job().files().isPresent() ? "/" : "");
     return Optional.of(new Location(job().spec().outputBucket(), key))
         .filter(it -> !it.bucket().equals(BucketName.RESULTS));
@@ -145,7 +153,8 @@ public record JobSummary(JobProgress progress, Optional<AnalysisOperations.State
     return job().canRetryFailed();
   }
 
-  /// Rewords one of the job's failures or notes for a user who has no terminal.
+  /// Rewords one of the job's failures or notes for the console. The messages are written for the
+  /// command line, so option names are replaced by the labels of the matching form fields.
   public String plain(String message) {
     boolean query = job().spec().program().isQuery();
     return MessageSentences.withoutTerminal(
@@ -163,7 +172,8 @@ public record JobSummary(JobProgress progress, Optional<AnalysisOperations.State
     return progress.remaining().filter(left -> !ended() && left.millis() > 0);
   }
 
-  /// Returns the one-word label for the job's state.
+  /// Returns the one-word label for the job's state. An analysis job whose outcome is unknown is
+  /// only "Ended", because its analysis may have failed.
   public String state() {
     return switch (job().state()) {
       case ACCEPTED -> "Starting";

@@ -10,9 +10,10 @@ import java.util.Comparator;
 import java.util.List;
 
 /// Lays out the "Tasks by machine" chart on a job's page. Each bar is one attempt to run a task.
-/// Each machine has a row, concurrent attempts get separate lanes, and time runs to the right. If a
-/// job has more than one page of attempts, the rows show only totals, so that the chart stays
-/// small.
+/// Each machine has a row, concurrent attempts get separate lanes, and time runs to the right.
+/// While the job runs, the part to the right of the current time shows the estimated time left. If
+/// a job has more than `JobHistory.PAGE_ATTEMPTS` attempts, the rows show only totals, so that the
+/// chart stays small.
 public final class PieceChart {
   private static final int LANE_PIXELS = 16;
   private static final int ROW_PIXELS = 192;
@@ -22,9 +23,10 @@ public final class PieceChart {
   /// run.
   private static final double MIN_ELAPSED_FRACTION = 0.2;
 
-  /// One attempt. `x` and `width` are percentages.
+  /// One attempt. `x` and `width` are percentages, such as `12.5%`. `y` and `height` are pixels.
   public record Bar(TaskAttempt attempt, String x, String width, int y, int height) {
-    /// Returns the CSS class of the attempt.
+    /// Returns the bar's CSS classes. A finished attempt is `unusual` if it was a repeat. The
+    /// `planned` style is reused for attempts whose result wasn't needed.
     public String style() {
       return switch (attempt.outcome()) {
         case RUNNING -> "piece piece--running";
@@ -39,6 +41,8 @@ public final class PieceChart {
 
   private final JobHistory history;
   private final long beginMillis;
+
+  /// The time that the chart shows as the present, or the job's end if it has ended.
   private final long presentMillis;
 
   /// The length of time that the chart's full width represents: the elapsed time, plus as much of
@@ -48,7 +52,8 @@ public final class PieceChart {
   public PieceChart(JobSummary summary, JobHistory history, long nowMillis) {
     this.history = history;
     this.beginMillis = summary.job().createdMillis();
-    // Attempts are timed by the balancer, whose clock may be ahead of this gateway's.
+    // Attempts are timed by the job scheduler, whose clock may be ahead of this machine's. Move the
+    // present forward if necessary, so that no bar extends past it.
     this.presentMillis =
         history.attempts().stream()
             .mapToLong(it -> it.startedMillis() + it.elapsedMillis())
@@ -95,7 +100,8 @@ public final class PieceChart {
     return presentMillis - beginMillis + left.millis() <= spanMillis;
   }
 
-  /// Returns whether a label fits to the right of the current time.
+  /// Returns whether a label fits to the right of the current time, which requires more than a
+  /// fifth of the chart's width.
   public boolean roomAhead() {
     return presentMillis - beginMillis < spanMillis * (1 - MIN_ELAPSED_FRACTION);
   }
@@ -144,6 +150,7 @@ public final class PieceChart {
     return laneEnds.size() - 1;
   }
 
+  /// Converts a duration to a percentage of the chart's width, with up to two decimals.
   private String percent(long millis) {
     return Math.clamp(millis * 10_000 / spanMillis, 0, 10_000) / 100.0 + "%";
   }

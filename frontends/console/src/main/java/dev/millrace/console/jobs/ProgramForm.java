@@ -27,8 +27,13 @@ import java.util.stream.Stream;
 /// only the options that apply to every program.
 public final class ProgramForm {
   private final ConsoleRequest request;
+
+  /// The settings that the form shows, and to which the user's changes are applied.
   private final JobSettings original;
+
+  /// The program of the job or rule that the form is filled in from, or empty if there is none.
   private final Optional<String> originalChoice;
+
   private final boolean forRule;
   private final Optional<ArgumentFields> arguments;
   private final FieldValues fields = new FieldValues();
@@ -42,9 +47,9 @@ public final class ProgramForm {
     this.request = request;
     this.forRule = forRule;
     this.originalChoice = base.map(JobSettings::choice);
-    // `original` holds the settings that the form shows and edits. They are those of `base` if the
-    // user kept its program. Otherwise they are the chosen program's defaults, with any general
-    // options of `base`, and for a rule they are reduced to the options that rules support.
+    // If the user kept the program of `base`, use its settings unchanged. Otherwise start from the
+    // chosen program's defaults, plus any general options of `base`. For a rule, reduce those to
+    // the options that rules support.
     boolean sameProgram = originalChoice.equals(Optional.of(choice));
     JobSettings freshSettings =
         base.map(it -> it.switchedTo(choice)).orElseGet(() -> JobSettings.defaults(choice));
@@ -85,7 +90,8 @@ public final class ProgramForm {
         : request.jobs().instruction(name);
   }
 
-  /// The programs to choose from. Queries have a page of their own.
+  /// Lists the programs to choose from: the instructions, a shell command if the user may run one,
+  /// and always the `current` choice. SQL is left out, because queries have a page of their own.
   static List<String> choices(ConsoleRequest request, Optional<String> current) {
     boolean commands = request.caller().administrator() || request.caller().mayRunCommands();
     return Stream.of(
@@ -124,13 +130,14 @@ public final class ProgramForm {
     return JobSettings.defaultLimits(original.program());
   }
 
-  /// The limits that apply to the program.
+  /// The limit fields to show. A program that starts no processes has only an output limit.
   public List<LimitFields> limits() {
     return original.program().startsProcesses()
         ? List.of(LimitFields.values())
         : List.of(LimitFields.OUTPUT);
   }
 
+  /// The stored software environments, such as conda environments, that the user can choose from.
   public List<StoredEnvironment> environments() {
     return StoredEnvironment.list(request, original.program().settings().environmentArchive());
   }
@@ -161,6 +168,8 @@ public final class ProgramForm {
                   instructionProgram.settings());
         };
     ProgramSettings common = program.settings().withUnpack(form.checked("unpack"));
+    // An output extension applies only with one result per file. `fields.read` returns its third
+    // argument if the user left the field unchanged, and otherwise parses the field's text.
     ProgramSettings settings =
         oneResultPerFile
             ? fields.read(
@@ -195,6 +204,7 @@ public final class ProgramForm {
     // of verification. Otherwise verify a sample of their results.
     VolunteerUse volunteers =
         before.volunteers().wanted() ? before.volunteers() : VolunteerUse.SAMPLE;
+    // The form can turn `unsandboxed` off, but can't turn it on for a job that didn't have it.
     return new JobOptions(
         LimitFields.read(form, fields, before.limits(), defaultLimits()),
         before.unsandboxed() && form.checked("unsandboxed"),

@@ -55,7 +55,10 @@ public final class RuleForm {
   /// The rule being edited, or empty when a new rule is being created.
   private final Optional<RuleDefinition> editedRule;
 
+  /// The earlier job that the form is filled in from, if the user chose to automate one.
   private final Optional<Explanation> job;
+
+  /// The input path that the form starts with, from the edited rule or the starting folder.
   private final Optional<Location> input;
 
   /// The program and options that the form starts with, taken from the edited rule or the earlier
@@ -66,8 +69,12 @@ public final class RuleForm {
   /// built-in template.
   private final Optional<String> template;
 
+  /// The options of the edited rule, or the defaults for a new rule.
   private final RuleOptions options;
+
   private final List<NamedTemplate> templates;
+
+  /// The values that the form's fields start with.
   private final FieldValues fields = new FieldValues();
 
   private RuleForm(
@@ -87,6 +94,7 @@ public final class RuleForm {
         editedRule
             .flatMap(RuleDefinition::template)
             .or(() -> program.flatMap(RuleForm::templateOf));
+    // The filter drops an earlier job's settings if it was an analysis, which `template` describes.
     this.base =
         editedRule
             .flatMap(RuleDefinition::job)
@@ -125,7 +133,7 @@ public final class RuleForm {
     routes.get("/rules/{name}/edit", request -> ofRule(request, request.path("name")).show());
     routes.post("/rules/{name}/edit", request -> ofRule(request, request.path("name")).submit());
     // Browser tabs that were opened under release 0.6 still load the program's fields from this
-    // address.
+    // first address. Current pages use the second one (see `optionsUrl`).
     routes.get(
         "/files/{bucket}/rule-options",
         request -> request.fragment("rules/options", ofFolder(request)));
@@ -160,6 +168,7 @@ public final class RuleForm {
     return new RuleForm(request, Optional.of(rule), Optional.empty(), Optional.empty());
   }
 
+  /// Returns the value of the `--template` argument, if the program is an analysis that has one.
   private static Optional<String> templateOf(Program program) {
     return program instanceof Program.Instruction instruction && instruction.isAnalysis()
         ? instruction.arguments().stream()
@@ -181,7 +190,8 @@ public final class RuleForm {
         .orElse("");
   }
 
-  /// The output folder of the rule, or of the job if that had one result for each file.
+  /// The output folder that the form starts with: the edited rule's, or else the earlier job's. A
+  /// job's folder is used only if the job wrote one result per input file to an ordinary bucket.
   private Optional<Folder> output() {
     return editedRule
         .map(it -> new Folder(it.outputBucket(), it.outputFolder()))
@@ -225,7 +235,7 @@ public final class RuleForm {
   private Optional<ProgramForm> program(String choice) {
     return choice.equals(ANALYSE)
         ? Optional.empty()
-        : Optional.of(new ProgramForm(request, choice, base, true));
+        : Optional.of(new ProgramForm(request, choice, base, /* forRule= */ true));
   }
 
   /// Whether the form was filled in from a job that combined several files into one result.
@@ -240,6 +250,7 @@ public final class RuleForm {
     return Url.of(request.exchange().path(), "folder", request.query().text("folder"));
   }
 
+  /// Returns the URL from which the page loads a program's fields when the user selects it.
   public String optionsUrl() {
     return Url.of(
         "/jobs/new/rule-options",
@@ -267,6 +278,7 @@ public final class RuleForm {
     Form.withSentenceErrors(() -> {
       RuleDefinition next = read(request.form());
       boolean unchanged = editedRule.equals(Optional.of(next));
+      // Save the rule, unless it has changed and a confirmation dialog had to be sent first.
       if (unchanged
           || !respondIfUnconfirmed(
               request, next, editedRule.isEmpty() ? "Create rule" : "Save rule")) {
@@ -277,7 +289,7 @@ public final class RuleForm {
 
   private void save(RuleDefinition rule) {
     if (editedRule.isPresent()) {
-      var change = new RuleChange(rule.name(), Optional.of(rule), Optional.empty());
+      var change = new RuleChange(rule.name(), Optional.of(rule), /* owner= */ Optional.empty());
       request.done(
           "Saved the rule", RulePages.url(request.call(RuleOperations.EDIT_RULE, change).name()));
       return;
@@ -300,6 +312,8 @@ public final class RuleForm {
   static boolean respondIfUnconfirmed(ConsoleRequest request, RuleDefinition rule, String button) {
     var output = new Location(rule.outputBucket(), rule.outputFolder());
     KeyScope input = inputFolder(rule);
+    // A destination pairs the output folder with the data from which the results are computed. For
+    // a program, that includes its additional files. For an analysis, it is just the input folder.
     return new ResultPreview(request)
         .add(
             rule.job()
@@ -324,6 +338,8 @@ public final class RuleForm {
         path, KeySelection.Reach.OBJECT, KeyFilter.of(List.of(), List.of()));
   }
 
+  /// Builds a rule from the submitted form. When a rule is edited, the parts that the user didn't
+  /// change keep their stored form, so that an untouched rule equals the stored one.
   private RuleDefinition read(Form form) {
     // The settings are empty if the rule runs an analysis.
     Optional<JobSettings> settings = program(form.required("program")).map(ProgramForm::read);
@@ -336,7 +352,8 @@ public final class RuleForm {
           "output",
           "The rule would read its own results. Choose a folder outside the input folder");
     }
-    RuleOptions next = readOptions(form, settings.isEmpty());
+    // `unlessUsual()` below returns empty for the default options, which aren't stored.
+    RuleOptions next = readOptions(form, /* analysis= */ settings.isEmpty());
     return new RuleDefinition(
         editedRule.map(RuleDefinition::name).orElseGet(() -> readName(form)),
         from.bucket(),
@@ -358,6 +375,9 @@ public final class RuleForm {
             : next.unlessUsual());
   }
 
+  /// Returns the rule's input path. A path that the user typed is a pattern if it has wildcards,
+  /// and otherwise a folder. A new rule's unchanged path is the name of a real folder, so it is
+  /// rejected if it contains a wildcard character.
   private Location readInput(Form form) {
     if (input.isPresent() && !fields.changed(form, "input")) {
       if (editedRule.isEmpty() && KeyPattern.isIn(input.get().path())) {
@@ -410,6 +430,9 @@ public final class RuleForm {
         "template", () -> TemplateJson.toJobArgument(stored.get(form.required("template"))));
   }
 
+  /// Reads the rule's options. `each-version` gives every version of an input its own output, and
+  /// `prune` deletes an output when its input is deleted. `findings` applies only to an analysis,
+  /// and sets how much its notifications say about what it found.
   private static RuleOptions readOptions(Form form, boolean analysis) {
     long quiet = Form.parseField("quiet", () -> form.number("quiet").orElse(0L));
     if (quiet > MAX_QUIET.toSeconds()) {

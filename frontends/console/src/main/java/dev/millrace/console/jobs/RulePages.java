@@ -30,7 +30,7 @@ public final class RulePages {
   /// @param accounts the accounts that an administrator can choose as the rule's owner
   public record OneRule(RuleDetails details, List<String> accounts) {}
 
-  /// A rule's outputs whose input files have been deleted.
+  /// A rule's *orphans*: outputs whose input files have been deleted. To *prune* is to delete them.
   public record Orphans(String rule, RuleOrphans found) {}
 
   private RulePages() {}
@@ -39,7 +39,8 @@ public final class RulePages {
     RuleForm.addTo(routes);
     routes.post("/rules/{name}/owner", RulePages::changeOwner);
     routes.get("/rules/{name}/orphans", RulePages::orphans);
-    // Browser tabs that were opened under release 0.6 still request this dialog before they post.
+    // This route exists only for browser tabs that were opened under release 0.6. They request this
+    // dialog before they post. Newer pages get their confirmation dialog from `prune`.
     routes.get(
         "/rules/{name}/prune",
         request ->
@@ -90,7 +91,7 @@ public final class RulePages {
     return "/rules/" + Url.encode(name);
   }
 
-  /// Removes `mr://` from a name for display.
+  /// Turns a location such as `mr://lab/in/` into `lab/in/`, for display.
   public static String path(String name) {
     return name.substring(Location.SCHEME.length());
   }
@@ -131,6 +132,8 @@ public final class RulePages {
             name(request).name(), request.call(RuleOperations.LIST_ORPHANS, name(request))));
   }
 
+  /// Deletes a rule's orphans. If the user hasn't confirmed that yet, it only responds with a
+  /// dialog that lists them.
   private static void prune(ConsoleRequest request) {
     var preview = new ResultPreview(request);
     List<String> outputs = request.call(RuleOperations.LIST_ORPHANS, name(request)).outputs();
@@ -153,7 +156,9 @@ public final class RulePages {
   private static void changeOwner(ConsoleRequest request) {
     var change =
         new RuleChange(
-            name(request).name(), Optional.empty(), Optional.of(request.form().required("owner")));
+            name(request).name(),
+            /* definition= */ Optional.empty(),
+            Optional.of(request.form().required("owner")));
     request.done(
         "The rule now runs as " + request.call(RuleOperations.EDIT_RULE, change).owner(),
         url(change.name()));
@@ -161,6 +166,9 @@ public final class RulePages {
 
   /// Resumes or retries a rule. It may ask for confirmation first, because the output folder may
   /// have been shared or locked since the rule last ran.
+  ///
+  /// @param button the label of the confirmation button
+  /// @param message the notice to show on success
   private static void restart(
       ConsoleRequest request,
       Operation<RuleName, RuleStatus> operation,
@@ -172,6 +180,7 @@ public final class RulePages {
     }
   }
 
+  /// Runs an operation on the rule, and returns the user to the rule's page with `message`.
   private static void change(
       ConsoleRequest request, Operation<RuleName, RuleStatus> operation, String message) {
     request.done(message, url(request.call(operation, name(request)).name()));

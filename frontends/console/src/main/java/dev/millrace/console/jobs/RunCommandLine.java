@@ -55,6 +55,8 @@ public record RunCommandLine(String text, String caveat) {
         .findFirst();
   }
 
+  /// Builds the command line for a job, which runs either a built-in program (`Instruction`) or a
+  /// shell command (`Executable`).
   static RunCommandLine of(Explanation job) {
     JobSpec spec = job.job().spec();
     Program program = JobSettings.of(spec).program();
@@ -64,6 +66,7 @@ public record RunCommandLine(String text, String caveat) {
       case Program.Instruction instruction -> words.add(instruction.name());
       case Program.Executable command -> {
         words.addAll(command(command));
+        // Shipped files are files that were sent along with the command (`--ship`).
         if (!command.shipped().isEmpty()) {
           caveats.add("Run it in the folder that holds the shipped files.");
         }
@@ -71,8 +74,10 @@ public record RunCommandLine(String text, String caveat) {
     }
     words.addAll(settings(program.settings()));
     words.addAll(options(spec));
+    // A job without `--output` has its result in a system bucket.
     if (!spec.outputBucket().system()) {
       var output = new Location(spec.outputBucket(), spec.outputKey().value());
+      // The output is a folder if the result consists of files, or each input has its own output.
       boolean folder =
           job.job().files().isPresent()
               || program.settings().each()
@@ -95,6 +100,8 @@ public record RunCommandLine(String text, String caveat) {
       words.add("--files");
     }
     command.shipped().forEach(it -> words.add("--ship=" + it.plainName()));
+    // The remaining options say how the input is split (`Cut`). They don't apply if each run of the
+    // command gets one whole input.
     Cut cut = command.cut();
     if (command.settings().each() || command.settings().asFile()) {
       return words;
@@ -114,16 +121,18 @@ public record RunCommandLine(String text, String caveat) {
     return words;
   }
 
-  /// Returns the options for a program's settings. Software environments that were added with the
-  /// node's own token, rather than by an account, are stored in a system bucket and are referred to
-  /// by name only.
+  /// Returns the options for a program's settings.
   private static List<String> settings(ProgramSettings settings) {
+    // A software environment that was added with the node's own token, rather than by an account,
+    // is stored in a system bucket. It is referred to by name only.
     Stream<String> environment =
         settings.environmentArchive().stream()
             .map(it -> it.bucket().system() ? KeyPaths.name(it.key().value()) : it.toString())
             .map(it -> "--environment=" + it);
-    // Clear the settings that `words()` must not print. The environment is formatted above,
-    // `inputs` adds `--rows`, and the call group belongs to the Python executor that set it.
+    // `words()` formats settings as options. First clear those that it must not print:
+    // - the environment, which is formatted above
+    // - `--rows` (one run for each row of a table), which `inputs` adds, and with it `--each`
+    // - the call group, which only identifies the Python executor that submitted the job
     ProgramSettings plain =
         settings
             .withEach(settings.each() && !settings.rows())
@@ -163,7 +172,9 @@ public record RunCommandLine(String text, String caveat) {
       return List.of("--rows=FILE");
     }
     List<Explanation.Input> inputs = job.inputs();
-    // Listing the files individually would drop their subfolders from the names of the results.
+    // `inputs` holds only the job's first inputs, so it can be listed only if that is all of them.
+    // Even then, prefer the folder if each input has its own output and some are in subfolders.
+    // Listing those individually would drop the subfolders from the names of the results.
     boolean nested = settings.each() && inputs.stream().anyMatch(it -> it.label().contains("/"));
     if (inputs.size() == job.inputCount() && !(nested && job.inputFolder().isPresent())) {
       if (inputs.stream().anyMatch(it -> it.ref().bucket().system())) {
@@ -184,8 +195,9 @@ public record RunCommandLine(String text, String caveat) {
     return file.bucket().system() ? input.label() : Location.SCHEME + Location.of(file);
   }
 
-  /// Quotes a word for a shell. Line breaks are kept inside single quotes. A pasted tab would
-  /// trigger completion, so tabs are escaped like other control characters.
+  /// Quotes a word for a shell. If its only control characters are line breaks, they are kept as
+  /// they are, inside single quotes. Any other word goes to `ToolCommand.quoted`, which escapes
+  /// control characters. That includes tabs, because a pasted tab would trigger completion.
   private static String quoted(String word) {
     return word.contains("\n")
             && word.chars().noneMatch(c -> c != '\n' && Character.isISOControl(c))

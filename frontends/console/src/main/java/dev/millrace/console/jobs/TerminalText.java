@@ -22,7 +22,7 @@ public final class TerminalText {
   ///
   /// @param colour an index into `COLOURS`, or -1 for the default
   private record Style(int colour, boolean bold) {
-    static final Style PLAIN = new Style(-1, false);
+    static final Style PLAIN = new Style(/* colour= */ -1, /* bold= */ false);
 
     String classes() {
       return ((colour < 0 ? "" : "ansi-" + COLOURS.get(colour)) + (bold ? " ansi-bold" : ""))
@@ -39,9 +39,13 @@ public final class TerminalText {
   private static final List<String> COLOURS =
       List.of("black", "red", "green", "yellow", "blue", "magenta", "cyan", "white");
 
-  /// A control sequence (ECMA-48), an operating system command or another escape sequence. The log
-  /// of a running task may end in the middle of one. For a control sequence such as `ESC[1;31m`,
-  /// group 1 holds the parameters (`1;31`) and group 2 the command letter (`m`).
+  /// Matches an escape sequence. The three alternatives are:
+  /// - a control sequence (ECMA-48) such as `ESC[1;31m`, for which group 1 holds the parameters
+  ///   (`1;31`) and group 2 the command letter (`m`);
+  /// - an operating system command, which begins with `ESC]` and sets a window title, for example;
+  /// - any other escape sequence.
+  ///
+  /// Each terminator is optional, because a running task's log may end in the middle of a sequence.
   private static final Pattern ESCAPE =
       Pattern.compile(
           "\\e(?:\\[([0-?]*+)[ -/]*+([@-~])?|\\][^\\a\\e\\n]*+(?:\\a|\\e\\\\)?|[ -/]*+[0-~]?)");
@@ -63,6 +67,8 @@ public final class TerminalText {
     for (int i = 0; i < output.length(); ) {
       int character = output.codePointAt(i);
       if (character == 0x1b && escape.region(i, output.length()).lookingAt()) {
+        // Execute only complete control sequences with numeric parameters. Private ones, such as
+        // `ESC[?25l`, are dropped.
         if (escape.group(2) != null && escape.group(1).matches("[0-9;:]*")) {
           terminal.control(escape.group(2).charAt(0), numbers(escape.group(1)));
         }
@@ -75,8 +81,9 @@ public final class TerminalText {
     return terminal.spans();
   }
 
-  /// Parses a control sequence's parameters. The empty colour space in `38:2::255:0:0` is removed,
-  /// so that the colon and semicolon notations give the same numbers.
+  /// Parses a control sequence's parameters. An omitted number counts as 0, and a huge one is
+  /// capped. A colour can be written as `38;2;255;0;0` or as `38:2::255:0:0`. The empty field in
+  /// the second form is removed, so that both give the same numbers.
   private static List<Integer> numbers(String parameters) {
     return Stream.of(parameters.replace("::", ":").split("[;:]", -1))
         .map(it -> it.isEmpty() ? 0 : it.length() > 6 ? 999_999 : Integer.parseInt(it))
@@ -155,6 +162,7 @@ public final class TerminalText {
       } else if (code == 1 || code == 22) {
         style = new Style(style.colour(), code == 1);
       } else if (code == 38 || code == 48 || code == 58) {
+        // The colour's values follow the `2` or `5`. Apply a text colour, and skip the others.
         int length = i + 1 < codes.size() && codes.get(i + 1) == 2 ? 3 : 1;
         if (code == 38 && i + 1 + length < codes.size()) {
           style = new Style(nearest(codes.subList(i + 2, i + 2 + length)), style.bold());
@@ -184,6 +192,7 @@ public final class TerminalText {
     return (first > half ? 1 : 0) + (colour.get(1) > half ? 2 : 0) + (colour.get(2) > half ? 4 : 0);
   }
 
+  /// Drops trailing empty lines, and joins consecutive cells of the same style into spans.
   private List<Span> spans() {
     while (!lines.isEmpty() && lines.getLast().isEmpty()) {
       lines.removeLast();

@@ -20,11 +20,12 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Caches the values shown on console pages that update themselves. Each value is read at most once
-/// per `TICK`, however many pages show it, and only while some page is asking for it. It is read
-/// with a viewer's permissions, and shared only among that account's pages, or among
-/// administrators. Thread-safe.
+/// per `TICK`, however many pages show it, and only while some page is asking for it. A value is
+/// read with the viewer's permissions, so each account has its own copy, except that all
+/// administrators share one. Thread-safe.
 ///
-/// Each read runs on its own thread, so that an unresponsive node doesn't stall any event stream.
+/// Each read runs on its own thread, so that an unresponsive node doesn't stall the event streams
+/// that send updates to the pages.
 final class Snapshots<V> {
   static final Duration TICK = Duration.ofSeconds(2);
 
@@ -42,7 +43,8 @@ final class Snapshots<V> {
     this.clock = clock;
   }
 
-  /// Returns a viewer's snapshot of the named value. The first call after a tick starts a refresh.
+  /// Returns a viewer's snapshot of the named value. This starts a new read, unless the last one is
+  /// still running or began less than a `TICK` ago.
   ///
   /// @param read reads the value, given the previous value if there is one
   synchronized Snapshot<V> of(Caller viewer, String name, Function<Optional<V>, V> read) {
@@ -65,6 +67,7 @@ final class Snapshots<V> {
   static final class Snapshot<V> {
     private final Clock clock;
 
+    /// The most recently started read, which may have finished.
     @GuardedBy("this")
     private @Nullable Future<V> reading;
 
@@ -96,17 +99,18 @@ final class Snapshots<V> {
 
     /// Returns the last value that was read, without waiting.
     ///
-    /// Another thread read the value, so it may be newer than what the calling request has seen of
-    /// the catalog. `ReadScope.expire` makes the request's next query check again that its replica
-    /// is up to date.
+    /// A request normally checks only once that its replica of the catalog (the metadata database)
+    /// is up to date. This value comes from another thread, and may reflect writes made since that
+    /// check. `ReadScope.expire` makes the request check again, so that it can't see older data.
     synchronized Optional<V> latest() {
-      ReadScope.expire(); // The value may reflect newer writes, so later queries must catch up.
+      ReadScope.expire();
       return reading != null && reading.state() == Future.State.SUCCESS
           ? Optional.of(reading.resultNow())
           : previousValue;
     }
 
-    /// Whether [#latest] is out of date, because reading fails or hangs.
+    /// Whether [#latest] is out of date, because reading fails or hangs. While a read is running,
+    /// that is the case if the read before it failed, or if it has exceeded `READ_TIMEOUT`.
     synchronized boolean failed() {
       return reading != null
           && (reading.isDone()
@@ -128,7 +132,7 @@ final class Snapshots<V> {
       } catch (InterruptedException e) {
         throw Waits.interrupted("status: the node is shutting down: try again", e);
       } finally {
-        ReadScope.expire(); // The value may reflect newer writes, so later queries must catch up.
+        ReadScope.expire(); // for the same reason as in `latest`
       }
     }
 

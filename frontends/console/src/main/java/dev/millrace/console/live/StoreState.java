@@ -46,6 +46,9 @@ public record StoreState(
   /// The stored bytes of the machines that have reported.
   public record Sample(long nanos, Map<NodeId, Long> storedBytes) {}
 
+  /// Reads the current state.
+  ///
+  /// @param previous the last state that was read, whose recent samples are carried over
   static StoreState read(
       Millrace millrace, boolean administrator, long nowNanos, Optional<StoreState> previous) {
     Health health = millrace.call(HealthOperations.HEALTH, Operation.NONE);
@@ -77,13 +80,15 @@ public record StoreState(
             .filter(it -> nowNanos - it.nanos <= RATE_WINDOW.toNanos());
     List<Sample> samples = Stream.concat(earlier, Stream.of(new Sample(nowNanos, stored))).toList();
     LedgerReport ledger =
-        cluster.map(ClusterStatus::report).orElseGet(() -> millrace.admin().ledger(false));
+        cluster
+            .map(ClusterStatus::report)
+            .orElseGet(() -> millrace.admin().ledger(/* current= */ false));
     return new StoreState(
         health, singleCopy, backup, cluster, Optional.of(ledger), machines, samples);
   }
 
-  /// Returns the time of the last backup that is known to be on a separate disk. If there is no
-  /// such backup, returns the time of the newest one.
+  /// Returns the time of the last backup that is known to be on a different disk from the store. If
+  /// there is no such backup, returns the time of the newest one.
   public Optional<Long> backupMillis() {
     return backup.separateMillis().or(backup::timeMillis);
   }
@@ -107,7 +112,8 @@ public record StoreState(
     return Optional.of(Math.round(grownBytes * 1e9 / Math.max(1, last.nanos - first.nanos)));
   }
 
-  /// The name of a node for this viewer. Only administrators learn the names of machines.
+  /// The name of a node for this viewer. Administrators see its machine's name, followed by the
+  /// node's id if several nodes share that name. Other viewers get a generic name.
   public String name(NodeId node) {
     Optional<String> name =
         machines.stream().filter(it -> it.id().equals(node)).map(Machine::name).findFirst();

@@ -17,16 +17,19 @@ import java.util.Optional;
 /// ordinary user.
 ///
 /// @param tone the style of the headline: `ok`, `plain`, `warn` or `bad`
-/// @param rest the second half of the sentence, which is shown with less emphasis
+/// @param sentence the emphasised start of the headline, such as "Your files can be read,"
+/// @param rest the remainder, such as "but some copies are missing."; may be empty
 /// @param detail an explanation that accompanies the headline
 public record DataSafetyStatus(String tone, String sentence, String rest, String detail) {
   private static final int MAX_LISTED_BUCKETS = 3;
 
+  /// Chooses the headline for the worst problem that the viewer can see.
   public static DataSafetyStatus of(StoreState state) {
     Health health = state.health();
     if (state.cluster().isPresent()) {
       return ofCluster(state, state.cluster().get());
     }
+    // There is no cluster status, so this is a standalone node or the viewer is an ordinary user.
     if (state.machines().stream().mapToLong(Machine::damagedChunks).sum() > 0) {
       return new DataSafetyStatus(
           "bad",
@@ -98,7 +101,10 @@ public record DataSafetyStatus(String tone, String sentence, String rest, String
   }
 
   /// Returns the headline for a store in which every file has all the copies that its bucket
-  /// requires. A store with fewer than two failure domains is described as being on one machine.
+  /// requires. A store with fewer than two failure domains (machines, racks or zones) is described
+  /// as being on one machine.
+  ///
+  /// @param healthy false if something other than missing copies needs attention
   private static DataSafetyStatus whenNoCopiesMissing(StoreState state, boolean healthy) {
     if (state.health().domains() < 2) {
       return new DataSafetyStatus(
@@ -132,6 +138,8 @@ public record DataSafetyStatus(String tone, String sentence, String rest, String
       return "the files will be lost, because the backup is on the same disk. "
           + (state.ledger().isPresent() ? "Back up to another disk." : "Ask your administrator.");
     }
+    // `backupMillis` is present if there is any backup, and `separateMillis` only if a backup is
+    // known to be on another disk than the store.
     if (state.backupMillis().isPresent() && state.backup().separateMillis().isEmpty()) {
       return "the files can be restored only if the backup is on another disk, which Millrace hasn’t been able to confirm.";
     }

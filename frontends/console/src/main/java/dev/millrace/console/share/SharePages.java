@@ -78,6 +78,8 @@ public final class SharePages {
                 .respond(it -> it.upload(request.query().required("name"))));
   }
 
+  /// Runs a route's action, and reports a failure as a web page to browsers or as JSON to other
+  /// clients. If the response has already begun, the failure is rethrown.
   private void respond(Consumer<SharePages> action) {
     request.header("X-Robots-Tag", "noindex");
     try {
@@ -109,10 +111,13 @@ public final class SharePages {
               url(), sender(link), link.about(), link.inbox().get().allowance()));
     } else if (planFrom.isPresent()) {
       String name = SharePageContent.name(link.about(), path);
-      // `plan` is the offset at which the download starts. A folder's ZIP is built on the fly, so
-      // its plan only tells the client to download it through this gateway.
+      // The value of `plan` is the offset at which the download starts. A file's plan may let the
+      // client read directly from the storage nodes. A folder's ZIP is built on the fly, so its
+      // plan only tells the client to download it through this gateway.
       sendPlan(
-          folder ? LinkPlan.relayed(name + ".zip", 0, "") : link.plan(path, name, planFrom.get()));
+          folder
+              ? LinkPlan.relayed(name + ".zip", /* sizeBytes= */ 0, /* etag= */ "")
+              : link.plan(path, name, planFrom.get()));
     } else if (LinkPreviews.isPreviewRequest(exchange)
         || (acceptsHtml() && !request.query().checked("download"))) {
       link.requireDownloadsLeft();
@@ -124,20 +129,21 @@ public final class SharePages {
                   sender(link),
                   link.about(),
                   path,
-                  Optional.empty(),
+                  /* file= */ Optional.empty(),
                   Optional.of(link.list(path, request.query().optional("after"))),
-                  Optional.empty())
+                  /* fileEndMillis= */ Optional.empty())
               : new SharePageContent(
                   url(),
                   sender(link),
                   link.about(),
                   path,
                   Optional.of(link.stat(path)),
-                  Optional.empty(),
+                  /* listing= */ Optional.empty(),
                   link.fileEndMillis()));
     } else if (folder) {
       sendZip(link, path);
     } else {
+      // An empty path means that the link shares a single file, so use the link's name for it.
       VersionResponse response = new VersionResponse(exchange);
       (path.isEmpty() ? response.named(link.about().name()) : response)
           .withHeaders(_ -> CONTENT_HEADERS)
@@ -155,6 +161,10 @@ public final class SharePages {
 
   /// Stores a file through an upload link. If the query has `room`, only checks that the link can
   /// accept that many bytes.
+  ///
+  /// Three optional query parameters decide where the file goes. `folder` is a subfolder, `sender`
+  /// is the name that the visitor entered, and `batch` is any text that the files of one upload
+  /// share. The batch keeps apart the folders of senders who give the same name or no name.
   private void upload(String name) {
     PublicLinks.Inbox inbox =
         open(basicPassword())
@@ -200,7 +210,7 @@ public final class SharePages {
   }
 
   /// Checks the submitted password, and sets a cookie with a temporary token that replaces the
-  /// password in later requests.
+  /// password in later requests. If the link has no password, that token is an empty string.
   private void unlock() {
     String passwordToken = open(Optional.of(request.form().text("password"))).pass();
     if (!passwordToken.isEmpty()) {
@@ -274,6 +284,7 @@ public final class SharePages {
       // A 401 response needs an authentication scheme. Don't use `Basic`, because the browser would
       // then show its own password dialog in place of the form.
       request.header("WWW-Authenticate", "Cookie");
+      // Show the error only if the visitor has just submitted the form, not on the first visit.
       String text = exchange.method().equals("POST") ? sentences(failure) : "";
       request.page(problem.status(), "share/locked", new SharePageContent.Locked(thisPage(), text));
     } else {

@@ -28,13 +28,15 @@ import java.util.Optional;
 /// runs as a job of the caller.
 public final class SqlPages {
   private static final JobOptions OPTIONS =
-      new JobOptions(Query.DEFAULT_LIMITS, false, Priority.NORMAL);
+      new JobOptions(Query.DEFAULT_LIMITS, /* unsandboxed= */ false, Priority.NORMAL);
   private static final int MAX_SELECTED_TABLES = 4;
 
   /// The contents of the SQL page.
   ///
   /// @param answers the user's answers, one per line, to the questions that a query asks when its
   ///   input is ambiguous, such as which type a column has
+  /// @param job the job that runs the query, or empty before it is submitted
+  /// @param picker the control with which the user selects files and folders
   public record View(String sql, String answers, Optional<QueryJob> job, Picker picker) {}
 
   /// A `describe` query that lists the columns of a selected file or folder.
@@ -43,6 +45,7 @@ public final class SqlPages {
       return job.query().text().tables().stream().findFirst().map(StoredName::text).orElse("");
     }
 
+    /// Returns a query to start from, which selects the table's first rows.
     public String firstQuery() {
       return firstRows(table());
     }
@@ -89,6 +92,8 @@ public final class SqlPages {
   }
 
   private static void form(ConsoleRequest request) {
+    // If the URL names a file, fill in a query over it, and select it in the picker. The picker
+    // takes `BUCKET/KEY`, without the scheme.
     Optional<String> file = request.query().optional("file");
     List<String> chosen =
         file
@@ -100,8 +105,8 @@ public final class SqlPages {
         "sql/page",
         new View(
             file.map(SqlPages::firstRows).orElse(""),
-            "",
-            Optional.empty(),
+            /* answers= */ "",
+            /* job= */ Optional.empty(),
             Picker.ofInputs(request, chosen)));
   }
 
@@ -131,8 +136,8 @@ public final class SqlPages {
               "describe " + SqlQuotes.string(StoredName.SCHEME + path),
               ResultFormat.TABLE,
               answers(request),
-              List.of(),
-              List.of());
+              /* flags= */ List.of(),
+              /* parameters= */ List.of());
       tables.add(
           new Columns(
               submit(request, query.request(Optional.empty(), OPTIONS, JobRequest.Reuse.ALLOWED))));
@@ -146,8 +151,8 @@ public final class SqlPages {
             request.form().required("query"),
             ResultFormat.TABLE,
             answers(request),
-            List.of(),
-            List.of());
+            /* flags= */ List.of(),
+            /* parameters= */ List.of());
     request.redirect(
         submit(request, query.request(Optional.empty(), OPTIONS, JobRequest.Reuse.ALLOWED)).url());
   }
@@ -167,6 +172,7 @@ public final class SqlPages {
   /// shown.
   private static void export(ConsoleRequest request) {
     QueryJob shown = job(request);
+    // For CSV, the `SPREADSHEET` flag keeps a spreadsheet program from taking text for a formula.
     boolean csv = !request.form().text("format").equals("parquet");
     var query =
         new Query(
@@ -176,7 +182,7 @@ public final class SqlPages {
             csv ? List.of(Query.SPREADSHEET) : List.of(),
             shown.query().parameters());
     List<Explanation.Input> inputs =
-        request.jobs().explain(JobPages.id(request), Integer.MAX_VALUE).inputs();
+        request.jobs().explain(JobPages.id(request), /* mostInputs= */ Integer.MAX_VALUE).inputs();
     request.fragment(
         "sql/result",
         submit(
@@ -190,8 +196,8 @@ public final class SqlPages {
             firstRows(name(file)),
             ResultFormat.TABLE,
             new Answers(List.of()),
-            List.of(),
-            List.of());
+            /* flags= */ List.of(),
+            /* parameters= */ List.of());
     try {
       request.fragment("sql/preview", submit(request, jobRequestFor(query, List.of(file))));
     } catch (MillraceException e) {
@@ -199,16 +205,18 @@ public final class SqlPages {
     }
   }
 
+  /// Builds a request that reads exactly `inputs`, instead of looking up the files that the query
+  /// names.
   private static JobRequest jobRequestFor(Query query, List<ObjectRef> inputs) {
     return new JobRequest(
         query.program(),
         inputs,
         inputs.stream().map(SqlPages::name).toList(),
-        Optional.empty(),
-        Optional.empty(),
+        /* outputBucket= */ Optional.empty(),
+        /* outputKey= */ Optional.empty(),
         OPTIONS,
         JobRequest.Reuse.ALLOWED,
-        List.of());
+        /* prefixes= */ List.of());
   }
 
   private static QueryJob submit(ConsoleRequest request, JobRequest apiRequest) {

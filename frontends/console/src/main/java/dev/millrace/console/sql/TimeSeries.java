@@ -16,15 +16,15 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
-/// A query result, split into groups that each have at most one row for any time. For example, the
-/// columns `day, ward, patients` give a group for each ward.
+/// A query result, prepared for a chart with one line per group of rows. Each group has at most one
+/// row for any time. For example, the columns `day, ward, patients` give a group for each ward.
 ///
 /// @param time the index of the column of times
 /// @param labels the indexes of the columns that identify a group; empty for a single group
 /// @param groups the rows by the values of those columns, and then by time
 record TimeSeries(
     int time, List<Integer> labels, Map<List<String>, NavigableMap<Long, List<String>>> groups) {
-  /// Names of integer columns that count time, such as `day` or `study_week`.
+  /// Names of integer columns that count time, such as `day`, `study_week` or `year(born)`.
   private static final Pattern TIME_UNIT =
       Pattern.compile("(?i)(.*_)?(year|month|week|day|hour|minute)(\\(.*)?");
 
@@ -32,6 +32,7 @@ record TimeSeries(
   /// time column, or if rows with the same time can't be told apart by other columns.
   static Optional<TimeSeries> of(ResultTable table) {
     List<Column> columns = table.columns();
+    // Prefer a column with a date or timestamp type to one that only looks like times.
     return IntStream.range(0, columns.size())
         .filter(i -> columns.get(i).type().matches("DATE|TIMESTAMP[A-Z_ ]*"))
         .boxed()
@@ -65,8 +66,8 @@ record TimeSeries(
 
     Optional<TimeSeries> single = split(table, time, List.of());
     if (single.isPresent()) {
-      // No time occurs twice, but there may still be groups that were measured on different days.
-      // Split by the first text column if that gives every group several rows.
+      // No time occurs twice, but there may still be groups, such as two patients who were measured
+      // on different days. Split by the first text column if that gives every group several rows.
       return split(table, time, candidates.subList(0, Math.min(1, textColumnCount)))
           .filter(it -> it.groups.values().stream().allMatch(rows -> rows.size() > 1))
           .or(() -> single);
@@ -114,7 +115,8 @@ record TimeSeries(
     return column.numeric() && column.type().contains("INT");
   }
 
-  /// A cell's position on the time axis. Returns empty for NULL and infinity.
+  /// Returns a cell's position on the time axis: the number itself for a numeric column, and
+  /// otherwise epoch milliseconds. It is empty for anything else, such as NULL or infinity.
   private static Optional<Long> position(Column column, String cell) {
     if (column.numeric()) {
       return cell.matches("-?\\d{1,18}") ? Optional.of(Long.parseLong(cell)) : Optional.empty();

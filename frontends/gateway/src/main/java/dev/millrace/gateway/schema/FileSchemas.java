@@ -6,11 +6,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Describes the JSON of buckets, listings, versions and plans for the OpenAPI document. A plan
-/// lets a client read or write a file's chunks directly on the storage nodes. These records are
-/// never instantiated: `JsonSchemas` derives a schema from each, in which every component is a JSON
-/// field.
+/// Describes the JSON of the API's file requests and responses for the OpenAPI document. These
+/// records are never instantiated: `JsonSchemas` derives a schema from each, in which every
+/// component is a JSON field.
 public final class FileSchemas {
+  /// A bucket and its settings.
+  ///
+  /// @param policy the storage policy, which determines how many copies are kept
+  /// @param fullWrites whether a write is rejected if it can't store all those copies
   public record Bucket(
       long id,
       String name,
@@ -21,6 +24,9 @@ public final class FileSchemas {
 
   public record Buckets(List<Bucket> buckets) {}
 
+  /// One page of a bucket's listing.
+  ///
+  /// @param next where the next page starts, or absent on the last page
   public record Listing(List<Listed> entries, List<String> commonPrefixes, Optional<Cursor> next) {}
 
   record Listed(
@@ -35,12 +41,20 @@ public final class FileSchemas {
 
   record Cursor(String key, Optional<String> version) {}
 
+  /// The attributes of the local file that was uploaded.
+  ///
+  /// @param kind whether it is an ordinary file or a symbolic link
+  /// @param mode the permission bits in octal, such as `0644`
   record Attributes(
       Optional<FileAttributes.Kind> kind,
       Optional<String> modified,
       Optional<String> mode,
       Optional<Boolean> sparse) {}
 
+  /// One version of a file.
+  ///
+  /// @param sequence the version's position in the order of all commits
+  /// @param producer the id of the job that created the version, if any
   public record Version(
       String bucket,
       String key,
@@ -68,10 +82,14 @@ public final class FileSchemas {
       long createdMillis,
       boolean deleteMarker) {}
 
+  /// The versions of one key.
+  ///
+  /// @param last whether this is the last page. Present only if the request asked for a page
   public record Versions(List<Either<Version, DeleteMarker>> versions, Optional<Boolean> last) {}
 
   record Reference(String bucket, String key, Optional<String> version) {}
 
+  /// A request to copy the version `source` to `bucket` and `key`.
   public record Copy(Reference source, String bucket, String key, Optional<Attributes> file) {}
 
   /// One line of the progress that a node reports while it directly reads or writes a client's
@@ -79,6 +97,7 @@ public final class FileSchemas {
   ///
   /// @param moved the number of bytes transferred so far
   /// @param read the total number of bytes, once the node has read the whole file of an upload
+  /// @param done the version that was transferred, once the transfer has succeeded
   /// @param unwritable why the node couldn't write to the file of a download
   public record TransferLine(
       Optional<Long> moved,
@@ -87,6 +106,10 @@ public final class FileSchemas {
       Optional<AdminSchemas.Failure> failed,
       Optional<String> unwritable) {}
 
+  /// Everything that a client needs to read a file's chunks directly from the storage nodes.
+  ///
+  /// @param dataKey the key that decrypts the chunks, in base64
+  /// @param extents the id and length of each chunk, in file order
   public record ReadPlan(
       Version version, String dataKey, List<Extent> extents, List<Holders> volumes) {}
 
@@ -99,10 +122,17 @@ public final class FileSchemas {
 
   /// A short-lived authorization to use one storage node.
   ///
-  /// @param silent whether the cluster's leader is currently not hearing from the node
+  /// @param silent whether the node has stopped responding to the cluster's leader
   /// @param proof the key that authenticates requests made with the token
   record Pass(String node, String address, boolean silent, String token, String proof) {}
 
+  /// Starts an upload in which the client writes the chunks directly to the storage nodes. The
+  /// client then sends a [PlaceChunk] for each chunk, and finally a [Commit].
+  ///
+  /// @param plan the upload's id, for use in those requests
+  /// @param dataKey the key with which to encrypt the chunks, in base64
+  /// @param nodes the addresses of some storage nodes, so that the client can check that it can
+  ///   reach them
   public record WritePlan(String plan, String dataKey, List<String> nodes) {}
 
   /// Asks where to store one chunk of an upload.

@@ -23,6 +23,11 @@ import java.util.Optional;
 public final class JobSchemas {
   /// A request to start a job. A client adds a `needsRelease…` field if the request uses a feature
   /// of that release. An older node rejects the unknown field, instead of misreading the request.
+  ///
+  /// @param labels the name under which each of the `inputs` appears in the result
+  /// @param rows the rows of a parameter table. The command runs once for each
+  /// @param prefixes further inputs, which are selected by key prefix
+  /// @param prune whether to delete earlier outputs whose input files no longer exist
   public record NewJob(
       Either<Instruction, Either<Command, NewStep>> program,
       Optional<List<Reference>> inputs,
@@ -42,12 +47,23 @@ public final class JobSchemas {
       @JsonProperty("needsRelease0.6") Optional<Boolean> needsRelease06,
       @JsonProperty("needsRelease0.7") Optional<Boolean> needsRelease07) {}
 
+  /// A program that a worker provides by name, such as `compress`, as opposed to a shell command.
+  ///
+  /// @param each whether each input gets its own output
+  /// @param unpack whether compressed inputs are decompressed before the program reads them
   record Instruction(
       String instruction,
       List<String> arguments,
       Optional<Boolean> each,
       Optional<Boolean> unpack) {}
 
+  /// A shell command. `Program` and `ProgramSettings` in the model describe all of its fields.
+  ///
+  /// @param reduce a second command, which reads the first command's output
+  /// @param files whether the result consists of files rather than the standard output
+  /// @param shipped local files that were sent along for the command to use
+  /// @param with stored files that every run of the command can read
+  /// @param companions the files that accompany each input, such as `a.bam.bai` for `a.bam`
   record Command(
       String command,
       Optional<Cut> cut,
@@ -86,6 +102,7 @@ public final class JobSchemas {
       Optional<List<String>> temporaryDirectories,
       Optional<Integer> leaseSeconds) {}
 
+  /// A stored file or folder that is mounted at `path` in a step's container.
   record Bind(String path, String bucket, String key, Optional<Boolean> writable) {}
 
   record StepResult(int exitStatus, long stdoutBytes, long stderrBytes, List<String> changed) {}
@@ -103,11 +120,22 @@ public final class JobSchemas {
 
   record WithFiles(String bucket, String path, Optional<List<Reference>> versions) {}
 
+  /// The input files under a key prefix.
+  ///
+  /// @param before how many of the individually listed inputs come before these files
+  /// @param labelHead the text that is prepended to each key to form the input's label
+  /// @param only a filter that the keys must pass
   record Prefix(
       int before, String bucket, String prefix, String labelHead, Optional<Selection> only) {}
 
   record Selection(String name, boolean wildcards, List<String> include, List<String> exclude) {}
 
+  /// The options in a request. [Options] has those of an accepted job.
+  ///
+  /// @param volunteers whether PCs outside the cluster may run the job's tasks
+  /// @param cutoff a position in the order of commits. For `overwrite`, a file that was saved after
+  ///   it counts as changed
+  /// @param rerunOf the id of the job that this job repeats
   record NewOptions(
       Optional<Limits> limits,
       Optional<List<Selection>> localFolders,
@@ -139,6 +167,11 @@ public final class JobSchemas {
 
   record Owner(String id, String name) {}
 
+  /// A job and its progress.
+  ///
+  /// @param revision increases with every change
+  /// @param stall identifies a task that has read nothing for a minute
+  /// @param spread how the job is distributed over the nodes
   public record Progress(
       Job job,
       long revision,
@@ -157,6 +190,7 @@ public final class JobSchemas {
       Optional<Spread> spread,
       Optional<List<String>> notes) {}
 
+  /// @param last whether this is the last page
   public record JobList(List<Progress> jobs, Optional<Boolean> last) {}
 
   public record JobCounts(
@@ -192,6 +226,13 @@ public final class JobSchemas {
       String log,
       Optional<ErrorInfo> errorInfo) {}
 
+  /// How a job's result was produced.
+  ///
+  /// @param result the key under which the result is recorded for reuse
+  /// @param reusedFrom the earlier job whose whole result was reused
+  /// @param tookFrom the earlier job from which the outputs for unchanged inputs were taken
+  /// @param notLimited the resources whose limits the job's machine couldn't enforce
+  /// @param uncheckedPieces how many of the `volunteerPieces` weren't verified by a second run
   record Provenance(
       String programDigest,
       Optional<String> result,
@@ -245,6 +286,11 @@ public final class JobSchemas {
   public record LogLine(
       String task, int attempt, String input, long offset, long skippedBytes, String text) {}
 
+  /// One attempt to run a task.
+  ///
+  /// @param index its position among the job's attempts, in order of start time
+  /// @param epoch identifies the scheduler that started it. With `number`, it forms a unique id
+  /// @param local whether the node stores the piece
   record Attempt(
       int index,
       long epoch,
@@ -261,6 +307,11 @@ public final class JobSchemas {
       TaskAttempt.Outcome outcome,
       String detail) {}
 
+  /// Where a job's result came from.
+  ///
+  /// @param computed the job that computed the result: `job` itself, or one whose result it reused
+  /// @param inputs the first of that job's `inputCount` inputs
+  /// @param ancestors the earlier jobs from which the result derives, nearest first
   public record Origin(
       Job job, Job computed, int inputCount, List<Input> inputs, List<Ancestor> ancestors) {}
 
@@ -271,6 +322,7 @@ public final class JobSchemas {
       String label,
       Optional<Long> sizeBytes) {}
 
+  /// @param whole whether that job's entire result was reused, rather than only parts of it
   record Ancestor(String job, boolean whole) {}
 
   public record Capacity(List<WorkerCapacity> workers) {}
@@ -287,6 +339,8 @@ public final class JobSchemas {
       String example,
       List<InstructionOption> options) {}
 
+  /// @param letter the option's one-letter form, or empty
+  /// @param called the name of the option's value in help texts, such as `CHAR`
   record InstructionOption(
       String name,
       String letter,
@@ -303,6 +357,7 @@ public final class JobSchemas {
     OPTIONAL,
     REQUIRED,
     REPEATED,
+    /// A positional argument.
     WORD
   }
 

@@ -24,10 +24,17 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// Handles the S3 operations that get and set the access control list (ACL) of a bucket or an
-/// object, and parses the ACL headers of requests that create one.
+/// object. It also parses the ACL headers of requests that create a bucket or an object.
+///
+/// `call.access().rules()` holds the access settings of the request's bucket, including its ACL.
+/// `call.access().checkAcl` rejects grants that the caller isn't allowed to give, such as public
+/// access.
 public final class Acls {
   private static final int MAX_ENTRIES = 25;
   private static final int XML_BYTES = 64 << 10;
+
+  /// Matches one grantee in an `x-amz-grant-` header, such as `id="alice"`. The two groups are its
+  /// kind and its name.
   private static final Pattern GRANTEE = Pattern.compile("\\s*(\\w+)=\"?([^\"]*)\"?\\s*");
 
   private Acls() {}
@@ -40,13 +47,14 @@ public final class Acls {
   /// Returns the ACL that the headers specify for a new bucket.
   public static Acl ofNewBucket(S3Call call) {
     Grantee owner = Grantee.of(call.caller());
-    Acl acl = effectiveAcl(call, owner, owner).orElse(Acl.ofOwner(owner));
+    Acl acl = effectiveAcl(call, owner, /* bucketOwner= */ owner).orElse(Acl.ofOwner(owner));
     call.access().checkAcl(acl);
     return acl;
   }
 
-  /// Returns the ACL that the headers specify for a new version, in its stored form. Granting
-  /// access to others counts as sharing, and needs that permission.
+  /// Returns the ACL that the headers specify for a new object version, as the text that is stored
+  /// with the version. Returns an empty string if no ACL applies. An ACL that grants access to
+  /// others requires the permission to share.
   public static String ofNewObject(S3Call call) {
     Grantee owner = Grantee.of(call.caller());
     BucketAccess bucket = call.access().rules();
@@ -64,7 +72,7 @@ public final class Acls {
   }
 
   /// Returns the ACL in the request's headers. Empty if there is none, or if ACLs are ignored for
-  /// this request.
+  /// this request, as they are in the MinIO dialect (see [#checkChange]).
   private static Optional<Acl> effectiveAcl(S3Call call, Grantee owner, Grantee bucketOwner) {
     boolean hasAclHeaders = call.request().headers().keySet().stream().anyMatch(Acls::isAclHeader);
     return hasAclHeaders && !call.access().ignoresAcls()
@@ -92,6 +100,8 @@ public final class Acls {
   }
 
   /// Returns a version's ACL. A version without its own ACL belongs to the bucket's owner.
+  ///
+  /// @param stored the ACL text that is stored with the version, or an empty string
   public static Acl ofObject(S3Call call, String stored) {
     return Acl.parse(stored).orElseGet(() -> Acl.ofOwner(call.access().rules().acl().owner()));
   }
@@ -126,6 +136,8 @@ public final class Acls {
     call.respond(200);
   }
 
+  /// Looks up the version that the request refers to. The permissions are checked again, because
+  /// the key may have received a version with a different ACL or tags since the first check.
   private static ObjectInfo version(S3Call call) {
     ObjectInfo version =
         call.files()
@@ -136,6 +148,8 @@ public final class Acls {
     return version;
   }
 
+  /// Rejects a public ACL if the bucket's Block Public Access setting forbids it. An ACL is public
+  /// if it has a grant to one of S3's predefined groups: everyone, or all signed-in users.
   private static void refuseBlocked(BucketAccess bucket, Acl acl) {
     if (acl.grantsToGroup() && bucket.blocks(PublicAccessBlock::blockPublicAcls)) {
       throw S3Error.ACCESS_DENIED.exception("The bucket blocks public ACLs");
@@ -147,6 +161,7 @@ public final class Acls {
   private static Acl requested(S3Call call, Grantee owner) {
     Optional<Acl> inHeaders = parseHeaders(call, owner, call.access().rules().acl().owner());
     byte[] body = call.bytes(XML_BYTES);
+    // Fail if both are present, or neither is.
     if (inHeaders.isPresent() == (body.length > 0)) {
       throw S3Error.INVALID_REQUEST.exception("Give the ACL either in headers or in the body");
     }
@@ -160,6 +175,8 @@ public final class Acls {
     });
   }
 
+  /// Parses a `Grant` element. Its `Grantee` is identified by a child such as `ID` or `URI`, and
+  /// may also have a `DisplayName`, which is ignored.
   private static Entry entry(S3Call call, XmlElement grant) {
     XmlElement granteeElement =
         grant.required("Grantee").children().stream()
@@ -175,6 +192,8 @@ public final class Acls {
             .orElseThrow(S3Error.MALFORMED_ACL::exception));
   }
 
+  /// Parses the ACL headers, if any. A request may either name a predefined (“canned”) ACL in
+  /// `x-amz-acl`, or list the grantees of each permission in headers such as `x-amz-grant-read`.
   private static Optional<Acl> parseHeaders(S3Call call, Grantee owner, Grantee bucketOwner) {
     Optional<String> canned = call.header("x-amz-acl");
     List<String> headers =
@@ -218,8 +237,9 @@ public final class Acls {
     return new Acl(owner, first);
   }
 
-  /// Looks up a grantee. The kind `id` gives an account's name, or that of the placeholder that
-  /// owns buckets not created through S3. The kind `uri` gives one of S3's predefined groups.
+  /// Looks up a grantee. If `kind` is `uri`, `name` identifies one of S3's predefined groups. If
+  /// `kind` is `id`, `name` is an account name. It may also be the name of `NO_ACCOUNT`, the
+  /// placeholder owner of buckets that weren't created through S3.
   private static Grantee grantee(S3Call call, String kind, String name) {
     Optional<Grantee> found =
         switch (kind.toLowerCase(Locale.ROOT)) {

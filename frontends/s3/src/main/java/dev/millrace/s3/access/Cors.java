@@ -17,8 +17,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Handles a bucket's CORS rules, which let pages on other sites call it. They grant no
-/// permissions.
+/// Handles a bucket's CORS rules, which let web pages on other sites send requests to the bucket.
+/// The rules grant no permissions. `get`, `put` and `delete` implement the S3 operations on the
+/// rules, and [#addHeaders] applies the rules to a request.
 public final class Cors {
   private static final int XML_BYTES = 20 << 10;
   private static final String ROOT = "CORSConfiguration";
@@ -26,8 +27,8 @@ public final class Cors {
 
   private static final List<String> METHODS = List.of("GET", "HEAD", "PUT", "POST", "DELETE");
 
-  /// The headers to expose. They are listed by name because browsers ignore `*` in a request with
-  /// credentials.
+  /// The response headers that pages may read under the server's default rule. They are listed by
+  /// name as well as by `*`, because browsers ignore `*` in a request with credentials.
   private static final List<String> EXPOSED =
       List.of(
           "ETag",
@@ -92,7 +93,12 @@ public final class Cors {
         usesServerDefault
             ? List.of(
                 new CorsRule(
-                    Optional.empty(), origins, METHODS, List.of("*"), EXPOSED, Optional.empty()))
+                    /* id= */ Optional.empty(),
+                    origins,
+                    METHODS,
+                    /* headers= */ List.of("*"),
+                    EXPOSED,
+                    /* maxAgeSeconds= */ Optional.empty()))
             : bucketRules;
     String method = request.header(REQUEST_METHOD_HEADER).orElse(request.method());
     List<String> headers =
@@ -109,12 +115,13 @@ public final class Cors {
           && anyMatches(rule.origins(), origin.get())
           && rule.methods().contains(method)
           && headers.stream().allMatch(name -> anyMatches(rule.headers(), name))) {
-        // A bucket's rule for all origins responds with `*`, which excludes requests with
-        // credentials. The server's default always names the origin, and so allows them.
+        // If a bucket's own rule allows all origins, respond with `*`. Browsers then refuse
+        // requests with credentials. In every other case, including the server's default rule,
+        // respond with the request's origin, which allows credentials.
         allow(
             rule,
             origin.get(),
-            !usesServerDefault && rule.origins().contains("*"),
+            /* anyOrigin= */ !usesServerDefault && rule.origins().contains("*"),
             headers,
             response);
         return;

@@ -21,11 +21,17 @@ import java.util.function.BooleanSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Implements MinIO's administration API. An unsupported call is rejected with a pointer to the
-/// equivalent Millrace command, and never reaches a bucket named `minio`. Thread-safe.
+/// Implements MinIO's administration API, which the `mc admin` tool uses. Its calls arrive at the
+/// S3 endpoint under `/minio/admin/`, where they look like requests for a bucket named `minio`.
+/// This class therefore takes all of them, and rejects an unsupported one with a pointer to the
+/// equivalent Millrace command. Thread-safe.
 public final class AdminApi {
+  /// Group 1 is the API version, and group 2 is the name of the call.
   private static final Pattern PATH = Pattern.compile("/minio/admin/v(\\d{1,3})/(.*)");
+
+  /// The newest API version that is supported.
   private static final int VERSION = 3;
+
   private static final int BODY_BYTES = 64 << 10;
 
   /// Makes a newer client retry its call with the previous API version.
@@ -68,8 +74,8 @@ public final class AdminApi {
     return PATH.matcher(request.rawPath()).matches();
   }
 
-  /// Handles an admin call. Errors are thrown, because clients also understand them in S3's XML
-  /// format.
+  /// Handles an admin call. Errors are thrown for the S3 endpoint to send in its usual XML format,
+  /// which admin clients understand too.
   public void handle(Exchange exchange, S3Request request) {
     Matcher path = PATH.matcher(request.rawPath());
     if (!path.matches() || Integer.parseInt(path.group(1)) > VERSION) {
@@ -78,11 +84,13 @@ public final class AdminApi {
     }
     Signer signer = signatures.verify(request, exchange.clientAddress());
     signer.requireSessionToken(request.header(Signatures.SESSION_TOKEN));
-    // This fails unless the caller is an administrator, so that nobody else's body is read.
+    // Fail before reading the request body, unless the caller is an administrator.
     var _ = access.administration(signer.caller());
     OptionalLong length = exchange.announcesBody() ? exchange.bodyBytes() : OptionalLong.of(0);
-    byte[] body = new Payload(request, signer, exchange::body, length, true).bytes(BODY_BYTES);
-    // The key may have been revoked while the body was being received.
+    byte[] body =
+        new Payload(request, signer, exchange::body, length, /* checksumHeaderApplies= */ true)
+            .bytes(BODY_BYTES);
+    // Check the caller again, because its key may have been revoked while the body was arriving.
     Caller caller = signer.refreshCaller(access);
     var call =
         new AdminCall(
@@ -95,6 +103,8 @@ public final class AdminApi {
     try {
       exchange.respond(serve(request.method() + " " + path.group(2), call));
     } catch (MillraceException e) {
+      // Report every mistake by the user, other than a denial, as `InvalidRequest` with Millrace's
+      // own message.
       throw e.code().kind() == ErrorCode.Kind.USER && e.code() != ErrorCode.ACCESS_DENIED
           ? S3Error.INVALID_REQUEST.exception(String.valueOf(e.getMessage()))
           : e;
@@ -122,8 +132,8 @@ public final class AdminApi {
       case "DELETE remove-canned-policy" -> policies.remove();
       case "GET list-canned-policies" -> policies.list();
       case "GET info-canned-policy" -> policies.info();
-      case "POST idp/builtin/policy/attach" -> policies.associate(true);
-      case "POST idp/builtin/policy/detach" -> policies.associate(false);
+      case "POST idp/builtin/policy/attach" -> policies.associate(/* attach= */ true);
+      case "POST idp/builtin/policy/detach" -> policies.associate(/* attach= */ false);
       case "PUT set-user-or-group-policy" -> policies.replace();
       default ->
           throw S3Error.NOT_IMPLEMENTED.exception(
@@ -136,6 +146,7 @@ public final class AdminApi {
     };
   }
 
+  /// Builds the response to `mc admin info`, which presents this endpoint as a single server.
   private Map<String, Object> info(AdminCall call) {
     String state = writable.getAsBoolean() ? "online" : "offline";
     return Map.of(

@@ -28,10 +28,15 @@ import org.bouncycastle.crypto.params.Argon2Parameters;
 /// salt (32) | algorithm (1) | nonce (8) | fragments: up to 16 KiB, and a tag (16)
 /// ```
 ///
-/// Fragments are numbered from 1. Each fragment's nonce is the header's nonce followed by the
-/// fragment's number, in little-endian order. Its associated data has two parts: a byte that says
-/// whether this is the last fragment, and the authentication tag of an empty fragment with the
-/// number 0. Thread-safe.
+/// The first three fields are the *head*. The data is encrypted in fragments, which are numbered
+/// from 1. Each fragment's nonce is the head's nonce followed by the fragment's number, in
+/// little-endian order. Its associated data has two parts:
+///
+/// - One byte, which is 0x80 for the last fragment and 0 for the others.
+/// - The authentication tag that results from encrypting no data as fragment 0. That fragment is
+///   never sent.
+///
+/// Thread-safe.
 final class AdminCipher {
   private static final int SALT_BYTES = 32;
   private static final int NONCE_BYTES = 8;
@@ -40,9 +45,11 @@ final class AdminCipher {
   private static final int TAG_BYTES = 16;
   private static final int FRAGMENT_BYTES = 16 << 10;
 
+  // The values of the algorithm byte. Each names a key derivation function and a cipher.
   private static final byte ARGON2_AES = 0;
   private static final byte ARGON2_CHACHA = 1;
   private static final byte PBKDF2_AES = 2;
+
   private static final int ARGON2_KIB = 64 << 10;
   private static final int ARGON2_LANES = 4;
   private static final int PBKDF2_ROUNDS = 8192;
@@ -85,6 +92,7 @@ final class AdminCipher {
     byte[] associated = new byte[1 + TAG_BYTES];
     // Encrypt the empty fragment 0, which yields only a tag, and store that after the first byte.
     cipher(Cipher.ENCRYPT_MODE, key, head, 0).doFinal(associated, 0, 0, associated, 1);
+    // When decrypting, each fragment of the input also includes its tag.
     int step = FRAGMENT_BYTES + (mode == Cipher.DECRYPT_MODE ? TAG_BYTES : 0);
     var output = new ByteArrayOutputStream();
     for (int offset = 0; offset < input.length; offset += step) {
@@ -97,6 +105,7 @@ final class AdminCipher {
     return output.toByteArray();
   }
 
+  /// Returns the cipher for the fragment with this number.
   private static Cipher cipher(int mode, byte[] key, byte[] head, int number)
       throws GeneralSecurityException {
     byte[] nonce =
@@ -152,6 +161,7 @@ final class AdminCipher {
 
   /// Whether the heap has room for one and a half times the memory that Argon2 needs.
   private static boolean hasEnoughFreeHeap() {
+    // The available memory is what the heap can still grow by, plus what is free in it.
     Runtime heap = Runtime.getRuntime();
     return heap.maxMemory() - heap.totalMemory() + heap.freeMemory() > (3L * ARGON2_KIB / 2) << 10;
   }

@@ -34,6 +34,10 @@ import java.util.stream.Stream;
 
 /// Implements MinIO's `mc admin user`, `mc admin group` and `mc admin user svcacct` commands. A
 /// MinIO service account is an additional access key of a Millrace account.
+///
+/// In MinIO, a user's name is also the id of their main access key, so the parameter `accessKey`
+/// names a user in the `user` commands. Bodies that MinIO's protocol encrypts with the caller's
+/// secret key go through `call.decrypted` and `call.encrypted`.
 record AdminUsers(AdminCall call) {
   private static final String ENABLED = "enabled";
 
@@ -65,9 +69,9 @@ record AdminUsers(AdminCall call) {
             AccountOperations.CHANGE_USER,
             new ChangeUser(
                 requestedUser().name(),
-                Optional.empty(),
-                Optional.of(status.equals(ENABLED)),
-                Optional.empty()));
+                /* role= */ Optional.empty(),
+                /* enabled= */ Optional.of(status.equals(ENABLED)),
+                /* mayRunCommands= */ Optional.empty()));
     return AdminCall.DONE;
   }
 
@@ -103,19 +107,20 @@ record AdminUsers(AdminCall call) {
         .toList();
   }
 
-  /// Adds or removes group members. A removal that lists no members deletes the group, which must
-  /// be empty.
+  /// Adds or removes group members. Adding to a group that doesn't exist creates it. A removal that
+  /// lists no members deletes the group, which must be empty.
   Response updateGroup() {
     JsonNode update = AdminCall.parse(call.text());
     String name = update.path("group").asText("");
     boolean remove = update.path("isRemove").asBoolean();
+    // The pattern accepts an empty status, or `enabled`.
     if (name.isEmpty() || !update.path("groupStatus").asText("").matches("|enabled")) {
       throw S3Error.INVALID_ARGUMENT.exception("A group needs a name, and can't be disabled");
     }
     List<User> members =
         update.path("members").valueStream().map(it -> call.user(it.asText(""))).toList();
     if (!remove && !call.groups().containsKey(name)) {
-      var _ = call.run(MinioUserOperations.GROUP, new MinioGroup(name, Map.of()));
+      var _ = call.run(MinioUserOperations.GROUP, new MinioGroup(name, /* policies= */ Map.of()));
     }
     Group group = call.group(name);
     if (remove && members.isEmpty()) {
@@ -152,6 +157,8 @@ record AdminUsers(AdminCall call) {
             keysOf(call.users(), it -> group.members().contains(it.name()))));
   }
 
+  /// Creates a service account. Its name and description together become the key's label, and its
+  /// expiration time is converted to a lifetime.
   Response addKey(long nowMillis) {
     JsonNode key = call.decrypted();
     requireEnabled(key);
@@ -161,7 +168,7 @@ record AdminUsers(AdminCall call) {
             Optional.of(owningAccount(key.path("targetUser").asText(""))),
             (key.path("name").asText("") + " " + key.path("description").asText("")).strip(),
             endMillis(key.path("expiration").asText("")).map(end -> end - nowMillis),
-            Optional.empty(),
+            /* limit= */ Optional.empty(),
             policy.isMissingNode() || policy.isNull()
                 ? Optional.empty()
                 : Optional.of(policy.toString()));
@@ -201,6 +208,7 @@ record AdminUsers(AdminCall call) {
     }
   }
 
+  /// Formats an expiration time. For MinIO's clients, "never" is written as the start of 1970.
   private static String time(Optional<Long> endMillis) {
     return Instant.ofEpochMilli(endMillis.orElse(0L)).toString();
   }
@@ -214,8 +222,10 @@ record AdminUsers(AdminCall call) {
   }
 
   /// Returns the access keys that MinIO would call service accounts. These are the keys of the
-  /// caller and of all non-administrators, except the key that signed this request and any key
-  /// whose id is a user's name, which is that user's main credential.
+  /// caller and of all non-administrators, with two exceptions:
+  ///
+  /// - The key that signed this request.
+  /// - A key whose id is a user's name, because that is the user's main credential.
   private Stream<AccessKey> serviceAccounts() {
     Map<String, User> users = call.users();
     Set<String> parents = users.values().stream().map(User::name).collect(Collectors.toSet());
@@ -259,6 +269,7 @@ record AdminUsers(AdminCall call) {
   /// show 1970 as a time in the past.
   static Map<String, Object> withoutUnsetExpiration(Map<String, Object> description) {
     Map<String, Object> fields = new TreeMap<>(description);
+    // This removes the field only if it has the value for "never".
     fields.remove("expiration", time(Optional.empty()));
     return fields;
   }

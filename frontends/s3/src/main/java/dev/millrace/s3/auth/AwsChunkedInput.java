@@ -14,8 +14,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Decodes a body in the `aws-chunked` encoding. Each chunk is verified only after its bytes have
-/// been passed on, so nothing may be committed before the end of the stream. Not thread-safe.
+/// Decodes an S3 request body in the `aws-chunked` encoding. The body is sent in chunks, which may
+/// be signed, and may be followed by a *trailer*: one more header, typically a checksum.
+///
+/// A chunk's signature is verified only when its last bytes are read, so the caller must not commit
+/// anything before it reaches the end of the stream. Not thread-safe.
 ///
 /// ```
 /// SIZE[;chunk-signature=HEX] CRLF bytes CRLF     each chunk
@@ -28,6 +31,8 @@ final class AwsChunkedInput extends BlockInput {
   private static final int LINE_BYTES = 256;
   private static final int MAX_TRAILER_LINES = 8;
   private static final String TRAILER_SIGNATURE = "x-amz-trailer-signature";
+
+  /// Matches a chunk's first line. Group 1 is its size in hexadecimal, and group 2 its signature.
   private static final Pattern HEAD =
       Pattern.compile("([0-9a-fA-F]{1,15})(?:;chunk-signature=([0-9a-f]{64}))?");
 
@@ -92,6 +97,7 @@ final class AwsChunkedInput extends BlockInput {
     leftInChunk = Long.parseLong(head.group(1), 16);
     signature = Objects.requireNonNullElse(head.group(2), "");
     chunkHasher = signatures.isPresent() ? Hasher.digest("SHA-256") : null;
+    // An empty chunk marks the end of the data.
     if (leftInChunk == 0) {
       verifyChunk();
       readTrailer();
@@ -124,6 +130,7 @@ final class AwsChunkedInput extends BlockInput {
         throw S3Error.MALFORMED_TRAILER.exception();
       }
     }
+    // An announced trailer must be present. Its signature covers the text `name:value\n`.
     if (trailerName.isPresent()) {
       String lines =
           trailerName.get()

@@ -40,19 +40,30 @@ public final class Payload extends BlockInput {
 
   private final List<Expected> expectedDigests = new ArrayList<>();
   private OptionalLong length;
+
+  /// The `Content-MD5` value. Its check is registered only on the first read, because [#takeMd5]
+  /// may remove it before then.
   private Optional<byte[]> md5 = Optional.empty();
+
   private Optional<ChecksumAlgorithm> algorithm = Optional.empty();
 
   /// The body's checksum in Base64. Set as a side effect when the digests are checked at the end.
   private Optional<String> checksum = Optional.empty();
 
+  /// The decoded body, or null before the first read.
   private @Nullable InputStream source;
+
   private long position;
+
+  /// Whether the whole body has been read and has passed all checks.
   private boolean ended;
+
   private @Nullable S3Exception failure;
 
   /// Validates the headers that describe the body, without reading it.
   ///
+  /// @param signer the request's authenticated sender, which is needed to verify signed chunks
+  /// @param raw supplies the body as it arrives, possibly in the `aws-chunked` encoding
   /// @param rawLength the length of the stream that `raw` supplies, if known
   /// @param checksumHeaderApplies whether an `x-amz-checksum-` header describes this body. False
   ///   for `CompleteMultipartUpload`, where it describes the whole object
@@ -90,6 +101,7 @@ public final class Payload extends BlockInput {
         expectSha256(hash);
       }
     }
+    // The lambda needs an effectively final copy.
     Optional<ChunkSignatures> chain = signatures;
     this.opener = chunked ? () -> new AwsChunkedInput(raw.get(), chain, trailer) : raw;
     this.length = chunked ? decodedLength(request) : rawLength;
@@ -179,8 +191,9 @@ public final class Payload extends BlockInput {
     return algorithm;
   }
 
-  /// Computes a checksum that the client does not send. Call it before the first read. It does
-  /// nothing when there is a [#checksumAlgorithm] already.
+  /// Arranges for a checksum to be computed, for [#checksum], although the client sent none. There
+  /// is nothing to compare it with, so its check always passes. Call this before the first read. It
+  /// does nothing if there already is a [#checksumAlgorithm].
   public void computeChecksum(ChecksumAlgorithm algorithmToCompute) {
     if (algorithm.isEmpty()) {
       algorithm = Optional.of(algorithmToCompute);
@@ -245,8 +258,9 @@ public final class Payload extends BlockInput {
     // The body is complete at end-of-stream, or once the announced length has been read. Verify it
     // before handing over the last bytes, because the caller may never read again.
     if (count < 0 || position >= length.orElse(Long.MAX_VALUE)) {
-      // Reject a body that is shorter or longer than announced. The extra read also makes a chunked
-      // stream process its final chunk and its trailer.
+      // Reject a body whose length differs from the announced one, or that has another byte after
+      // it. Trying to read that byte also makes a chunked stream process its final chunk and its
+      // trailer.
       if (position != length.orElse(position) || (count >= 0 && in.read() >= 0)) {
         throw S3Error.INCOMPLETE_BODY.exception();
       }

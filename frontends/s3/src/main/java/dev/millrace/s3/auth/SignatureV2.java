@@ -21,10 +21,17 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.crypto.Mac;
 
-/// Verifies Signature Version 2, which boto3 and the JavaScript SDK v2 still use for presigned URLs
-/// by default.
+/// Verifies S3 requests that are signed with AWS Signature Version 2, which boto3 and the
+/// JavaScript SDK v2 still use for presigned URLs by default.
+///
+/// The client builds a text from the request's method, some of its headers, a time, its path and
+/// some of its query parameters. The signature is the HMAC-SHA1 of that text under the client's
+/// secret key, and is sent in the URL or in the `Authorization` header.
 final class SignatureV2 {
+  /// The query parameter that holds the access key ID in a presigned URL.
   static final String ACCESS_KEY = "AWSAccessKeyId";
+
+  /// The start of a Version 2 `Authorization` header.
   static final String SCHEME = "AWS ";
 
   /// The query parameters that Version 2 signs, in addition to the subresources (parameters that
@@ -38,15 +45,16 @@ final class SignatureV2 {
 
   private SignatureV2() {}
 
-  /// Verifies a presigned URL. A URL for a bucket may not have parameters that Version 2 leaves
-  /// unsigned, because its holder could otherwise change the prefix of a listing.
+  /// Verifies a presigned URL. A URL that addresses a bucket, rather than an object, is rejected if
+  /// it has a parameter that Version 2 leaves unsigned, such as `prefix`. Otherwise, anyone with
+  /// the URL could change that parameter and list other parts of the bucket.
   static void verifyUrl(S3Request request, String secret, long nowMillis) {
     String expires = request.parameter("Expires").orElse("");
     if (!expires.matches("\\d{1,12}") || Long.parseLong(expires) * 1000 <= nowMillis) {
       throw S3Error.ACCESS_DENIED.exception("Request has expired");
     }
-    // An empty key means a URL for a bucket. Standard and `x-amz-` headers are allowed in its
-    // query, as well as the signed parameters and the signature itself.
+    // An empty object key means a URL for a bucket. Its query may contain only signed parameters,
+    // the signature's own parameters, and parameters that stand for standard or `x-amz-` headers.
     for (String name : request.parameters().keySet()) {
       if (request.key().isEmpty()
           && !isSignedParameter(name)
@@ -82,6 +90,7 @@ final class SignatureV2 {
   ///
   /// @param time the text's date line: a presigned URL's `Expires` value, or the `Date` header
   private static void verifyRequest(S3Request sent, String time, String secret, String signature) {
+    // A presigned URL can carry headers in its query. They are signed like real headers.
     S3Request request = QueryHeaders.merge(sent);
     StringBuilder head = new StringBuilder(request.method()).append('\n');
     head.append(request.header("content-md5").orElse("")).append('\n');
@@ -100,14 +109,16 @@ final class SignatureV2 {
     }
   }
 
-  /// Returns the spellings of the resource that clients may sign. Each includes the bucket, because
-  /// the host isn't signed.
+  /// Returns the spellings of the path that a client may have signed. Each begins with the bucket,
+  /// even if the request gives the bucket in its host name, because the host isn't signed.
   private static List<String> paths(S3Request request) {
     String bucket = "/" + UriCoding.encode(request.bucket());
     if (request.key().isEmpty()) {
       return List.of(bucket, bucket + "/");
     }
     String path = bucket + "/" + UriCoding.encodePath(request.key());
+    // `sent` has the URL's path, both as it was sent and in canonical encoding. If it doesn't
+    // include `path`, the URL's path lacks the bucket, so those spellings must not be accepted.
     List<String> sent = CanonicalRequest.paths(request);
     return sent.contains(path) ? sent : List.of(path);
   }
@@ -132,6 +143,8 @@ final class SignatureV2 {
     return pairs.isEmpty() ? "" : "?" + String.join("&", pairs.values());
   }
 
+  /// Whether Version 2 signs a query parameter. `list-type` selects an operation (ListObjectsV2)
+  /// like the other subresources, but is not signed.
   private static boolean isSignedParameter(String parameter) {
     return SIGNED.matcher(parameter).matches()
         || (Subresources.contains(parameter) && !parameter.equals("list-type"));
@@ -142,7 +155,8 @@ final class SignatureV2 {
         "Sign a URL with the parameter '" + Text.printable(parameter) + "' with AWS4-HMAC-SHA256");
   }
 
-  /// Verifies the signature of a string in which each character represents one byte.
+  /// Verifies the signature of a given text, such as the policy of a browser upload form. Each
+  /// character of `text` stands for one byte (ISO 8859-1).
   static void verify(String text, String secret, String signature) {
     if (!matches(text, secret, signature)) {
       throw S3Error.SIGNATURE_DOES_NOT_MATCH.exception();

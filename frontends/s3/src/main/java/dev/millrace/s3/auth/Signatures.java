@@ -26,23 +26,31 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 
 /// Authenticates S3 requests by verifying their AWS signatures. Version 4 is handled here, and
-/// Version 2 in `SignatureV2`. A request counts as anonymous only if it has no trace of a
-/// signature. Thread-safe.
+/// Version 2 in `SignatureV2`. A signature can be in the `Authorization` header, in the query of a
+/// presigned URL, or in the fields of a browser upload form. The result is a [Signer], which
+/// identifies the caller. A request counts as anonymous only if it has no signature fields at all.
+/// Thread-safe.
 public final class Signatures {
   static final String SIGNATURE = "X-Amz-Signature";
   public static final String SESSION_TOKEN = "x-amz-security-token";
   static final String CONTENT_SHA256 = "x-amz-content-sha256";
   static final String UNSIGNED_PAYLOAD = "UNSIGNED-PAYLOAD";
 
-  /// The SHA-256 of an empty body. A request that is signed in its `Authorization` header, but has
-  /// no `x-amz-content-sha256` header, is assumed to have signed this hash. curl before 8.0 does
-  /// that even when it uploads a file, so the actual body isn't compared with the hash, and counts
-  /// as unsigned.
+  /// The SHA-256 of an empty body. If a request is signed in its `Authorization` header but has no
+  /// `x-amz-content-sha256` header, the signature is verified as if the body were empty. The actual
+  /// body then counts as unsigned, and isn't compared with this hash, because curl before 8.0 signs
+  /// this way even when it uploads a file.
   private static final String EMPTY_BODY_HASH = SigningKey.sha256("");
 
+  /// How far the client's clock may differ from the server's.
   private static final Duration MAX_SKEW = Duration.ofMinutes(15);
+
+  /// The longest time for which a presigned URL may be valid.
   private static final Duration LONGEST_LIFETIME = Duration.ofDays(7);
+
   private static final int CACHED_KEYS = 10_000;
+
+  /// The query parameters that make up the Version 4 signature of a presigned URL.
   static final Set<String> QUERY_PARAMETERS =
       Set.of(
           "X-Amz-Algorithm",
@@ -51,6 +59,7 @@ public final class Signatures {
           "X-Amz-Expires",
           "X-Amz-SignedHeaders",
           SIGNATURE);
+
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'", Locale.ROOT)
           .withZone(ZoneOffset.UTC)
@@ -66,6 +75,8 @@ public final class Signatures {
       String signature) {}
 
   /// The inputs from which a [SigningKey] is derived, used as its cache key.
+  ///
+  /// @param scope the credential's scope, in the form `DAY/REGION/SERVICE/aws4_request`
   private record Derivation(String secret, String scope) {}
 
   private final S3Access access;
@@ -78,8 +89,8 @@ public final class Signatures {
     this.clock = clock;
   }
 
-  /// Verifies the signature in a request's header or query. The caller must still check the headers
-  /// that it uses with [Signer#requireSigned].
+  /// Verifies the signature in a request's header or query. A valid signature may not cover every
+  /// `x-amz-` header, so call [Signer#requireSigned] before using those headers.
   ///
   /// @param address the client's address
   public Signer verify(S3Request request, String address) {
@@ -89,7 +100,11 @@ public final class Signatures {
     if (v2AccessKey.isPresent() && header.isEmpty()) {
       S3Access.Key key = access.key(v2AccessKey.get(), address);
       SignatureV2.verifyUrl(request, key.secret(), clock.currentMillis());
-      return new Signer(key, Signer.Kind.QUERY, Optional.empty(), List.of());
+      return new Signer(
+          key,
+          Signer.Kind.QUERY,
+          /* chunkSignatures= */ Optional.empty(),
+          /* unsignedHeaders= */ List.of());
     }
     if (header.isPresent() && signedInQuery) {
       throw S3Error.INVALID_ARGUMENT.exception(
@@ -112,6 +127,7 @@ public final class Signatures {
     return verify(request, unverified, address);
   }
 
+  /// Verifies a Version 2 `Authorization` header, which has the form `AWS ACCESS_KEY:SIGNATURE`.
   private Signer verifyV2(S3Request request, String header, String address) {
     int colon = header.lastIndexOf(':');
     if (colon < 0) {
@@ -129,8 +145,9 @@ public final class Signatures {
     }
   }
 
-  /// Verifies the signature of an STS request, which covers the body although no header states its
-  /// hash.
+  /// Verifies the signature of a Security Token Service (STS) request, which asks for temporary
+  /// credentials. The signature covers the body, but no header states the body's hash, so the hash
+  /// is computed here.
   public Signer verifySts(S3Request request, byte[] body, String address) {
     String hash = Text.hex(Hasher.digest("SHA-256").finish(body));
     Signer signer =
@@ -139,7 +156,7 @@ public final class Signatures {
             parseHeaderSignature(request, request.header("authorization").orElse(""), "sts", hash),
             address);
     // Reject every unsigned `x-amz-` header, without exceptions.
-    var _ = signer.requireSigned(request, _ -> false);
+    var _ = signer.requireSigned(request, /* ignored= */ _ -> false);
     return signer;
   }
 
@@ -148,6 +165,7 @@ public final class Signatures {
     S3Access.Key key = access.key(unverified.credential.accessKey(), address);
     SigningKey signing = signingKey(unverified.credential, key);
     String scope = unverified.credential.scope();
+    // A client may have signed the path as it was sent, or in S3's canonical encoding. Try both.
     for (String path : CanonicalRequest.paths(request)) {
       String digest =
           SigningKey.sha256(
@@ -173,7 +191,8 @@ public final class Signatures {
     throw S3Error.SIGNATURE_DOES_NOT_MATCH.exception();
   }
 
-  /// Verifies the signature of a form's policy. A form without any signature fields is anonymous.
+  /// Verifies a browser upload form (S3 POST Object). The signed text is the form's `policy` field,
+  /// which states what may be uploaded. A form without any signature fields is anonymous.
   ///
   /// @param fields the form's fields, by lowercase name
   public Signer verifyForm(Map<String, String> fields, String address) {
@@ -188,6 +207,7 @@ public final class Signatures {
                 .orElseThrow(
                     () -> S3Error.INVALID_ARGUMENT.exception("The form needs the field " + name));
     String policy = field.apply("policy");
+    // Only a Version 2 form has this field.
     if (fields.containsKey("awsaccesskeyid")) {
       String signature = field.apply("signature");
       S3Access.Key key = access.key(field.apply("awsaccesskeyid"), address);
@@ -219,6 +239,12 @@ public final class Signatures {
         _ -> new SigningKey(key.secret(), credential.scope()));
   }
 
+  /// Parses an `Authorization` header of the form `AWS4-HMAC-SHA256 Credential=...,
+  /// SignedHeaders=..., Signature=...`, and checks that the request's time is recent.
+  ///
+  /// @param header the header's value, or "" if the request has none
+  /// @param service the service that the credential must be for: `s3` or `sts`
+  /// @param payloadHash the body hash that the signature is expected to cover
   private UnverifiedSignature parseHeaderSignature(
       S3Request request, String header, String service, String payloadHash) {
     if (!header.startsWith(SigningKey.ALGORITHM + " ")) {
@@ -262,6 +288,7 @@ public final class Signatures {
         field.apply("Signature"));
   }
 
+  /// Parses the signature of a presigned URL, and checks that the URL is currently valid.
   private UnverifiedSignature parseQuerySignature(S3Request request) {
     S3Error malformed = S3Error.AUTHORIZATION_QUERY_PARAMETERS_ERROR;
     Function<String, String> field =
@@ -301,8 +328,9 @@ public final class Signatures {
         field.apply(SIGNATURE));
   }
 
-  /// Returns the `x-amz-` headers that are neither listed as signed nor included in the signed
-  /// query.
+  /// Returns the names of the `x-amz-` headers that the signature doesn't cover. A header counts as
+  /// covered if it is listed in `SignedHeaders`, or if the query, which is always signed, has a
+  /// parameter with the same name. Throws if the `host` header isn't signed.
   private static List<String> unsignedHeaders(S3Request request, UnverifiedSignature unverified) {
     List<String> signed = List.of(unverified.signedHeaders.split(";", -1));
     if (!signed.contains("host")) {

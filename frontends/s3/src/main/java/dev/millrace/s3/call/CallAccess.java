@@ -20,6 +20,9 @@ import java.util.function.UnaryOperator;
 /// can change only what that action covers: for example, `PutBucketAcl` can change the ACL but not
 /// the policy. `call.permittedAction()` throws `AccessDenied` if no action has been allowed, so
 /// some methods call it only as a check.
+///
+/// `call.conditionKeys(action, version)` supplies the facts about the request that a policy's
+/// conditions can test. Its empty `Optional` means that no object version is involved.
 public final class CallAccess {
   private final S3Access access;
   private final S3Call call;
@@ -130,8 +133,8 @@ public final class CallAccess {
     return access.hasMinioDialect(call.bucket());
   }
 
-  /// Whether deleting the request's object would leave nothing behind: no other version of it, and
-  /// no key that has its key as a folder prefix.
+  /// Whether deleting the request's object would leave nothing behind. For the key `a`, this means
+  /// that `a` has no other version, and that no key starts with `a/`.
   public boolean isSingleVersionWithoutChildren() {
     var _ = call.permittedAction();
     return access.isPlainObject(call.bucket(), call.key().value());

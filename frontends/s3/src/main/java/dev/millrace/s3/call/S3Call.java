@@ -56,14 +56,17 @@ public final class S3Call {
 
   private final Exchange exchange;
   private final S3Request request;
+
+  /// Who signed the request.
   private final Signer signer;
+
   private final Payload body;
   private final S3Access access;
   private final Map<String, String> responseHeaders;
   private final Clock clock;
   private Caller caller;
 
-  /// The request as policy conditions see it.
+  /// The request as the conditions in access policies see it. See [#overrideConditionHeader].
   private S3Request requestForConditions;
 
   /// A view of the store that allows the actions permitted so far. Null before the first one.
@@ -173,9 +176,9 @@ public final class S3Call {
     requestForConditions = requestForConditions.with(headers);
   }
 
-  /// Checks the permissions again, using those that the access key has now. Otherwise a client
-  /// could delay its body, and have the request carried out after its key was revoked, or after
-  /// another user created a bucket with this name.
+  /// Checks the main action again, with the permissions that the access key has now. A client can
+  /// delay its body for a long time. Meanwhile, its access key may have been revoked, or the bucket
+  /// may have been replaced by another user's bucket with the same name.
   public void recheckPermissions() {
     if (caller.signedIn()) {
       caller = signer.refreshCaller(access);
@@ -221,8 +224,8 @@ public final class S3Call {
 
   /// Asks the guard to permit an additional action.
   ///
-  /// @param version the version as the request spells it. If present, the action becomes
-  ///   [S3Action#onVersion]
+  /// @param version the version as the request spells it. If present, the action's variant for
+  ///   versions is checked instead, such as `GetObjectVersion` for `GetObject`
   /// @throws MillraceException ACCESS_DENIED, NO_SUCH_BUCKET
   public void permit(S3Action action, BucketName bucket, String key, Optional<String> version) {
     permit(action, bucket, key, version, Optional.empty());
@@ -248,6 +251,7 @@ public final class S3Call {
         S3Action.GET_OBJECT, source.bucket, source.key.value(), source.version, Optional.of(found));
   }
 
+  /// Returns the facts about this request that a policy's conditions can test.
   ConditionKeys conditionKeys(S3Action action, Optional<String> version) {
     return new ConditionKeys(exchange, requestForConditions, signer, action, version);
   }
@@ -278,6 +282,7 @@ public final class S3Call {
 
   /// Returns the object in `x-amz-copy-source`, after checking that the caller may read it.
   public CopySource copySource() {
+    // The header has the form `[/]BUCKET/KEY[?versionId=VERSION]`, and is URL-encoded.
     String text = header("x-amz-copy-source").orElse("");
     String[] parts = UriCoding.fromHeaderValue(text).split("\\?versionId=", 2);
     String[] names = UriCoding.decode(parts[0]).replaceFirst("^/", "").split("/", 2);

@@ -25,8 +25,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// An upload from an HTML form, parsed up to the start of its file. It is converted to a
-/// `PutObject` request, and goes through the same checks.
+/// An upload from an HTML form (S3's POST Object), parsed up to the start of its file. The form's
+/// fields come first, and give the key, the metadata and usually a signed *policy*, which says what
+/// may be uploaded. The upload is converted to a `PutObject` request, and goes through the same
+/// checks as any other.
 public final class FormUpload {
   /// The limit for the total size of the fields before the file.
   private static final int MAX_FIELDS_BYTES = 20 << 10;
@@ -51,6 +53,8 @@ public final class FormUpload {
     this.file = file;
   }
 
+  /// Whether the request is a form upload: a `POST` to a bucket, without a query parameter that
+  /// selects another operation, such as `?delete`.
   public static boolean isForm(S3Request request) {
     return request.method().equals("POST")
         && !request.bucket().isEmpty()
@@ -73,6 +77,7 @@ public final class FormUpload {
       throw S3Error.INVALID_ARGUMENT.exception("The form needs the field key before its file");
     }
     Signer signer = signatures.verifyForm(fields, exchange.clientAddress());
+    // The policy can have a condition on the bucket. Check it against the bucket in the URL.
     fields.put("bucket", post.bucket());
     FormPolicy policy =
         Optional.ofNullable(fields.get("policy"))
@@ -103,6 +108,8 @@ public final class FormUpload {
         fields.computeIfPresent("key", (_, key) -> key.replace("${filename}", head.fileName()));
         return fields;
       }
+      // Read up to one byte more than is allowed. An oversized field then makes `remainingBytes`
+      // negative, which ends the loop with an error. Even an empty field uses up one byte.
       byte[] value = parts.readNBytes(remainingBytes + 1);
       remainingBytes -= value.length + head.name().length() + 1;
       if (fields.put(head.name(), new String(value, UTF_8)) != null) {
@@ -158,7 +165,9 @@ public final class FormUpload {
     return file;
   }
 
-  /// Builds the response that the form asks for, after the object has been stored.
+  /// Builds the response that the form asks for, after the object has been stored. As in S3, a
+  /// valid redirect URL gives a 303 to that URL. Otherwise, `success_action_status` chooses between
+  /// 201 with an XML body, an empty 200, and the default, an empty 204.
   ///
   /// @param bucketUrl the URL to which the form was sent
   /// @param headers the headers of the `PutObject` response
@@ -166,6 +175,7 @@ public final class FormUpload {
     String etag = headers.getOrDefault("ETag", "");
     String redirect =
         fields.getOrDefault("success_action_redirect", fields.getOrDefault("redirect", ""));
+    // `[!-~]` is printable ASCII without the space.
     if (redirect.matches("https?://[!-~]+")) {
       headers.put(
           "Location",
@@ -176,6 +186,7 @@ public final class FormUpload {
                       request.bucket(), UriCoding.encode(request.key()), UriCoding.encode(etag)));
       return new Response(303, headers, new byte[0]);
     }
+    // Append the key to the bucket's URL, adding a slash unless the URL already ends with one.
     String location = bucketUrl.replaceFirst("/?$", "/") + UriCoding.encodePath(request.key());
     headers.put("Location", location);
     String status = fields.getOrDefault("success_action_status", "");

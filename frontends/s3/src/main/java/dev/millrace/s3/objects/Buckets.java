@@ -18,12 +18,15 @@ import dev.millrace.s3client.protocol.XmlWriter;
 import java.util.List;
 import java.util.Optional;
 
-/// Creates, lists, configures and deletes buckets.
+/// Handles the S3 API requests that create, list, configure and delete buckets. Each public method
+/// serves one operation, and sends the response through its [S3Call].
 public final class Buckets {
   private static final String REGION = "us-east-1";
 
   private Buckets() {}
 
+  /// Lists the caller's buckets by name. The continuation token is the last name on the previous
+  /// page.
   public static void list(S3Call call) {
     String prefix = call.parameter("prefix").orElse("");
     String after = call.parameter("continuation-token").orElse("");
@@ -68,6 +71,8 @@ public final class Buckets {
     Acl acl = Acls.ofNewBucket(call);
     boolean objectLockRequested =
         call.header("x-amz-bucket-object-lock-enabled").orElse("").equalsIgnoreCase("true");
+    // Create the bucket, and make the caller its owner. A bucket with object lock must be
+    // versioned, and starts without a default retention period.
     try {
       call.access()
           .assignOwner(
@@ -83,6 +88,7 @@ public final class Buckets {
       if (e.code() != ErrorCode.BUCKET_EXISTS || !call.access().callerOwnsBucket()) {
         throw e;
       }
+      // The caller already owns the bucket. This succeeds, except in the cases described above.
       if (objectLockRequested || !tags.isEmpty()) {
         throw S3Error.BUCKET_ALREADY_OWNED_BY_YOU.exception();
       }
@@ -92,13 +98,19 @@ public final class Buckets {
       }
     }
     if (!tags.isEmpty()) {
-      call.permit(S3Action.PUT_BUCKET_TAGGING, call.bucket(), "", Optional.empty());
+      // Setting tags needs its own permission. This throws if the caller lacks it.
+      call.permit(
+          S3Action.PUT_BUCKET_TAGGING,
+          call.bucket(),
+          /* key= */ "",
+          /* version= */ Optional.empty());
       call.millrace().bucketRules().setTags(call.bucket(), tags);
     }
     call.responseHeader("Location", "/" + call.bucket());
     call.respond(200);
   }
 
+  /// Parses the optional XML body of a create request. A missing body gives an empty element.
   private static XmlElement configuration(S3Call call) {
     String root = "CreateBucketConfiguration";
     byte[] body = call.bytes(Limits.FRAME_BYTES);
@@ -124,6 +136,7 @@ public final class Buckets {
     try {
       call.files().deleteBucket(call.bucket());
     } catch (MillraceException e) {
+      // With this header, MinIO clients ask to delete a bucket together with its objects.
       if (e.code() == ErrorCode.BUCKET_NOT_EMPTY && call.request().flag("x-minio-force-delete")) {
         throw S3Exception.notImplemented("A forced delete of a bucket with objects");
       }
@@ -144,6 +157,7 @@ public final class Buckets {
   }
 
   public static void putVersioning(S3Call call) {
+    // `ExcludedPrefixes` and `ExcludeFolders` are MinIO extensions.
     XmlElement xml =
         call.xml("VersioningConfiguration")
             .rejectUnsupported("ExcludedPrefixes", "ExcludeFolders")

@@ -26,13 +26,15 @@ import java.util.function.BiConsumer;
 /// of parts. A `FULL_OBJECT` checksum covers the whole content, and can be combined from parts only
 /// for CRC algorithms.
 final class Checksums {
+  // The names of the headers that give a checksum's algorithm and type.
   static final String ALGORITHM = "x-amz-checksum-algorithm";
   static final String TYPE = "x-amz-checksum-type";
 
   private static final String COMPOSITE = "COMPOSITE";
   private static final String FULL = "FULL_OBJECT";
 
-  /// The reflected polynomials of the CRC algorithms, whose values can be combined.
+  /// The generator polynomial of each CRC algorithm, in *reflected* form: its bits are reversed, so
+  /// the highest bit is the coefficient of x^0.
   private static final Map<ChecksumAlgorithm, Long> POLYNOMIALS =
       Map.of(
           ChecksumAlgorithm.CRC32,
@@ -71,8 +73,11 @@ final class Checksums {
   }
 
   /// Validates a checksum type, and returns a placeholder checksum that records only the algorithm
-  /// and type. Its value is `-` for a composite checksum, and empty otherwise. `CRC64NVME` must be
-  /// full-object, the other CRCs can be either, and all other algorithms must be composite.
+  /// and type. A checksum is recognized as composite by the `-` in its value, so the placeholder's
+  /// value is `-` for a composite checksum, and empty otherwise.
+  ///
+  /// `CRC64NVME` must be full-object, the other CRCs can be either, and all other algorithms must
+  /// be composite.
   static Checksum placeholder(ChecksumAlgorithm algorithm, Optional<String> requestedType) {
     boolean onlyFull = algorithm == ChecksumAlgorithm.CRC64NVME;
     String type = requestedType.orElse(onlyFull ? FULL : COMPOSITE);
@@ -110,6 +115,7 @@ final class Checksums {
         crc = shift(algorithm, crc, part.sizeBytes()) ^ new BigInteger(1, value).longValue();
       }
     }
+    // A CRC's value is the last 4 or 8 bytes of `crc`, in big-endian order.
     byte[] combined =
         kind.composite()
             ? hasher.finish()
@@ -146,10 +152,13 @@ final class Checksums {
   /// `one`, the polynomial 1, is the highest bit.
   private static long multiply(long left, long right, long one, long polynomial) {
     long product = 0;
+    // Go through the coefficients of `left`, from x^0 upwards. At the coefficient of x^i, `term` is
+    // `right` times x^i. It is added (XOR) to the product if that coefficient is 1.
     long term = right;
     for (long bit = one; bit != 0; bit >>>= 1) {
       product ^= (left & bit) == 0 ? 0 : term;
-      // Multiply `term` by x. If that shifts out a set bit, reduce it by the CRC's polynomial.
+      // Multiply `term` by x. If that shifts out a set bit, reduce it by the CRC's polynomial:
+      // `-(term & 1)` is all ones in that case, and 0 otherwise.
       term = (term >>> 1) ^ (-(term & 1) & polynomial);
     }
     return product;
@@ -171,7 +180,7 @@ final class Checksums {
     return new ObjectStore.Body(
         hashingStream,
         Optional.of(lengthBytes),
-        Optional.empty(),
+        /* md5= */ Optional.empty(),
         () ->
             hasher.map(it ->
                 new Checksum(

@@ -30,12 +30,14 @@ public final class Deletes {
   private Deletes() {}
 
   public static void deleteObject(S3Call call) {
+    // A forced delete is accepted only where it does the same as an ordinary one.
     if (call.request().flag(FORCE) && !call.access().isSingleVersionWithoutChildren()) {
       throw S3Exception.notImplemented("A forced delete of a folder, or of all versions,");
     }
     Optional<String> requestedVersionId = call.parameter("versionId");
     ObjectCondition condition = Conditions.ofDelete(call);
     Conditions.permitDelete(call, call.key().value(), requestedVersionId, condition);
+    // Whether the caller asks, and is allowed, to override an object lock in governance mode.
     boolean bypass = Locks.bypassesGovernance(call, call.key().value());
     ObjectStore.Deleted deleted =
         call.files().objects().delete(Versions.ref(call), condition, bypass);
@@ -47,14 +49,16 @@ public final class Deletes {
     call.respond(204);
   }
 
-  /// The id of the delete marker that was added or removed.
+  /// The id of the delete marker that was added or removed. A marker that is added while versioning
+  /// is suspended is the key's *null version*, and has the id `null`.
   private static Optional<String> deleteMarkerId(
       ObjectStore.Deleted deleted, Optional<String> requestedVersionId) {
     return switch (deleted.what()) {
       case NOTHING, VERSION_REMOVED -> Optional.empty();
       case MARKER_REMOVED -> requestedVersionId;
-      case MARKER_ADDED -> Optional.of(Versions.text(deleted.marker(), false));
-      case NULL_MARKER_ADDED -> Optional.of(Versions.text(deleted.marker(), true));
+      case MARKER_ADDED -> Optional.of(Versions.text(deleted.marker(), /* nullVersion= */ false));
+      case NULL_MARKER_ADDED ->
+          Optional.of(Versions.text(deleted.marker(), /* nullVersion= */ true));
     };
   }
 
@@ -75,6 +79,7 @@ public final class Deletes {
     var xml = new XmlWriter("DeleteResult");
     for (int i = 0; i < objects.size(); i++) {
       Outcome outcome = outcomes.get(i);
+      // In quiet mode, only the failures are listed.
       if (outcome.failure().isPresent() || !quiet) {
         xml.open(outcome.failure().isPresent() ? "Error" : "Deleted")
             .add("Key", objects.get(i).text("Key"))
@@ -96,8 +101,9 @@ public final class Deletes {
     return object.text("VersionId").filter(id -> !id.isEmpty());
   }
 
-  /// Checks one entry, and returns the delete to run on another thread. Everything that uses the
-  /// call happens here, because the call isn't thread-safe.
+  /// Checks one entry, and returns the delete to run on another thread. If the check fails, the
+  /// returned step only reports that failure. The step must not use `call`, which isn't
+  /// thread-safe.
   private static Supplier<Outcome> prepare(S3Call call, XmlElement object) {
     String name =
         object
@@ -106,7 +112,8 @@ public final class Deletes {
             .text();
     Optional<String> version = version(object);
     ObjectCondition condition = Conditions.of(object);
-    // Policy conditions must see this entry's own precondition, not the request's headers.
+    // A policy can have conditions on these two headers. For this entry, they must be evaluated
+    // with the entry's own `ETag`, not with the headers of the whole request.
     call.overrideConditionHeader("if-match", object.text("ETag"));
     call.overrideConditionHeader("if-none-match", Optional.empty());
     try {

@@ -21,16 +21,20 @@ public final class Encryptions {
   /// The common prefix of the three headers for a customer-provided key (SSE-C).
   public static final String CUSTOMER = HEADER + "-customer-";
 
+  /// Like [#CUSTOMER], for the key that decrypts the source of a copy request.
   static final String SOURCE_CUSTOMER = "x-amz-copy-source-server-side-encryption-customer-";
 
   private static final String AES = "AES256";
   private static final String KMS = "aws:kms";
   private static final int KEY_BYTES = 32;
+
+  /// A valid KMS key id: printable ASCII without spaces, or empty.
   private static final Pattern NAME = Pattern.compile("[!-~]{0,2048}");
 
   private Encryptions() {}
 
-  /// Returns the encryption that a write asks for, apart from a customer-provided key.
+  /// Returns the encryption that a write's headers ask for. The result is `NONE` for a write with a
+  /// customer-provided key, which [#customerKey] reads instead.
   static Encryption of(S3Call call) {
     Optional<String> algorithm = call.header(HEADER);
     if (algorithm.isPresent() && call.header(CUSTOMER + "algorithm").isPresent()) {
@@ -55,7 +59,8 @@ public final class Encryptions {
         "The encryption must be AES256, or aws:kms with or without a key id");
   }
 
-  /// Reads a customer-provided key from the three headers with this prefix.
+  /// Reads a customer-provided key from the three headers with this prefix, which is [#CUSTOMER] or
+  /// [#SOURCE_CUSTOMER]. Returns empty if the request has none of them.
   static Optional<Bytes> customerKey(S3Call call, String prefix) {
     Optional<String> algorithm = call.header(prefix + "algorithm");
     Optional<String> text = call.header(prefix + "key");
@@ -70,6 +75,7 @@ public final class Encryptions {
     try {
       key = Base64.getDecoder().decode(text.orElse(""));
     } catch (IllegalArgumentException _) {
+      // Invalid Base64 is rejected below, like a key of the wrong length.
       key = new byte[0];
     }
     Hasher digest = Hasher.digest("MD5");
@@ -83,8 +89,8 @@ public final class Encryptions {
     return Optional.of(Bytes.copyOf(key));
   }
 
-  /// Reads the customer-provided key for a stored object, and fails unless it is the one that
-  /// decrypts the object.
+  /// Reads the request's customer-provided key, and checks it against a stored object. If that was
+  /// stored with such a key, the request must have the same one. Otherwise it must have none.
   static Optional<Bytes> requireMatchingCustomerKey(S3Call call, String prefix, Encryption stored) {
     Optional<Bytes> key = customerKey(call, prefix);
     if (!stored.opensWith(key)) {

@@ -31,6 +31,8 @@ public final class Lifecycles {
 
   /// Adds the header for the rule that expires the version first, if any of the rules expires it.
   static void addExpirationHeader(S3Call call, ObjectInfo version, List<LifecycleRule> rules) {
+    // Pair each rule that applies with the time at which it expires the version, and take the
+    // earliest. The entries are (expiry time, rule id).
     rules.stream()
         .filter(rule ->
             rule.covers(version.key().value(), version.sizeBytes())
@@ -51,6 +53,8 @@ public final class Lifecycles {
                     + '"'));
   }
 
+  /// Handles `GetBucketLifecycleConfiguration`. An element whose value is an empty `Optional` is
+  /// omitted from the XML.
   public static void get(S3Call call) {
     List<LifecycleRule> rules = call.millrace().bucketRules().lifecycle(call.bucket());
     if (rules.isEmpty()) {
@@ -67,6 +71,7 @@ public final class Lifecycles {
                   .add("Date", it.dateMillis().map(XmlWriter::time))
                   .add("ExpiredObjectDeleteMarker", it.markers())
                   .close());
+      // A noncurrent version is one that has been replaced. `days` is left out when it is 0.
       rule.noncurrent()
           .ifPresent(it ->
               xml.open("NoncurrentVersionExpiration")
@@ -89,6 +94,7 @@ public final class Lifecycles {
       xml.add("Prefix", filter.prefix());
       return;
     }
+    // The prefix, each size limit and each tag count as one condition.
     boolean hasSeveralConditions =
         Stream.of(filter.prefix(), filter.largerThan(), filter.smallerThan())
                     .filter(Optional::isPresent)
@@ -108,6 +114,8 @@ public final class Lifecycles {
     }
   }
 
+  /// Handles `PutBucketLifecycleConfiguration`, which replaces all of the bucket's rules. A rule
+  /// without an id is named after its position, as in `unnamed-1`.
   public static void put(S3Call call) {
     List<XmlElement> elements =
         call.xml("LifecycleConfiguration").allowOnly("Rule", "ExpiryUpdatedAt").all("Rule");
@@ -118,7 +126,8 @@ public final class Lifecycles {
         IntStream.range(0, elements.size())
             .mapToObj(i -> LifecycleXml.rule(elements.get(i), "unnamed-" + (i + 1)))
             .toList();
-    // The count falls short if an id is too long or repeated.
+    // Count the distinct ids that are short enough. If there are fewer of those than rules, some id
+    // is too long or repeated.
     if (rules.stream()
             .map(LifecycleRule::id)
             .filter(id -> id.length() <= MAX_ID_CHARS)

@@ -36,6 +36,8 @@ public final class Listings {
   private final int pageSize;
   private final XmlWriter xml;
 
+  /// @param root the name of the response's root element
+  /// @param sizeParameter the name of the query parameter that sets the page size
   private Listings(S3Call call, String root, String sizeParameter) {
     this.call = call;
     this.prefix = call.parameter("prefix").orElse("");
@@ -64,6 +66,7 @@ public final class Listings {
   ///
   /// @param versions whether to list all versions, rather than only the current ones
   private ListPage page(boolean versions, Optional<String> key, Optional<VersionId> version) {
+    // S3 allows a page size of 0, but the store doesn't. In that case, fetch one entry and drop it.
     ListPage page =
         call.files()
             .list(
@@ -81,23 +84,26 @@ public final class Listings {
     return shown;
   }
 
+  /// Handles `ListObjects` (version 1).
   public static void objects(S3Call call) {
     var listing = new Listings(call, "ListBucketResult", "max-keys");
-    ListPage page = listing.page(false, listing.nonEmptyParameter("marker"), Optional.empty());
+    ListPage page =
+        listing.page(/* versions= */ false, listing.nonEmptyParameter("marker"), Optional.empty());
     // Clients don't decode the prefix in a version 1 listing, so AWS doesn't encode it.
     listing
         .xml
         .add("Prefix", listing.prefix)
         .add("Marker", listing.encodeKey(call.parameter("marker").orElse("")))
         .add("NextMarker", page.next().map(next -> listing.encodeKey(next.key())));
-    listing.respond(page, false, true);
+    listing.respond(page, /* versions= */ false, /* includeOwner= */ true);
   }
 
+  /// Handles `ListObjectsV2`. A continuation token is the previous page's last key, in Base64.
   public static void objectsV2(S3Call call) {
     var listing = new Listings(call, "ListBucketResult", "max-keys");
     ListPage page =
         listing.page(
-            false,
+            /* versions= */ false,
             listing
                 .nonEmptyParameter("continuation-token")
                 .map(Listings::keyOfToken)
@@ -116,7 +122,10 @@ public final class Listings {
                     Base64.getUrlEncoder()
                         .withoutPadding()
                         .encodeToString(next.key().getBytes(UTF_8))));
-    listing.respond(page, false, call.parameter("fetch-owner").orElse("").equalsIgnoreCase("true"));
+    listing.respond(
+        page,
+        /* versions= */ false,
+        /* includeOwner= */ call.parameter("fetch-owner").orElse("").equalsIgnoreCase("true"));
   }
 
   private static String keyOfToken(String token) {
@@ -135,7 +144,10 @@ public final class Listings {
       throw S3Error.INVALID_ARGUMENT.exception("version-id-marker needs key-marker");
     }
     ListPage page =
-        listing.page(true, listing.nonEmptyParameter("key-marker"), version.map(Versions::parse));
+        listing.page(
+            /* versions= */ true,
+            listing.nonEmptyParameter("key-marker"),
+            version.map(Versions::parse));
     listing
         .xml
         .add("Prefix", listing.encodeKey(listing.prefix))
@@ -143,7 +155,7 @@ public final class Listings {
         .add("VersionIdMarker", version.orElse(""))
         .add("NextKeyMarker", page.next().map(next -> listing.encodeKey(next.key())))
         .add("NextVersionIdMarker", page.next().flatMap(ListRequest.Cursor::version));
-    listing.respond(page, true, true);
+    listing.respond(page, /* versions= */ true, /* includeOwner= */ true);
   }
 
   /// Writes the entries and sends the response. A lost version (one with no readable copy) is
@@ -169,12 +181,14 @@ public final class Listings {
         xml.add("ETag", Versions.quoted(lost ? LOST_ETAG : entry.etag()))
             .add("Size", entry.sizeBytes() + (lost ? 1 : 0))
             .add("StorageClass", "STANDARD");
+        // `metadata=true` is a MinIO extension that adds each entry's metadata and tags.
         if (call.parameter("metadata").orElse("").equals("true")) {
           ListedMetadata.add(call, entry, xml);
         }
       }
       if (includeOwner) {
-        ObjectAcls.addOwner(call, xml, "Owner", "");
+        // A listing doesn't read each object's ACL, so the bucket's owner is shown.
+        ObjectAcls.addOwner(call, xml, "Owner", /* acl= */ "");
       }
       xml.close();
     }
@@ -244,8 +258,9 @@ public final class Listings {
     return at < 0 ? Optional.empty() : Optional.of(key.substring(0, at + delimiter.length()));
   }
 
-  /// Moves a cursor that is at a common prefix past every key that begins with that prefix. It pads
-  /// the prefix with the highest character (4 bytes in UTF-8) until it is longer than any key.
+  /// Moves a cursor that is at a common prefix, such as `a/`, past every key that begins with it.
+  /// To do so, it appends the highest character (4 bytes in UTF-8) until the text is longer than
+  /// any key. Other cursors are returned unchanged.
   private ListRequest.Cursor pastFolder(ListRequest.Cursor cursor) {
     return folder(cursor.key())
         .map(folder ->

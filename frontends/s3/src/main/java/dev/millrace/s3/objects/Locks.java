@@ -25,7 +25,8 @@ public final class Locks {
 
   private Locks() {}
 
-  /// Returns the lock that a request specifies for the version that it stores.
+  /// Returns the lock that a request's headers specify for the version that it stores. Fails if the
+  /// caller may not set that lock, or if the bucket doesn't have object lock enabled.
   public static ObjectLock of(S3Call call) {
     if (call.header(MODE).isPresent() != call.header(UNTIL).isPresent()) {
       throw S3Error.INVALID_ARGUMENT.exception(
@@ -52,6 +53,9 @@ public final class Locks {
     return lock;
   }
 
+  /// Parses a retention period, which must end in the future.
+  ///
+  /// @param error the error for malformed text, which differs between a header and an XML body
   private static ObjectLock.Retention retention(
       S3Call call, String mode, String until, S3Error error) {
     var retention =
@@ -75,15 +79,15 @@ public final class Locks {
     }
   }
 
-  /// Whether the request asks to override a key's retention period in governance mode (the mode
-  /// that privileged users can lift), and the caller has the permission to do so.
+  /// Whether the request asks to bypass governance-mode retention, and the caller is permitted to.
+  /// Unlike compliance mode, governance mode lets privileged users override a retention period.
   static boolean bypassesGovernance(S3Call call, String key) {
     return call.header(BYPASS).orElse("").equalsIgnoreCase("true")
         && call.tryPermit(S3Action.BYPASS_GOVERNANCE_RETENTION, key, Optional.empty());
   }
 
-  /// Rejects a `CompleteMultipartUpload` request that asks for a lock that the upload wasn't
-  /// started with.
+  /// Checks a `CompleteMultipartUpload` request. It may omit or repeat the lock with which the
+  /// upload was started, but may not ask for a different one.
   static void requireSameAsUpload(S3Call call, ObjectLock uploadLock) {
     ObjectLock requested = of(call);
     if ((requested.legalHold() && !uploadLock.legalHold())
@@ -164,6 +168,7 @@ public final class Locks {
   public static void putRetention(S3Call call) {
     requireEnabled(call);
     XmlElement xml = call.xml("Retention").allowOnly("Mode", "RetainUntilDate");
+    // An empty `Retention` element removes the retention period.
     Optional<ObjectLock.Retention> retention =
         xml.children().isEmpty()
             ? Optional.empty()
@@ -192,6 +197,7 @@ public final class Locks {
                 call.xml("LegalHold").required("Status").text(), S3Error.MALFORMED_XML)));
   }
 
+  /// Changes the lock of the existing version that the request refers to, and responds.
   private static void amend(S3Call call, Amendment amendment) {
     Versions.addVersionHeader(call, call.files().objects().amend(Versions.ref(call), amendment));
     call.respond(200);

@@ -46,7 +46,8 @@ public final class Multiparts {
 
   public static void create(S3Call call) {
     ObjectStore.NewObject requested = NewObjects.of(call);
-    // An upload's checksum is a placeholder, which records only the algorithm and the type.
+    // There is no content yet, so this `Checksum` is a placeholder without a value. It records the
+    // algorithm, and whether the checksum covers the full object or is a *composite* of the parts'.
     Optional<Checksum> kind = Checksums.requestedForUpload(call);
     Conditions.checkAtStart(call);
     MultipartUpload upload =
@@ -117,6 +118,8 @@ public final class Multiparts {
         withUpload(
             call,
             upload -> {
+              // If the upload was created with a checksum algorithm, compute that checksum for the
+              // part. The request may omit the algorithm, but must not name a different one.
               if (upload.details().checksum().isPresent()) {
                 var algorithm = Checksums.algorithm(upload.details().checksum().get());
                 if (call.body().checksumAlgorithm().orElse(algorithm) != algorithm) {
@@ -208,6 +211,7 @@ public final class Multiparts {
     NavigableMap<Integer, XmlElement> listed = new TreeMap<>();
     for (XmlElement part : request.allowOnly("Part").all("Part")) {
       int number = Parameters.partNumber(part.required("PartNumber").text());
+      // The parts must be listed in ascending order.
       if (listed.higherKey(number) != null) {
         throw S3Error.INVALID_PART_ORDER.exception();
       }
@@ -330,7 +334,8 @@ public final class Multiparts {
                         algorithm -> Checksums.placeholder(algorithm, call.header(Checksums.TYPE))))
             .map(kind -> Checksums.join(kind, parts));
     objectChecksum.ifPresent(it -> {
-      // Clients send a composite checksum with or without the number of parts.
+      // A composite checksum ends in the number of parts, as in `abc=-3`. Clients send it with or
+      // without that suffix. The request's type, algorithm and value must each match, if sent.
       List<String> forms = List.of(it.value(), it.value().replaceFirst("-.*", ""));
       if (!call.header(Checksums.TYPE).orElse(Checksums.type(it)).equals(Checksums.type(it))
           || !sent.stream()
@@ -359,7 +364,7 @@ public final class Multiparts {
     int marker = Parameters.partMarker(call.parameter("part-number-marker"));
     MultipartUpload upload = withUpload(call, found -> found);
     Page<MultipartUpload.Part> page =
-        pageSize == 0 ? new Page<>(List.of(), true) : upload.parts(marker, pageSize);
+        pageSize == 0 ? new Page<>(List.of(), /* last= */ true) : upload.parts(marker, pageSize);
     XmlWriter xml =
         newResult(call, "ListPartsResult")
             .add("UploadId", upload.id().toString())

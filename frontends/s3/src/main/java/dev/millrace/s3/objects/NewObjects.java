@@ -49,8 +49,8 @@ public final class NewObjects {
         .toArray(String[]::new);
   }
 
-  /// Reads the new version's properties. Tags and locks are separate actions, so their permissions
-  /// are checked here.
+  /// Reads the new version's properties. Setting tags or a lock needs permissions beyond the one to
+  /// upload, so those are checked too: here for the tags, and in `Locks.of` for the lock.
   public static ObjectStore.NewObject of(S3Call call) {
     call.header("x-amz-storage-class").ifPresent(NewObjects::checkStorageClass);
     Map<String, String> tags = call.header("x-amz-tagging").map(Tags::ofHeader).orElse(Map.of());
@@ -61,8 +61,8 @@ public final class NewObjects {
         new ObjectDetails(
             contentHeaders(call),
             tags,
-            Optional.empty(),
-            List.of(),
+            /* checksum= */ Optional.empty(),
+            /* parts= */ List.of(),
             Encryptions.of(call),
             Locks.of(call),
             Acls.ofNewObject(call));
@@ -92,7 +92,7 @@ public final class NewObjects {
 
   /// Fails unless the caller may also perform `action` on the request's key.
   static void permit(S3Call call, S3Action action) {
-    call.permit(action, call.bucket(), call.key().value(), Optional.empty());
+    call.permit(action, call.bucket(), call.key().value(), /* version= */ Optional.empty());
   }
 
   private static Map<String, String> contentHeaders(S3Call call) {
@@ -102,7 +102,8 @@ public final class NewObjects {
     headers.computeIfPresent(
         "content-encoding",
         (_, codings) -> {
-          // `aws-chunked` describes this request's body, not the stored object.
+          // Drop `aws-chunked`, which describes this request's body, not the stored object. If no
+          // other coding is left, returning null removes the header.
           String rest =
               Stream.of(codings.split(",", -1))
                   .filter(coding -> !coding.strip().equalsIgnoreCase("aws-chunked"))
@@ -129,8 +130,9 @@ public final class NewObjects {
     return metadata;
   }
 
-  /// Returns the request body with its checksum. The store asks for the checksum between the last
-  /// byte and the commit, so the permissions are checked again at that point.
+  /// Returns the request body, with a callback that supplies its checksum. The store calls that
+  /// after the last byte and just before the commit. The callback therefore also checks the
+  /// permissions again, in case they were revoked during the upload.
   static ObjectStore.Body body(S3Call call) {
     Payload body = call.body();
     return new ObjectStore.Body(

@@ -47,23 +47,25 @@ public final class ObjectReads {
     Optional<Bytes> customerKey =
         Encryptions.requireMatchingCustomerKey(
             call, Encryptions.CUSTOMER, info.details().encryption());
-    // Read the lifecycle rules before contacting any storage node. The request has just confirmed
-    // that its view of the catalog is current (a read barrier), and this read can reuse that
-    // confirmation instead of waiting for another.
+    // The expiration header needs the lifecycle rules, unless a specific version was requested.
+    // Read them before contacting any storage node: `find` has just confirmed that this view of the
+    // catalog is current, so the read needn't wait for another confirmation.
     List<LifecycleRule> lifecycle =
         call.parameter("versionId").isEmpty()
             ? call.millrace().bucketRules().recentLifecycle(info.bucket())
             : List.of();
-    // Refuse a lost version before sending anything, because a download that fails midway may
-    // already have overwritten the client's good copy. Two kinds of GET skip this check. An object
-    // that fits into one frame (the unit in which stored data is read) is verified as a whole
-    // before it is sent anyway. A requested range may still be intact.
+    // Refuse a version whose data is lost before sending anything, because a download that fails
+    // midway may already have overwritten the client's good copy. Two kinds of GET skip this check:
+    // - one for a range, because that range may still be intact
+    // - one for an object of a single frame (the unit in which stored data is read), because a
+    //   frame is verified before any of it is sent
     boolean longDownload = info.sizeBytes() > Limits.FRAME_BYTES && call.header("range").isEmpty();
     if (longDownload || call.request().method().equals("HEAD")) {
       refuseLost(call, info);
     }
     Map<String, String> headers = responseHeaders(call, info);
-    if (!Conditions.checkReadConditions(call, "", info)) {
+    // If the client already has this version, respond with 304 Not Modified.
+    if (!Conditions.checkReadConditions(call, /* prefix= */ "", info)) {
       headers.keySet().retainAll(Set.of("ETag", "Last-Modified", "cache-control", "expires"));
       headers.forEach(call::responseHeader);
       call.respond(304);
@@ -149,6 +151,8 @@ public final class ObjectReads {
     return new Selection(range, checksum(info, part));
   }
 
+  /// Returns a part's checksum, which uses the same algorithm as that of the whole object. Returns
+  /// empty if the object has no checksum.
   private static Optional<Checksum> checksum(ObjectInfo info, ObjectDetails.Part part) {
     return info.details().checksum().map(whole -> new Checksum(whole.algorithm(), part.checksum()));
   }
@@ -157,6 +161,7 @@ public final class ObjectReads {
     ObjectDetails details = info.details();
     Map<String, String> headers = new HashMap<>(details.headers());
     headers.putIfAbsent("content-type", DEFAULT_TYPE);
+    // A query parameter such as `response-content-type` overrides the stored header.
     for (String name : NewObjects.CONTENT_HEADERS) {
       call.parameter("response-" + name)
           .ifPresent(value -> {
@@ -189,6 +194,7 @@ public final class ObjectReads {
     return headers;
   }
 
+  /// Handles `GetObjectAttributes`.
   public static void attributes(S3Call call) {
     List<String> wanted =
         Stream.of(call.header("x-amz-object-attributes").orElse("").split(",", -1))
@@ -226,6 +232,7 @@ public final class ObjectReads {
     call.respond(xml);
   }
 
+  /// Writes one page of the object's parts, starting after the part number in the marker header.
   private static void parts(S3Call call, ObjectInfo info, XmlWriter xml) {
     int pageSize = Parameters.pageSize("x-amz-max-parts", call.header("x-amz-max-parts"));
     int marker = Parameters.partMarker(call.header("x-amz-part-number-marker"));

@@ -20,6 +20,7 @@ public final class ObjectWrites {
   private ObjectWrites() {}
 
   public static void put(S3Call call) {
+    // If the client names a checksum algorithm, compute that checksum while the body is read.
     call.header(Checksums.ALGORITHM)
         .map(ChecksumAlgorithm::named)
         .ifPresent(call.body()::computeChecksum);
@@ -105,8 +106,8 @@ public final class ObjectWrites {
         new ObjectDetails(
             (newMetadata ? details : source.details()).headers(),
             (newTags ? details : source.details()).tags(),
-            Optional.empty(),
-            List.of(),
+            /* checksum= */ Optional.empty(),
+            /* parts= */ List.of(),
             details.encryption(),
             details.lock(),
             details.acl()),

@@ -16,8 +16,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
-/// The decoded request line and headers. Signature checks, permission checks and storage all use
-/// these same values.
+/// The decoded request line and headers of an S3 request. Signature checks, permission checks and
+/// storage all use these same values.
 ///
 /// @param rawPath the path as it was sent
 /// @param bucket empty for a request to the service
@@ -33,7 +33,8 @@ public record S3Request(
     Map<String, String> parameters,
     Map<String, String> headers) {
 
-  /// The one parameter that may be repeated, and only in a request to a bucket. Its values are
+  /// The query parameter that selects which event notifications a client listens for. It is the
+  /// only parameter that may be repeated, and only in a request without a key. Its values are
   /// stored in `parameters` joined by line feeds, and [#values] splits them again.
   public static final String EVENTS = "events";
 
@@ -49,6 +50,7 @@ public record S3Request(
     Map<String, String> headers = exchange.headers();
     String bucket = bucketOfHost(headers.getOrDefault("host", ""), domains);
     String key = path.substring(1);
+    // If the host doesn't select a bucket, the path has the form `/BUCKET/KEY`.
     if (bucket.isEmpty()) {
       int slash = key.indexOf('/');
       bucket = UriCoding.decode(slash < 0 ? key : key.substring(0, slash));
@@ -63,7 +65,7 @@ public record S3Request(
         path,
         bucket,
         UriCoding.decode(key),
-        parameters(exchange.rawQuery(), key.isEmpty()),
+        parameters(exchange.rawQuery(), /* joinEvents= */ key.isEmpty()),
         headers);
   }
 
@@ -85,13 +87,14 @@ public record S3Request(
     return longest.isEmpty() ? "" : host.substring(0, host.length() - longest.length() - 1);
   }
 
-  /// Decodes `a=1&b`.
+  /// Decodes a query string such as `a=1&b`.
   ///
-  /// @throws S3Exception InvalidArgument when a name comes twice
+  /// @throws S3Exception InvalidArgument if a parameter is repeated
   public static Map<String, String> parameters(String query) {
-    return parameters(query, false);
+    return parameters(query, /* joinEvents= */ false);
   }
 
+  /// @param joinEvents whether the [#EVENTS] parameter may be repeated
   private static Map<String, String> parameters(String query, boolean joinEvents) {
     Map<String, String> parameters = new LinkedHashMap<>();
     for (String pair : query.split("&", -1)) {
@@ -116,7 +119,7 @@ public record S3Request(
     return Optional.ofNullable(headers.get(name));
   }
 
-  /// Whether a header turns something on.
+  /// Whether the header is present with the value `true`, `t` or `1`, ignoring case.
   public boolean flag(String name) {
     return header(name).filter(value -> value.matches("(?i)true|t|1")).isPresent();
   }
@@ -150,7 +153,8 @@ public record S3Request(
     return new S3Request(method, rawPath, bucket, key, parameters, other);
   }
 
-  /// Parses the name of a bucket that S3 may access, which excludes Millrace's system buckets.
+  /// Parses a bucket name. Names that start with a dot are rejected, because they belong to
+  /// Millrace's system buckets, which aren't accessible through S3.
   public static BucketName bucketName(String name) {
     if (name.startsWith(".")) {
       throw S3Error.INVALID_BUCKET_NAME.exception();

@@ -36,8 +36,8 @@ public final class Sts {
   private static final int MIN_SECONDS = 900;
   private static final int MAX_SECONDS = 43_200;
 
-  /// The accepted parameters. Any other, such as `PolicyArns`, is rejected, because it may be meant
-  /// to restrict the key.
+  /// The accepted parameters. Any other, such as `PolicyArns`, is rejected. It may be meant to
+  /// restrict the key, so ignoring it could issue a key with more permissions than intended.
   private static final Set<String> PARAMETERS =
       Set.of(
           "Action",
@@ -59,12 +59,15 @@ public final class Sts {
     this.signatures = signatures;
   }
 
-  /// Whether a request is one to STS. S3 itself has no POST without a bucket.
+  /// Whether a request is meant for STS, which shares the S3 endpoint. That is any POST without a
+  /// bucket, because S3 itself has no such request.
   public static boolean isStsRequest(S3Request request) {
     return request.method().equals("POST") && request.bucket().isEmpty();
   }
 
   public void respond(Exchange exchange, S3Request request, String requestId) {
+    // `RequestId` is added at the end, to whichever element is still open: `ResponseMetadata` after
+    // a success, and the root element after an error.
     int status = 200;
     XmlWriter xml;
     try {
@@ -96,6 +99,7 @@ public final class Sts {
     Map<String, String> fields = new HashMap<>(request.parameters());
     try {
       byte[] body = exchange.body(BODY_BYTES);
+      // The body is a form, which is encoded like a query string except that `+` means a space.
       fields.putAll(S3Request.parameters(new String(body, UTF_8).replace("+", "%20")));
       String action = fields.getOrDefault("Action", "");
       if (action.equals(CALLER_IDENTITY)) {
@@ -104,12 +108,15 @@ public final class Sts {
       if (!action.equals(ASSUME_ROLE) && !action.equals(WITH_WEB_IDENTITY)) {
         throw S3Error.INVALID_ACTION.exception();
       }
+      // A connection is confidential if it uses HTTPS, or comes directly from this machine.
       if (!exchange.confidential()) {
         throw S3Error.ACCESS_DENIED.exception(
             "Temporary credentials are only issued to other machines over HTTPS");
       }
       S3Access.Session session = session(fields);
       String address = exchange.clientAddress();
+      // `AssumeRole` is authenticated by the request's signature, and the other action by a token
+      // from an OpenID provider.
       return result(
           action,
           session,
@@ -131,6 +138,7 @@ public final class Sts {
     }
   }
 
+  /// Validates the parameters, and returns the requested key's name, lifetime and policy.
   private static S3Access.Session session(Map<String, String> fields) {
     fields.forEach((name, value) -> {
       if (!PARAMETERS.contains(name) && !value.isEmpty()) {

@@ -13,9 +13,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
-/// One end of a connection between a volunteer and a gateway. It delivers each packet once and in
-/// order, using the go-back-N protocol: an acknowledgement covers all packets up to its number, and
-/// after a timeout all unacknowledged packets are sent again. Thread-safe.
+/// One end of a connection between a gateway and a volunteer (a PC that lends CPU time to the
+/// cluster). It delivers each packet once and in order, using the go-back-N protocol: an
+/// acknowledgement covers all packets up to its number, and after a timeout all unacknowledged
+/// packets are sent again. Thread-safe.
 ///
 /// Its memory use is bounded whatever the peer does. It holds at most [#WINDOW] unacknowledged
 /// packets, `MAX_BACKLOG` packets that wait to be sent, and [#MAX_UNWRITTEN_CHARS] of text that the
@@ -75,10 +76,11 @@ public final class PacketChannel implements TextSocket.Listener {
   @GuardedBy("this")
   private long lastReceivedNanos;
 
-  /// When the oldest packet started waiting for its acknowledgement.
+  /// When the current wait for an acknowledgement began. Each acknowledged packet restarts it.
   @GuardedBy("this")
   private long waitingNanos;
 
+  /// When the unacknowledged packets are due to be sent again.
   @GuardedBy("this")
   private long resendNanos;
 
@@ -119,6 +121,7 @@ public final class PacketChannel implements TextSocket.Listener {
     return unacknowledged.size() < WINDOW;
   }
 
+  /// Sends packets from the backlog until the window is full.
   @GuardedBy("this")
   private void fillWindow() {
     if (unacknowledged.isEmpty()) {
@@ -162,8 +165,8 @@ public final class PacketChannel implements TextSocket.Listener {
         || (waiting && now - waitingNanos >= SILENCE_NANOS)) {
       closed("the peer is silent");
     } else if (waiting && now - resendNanos >= 0 && unwrittenChars.get() == 0 && !ended.isDone()) {
-      // The acknowledgement is overdue, and the socket has accepted all earlier writes, so this
-      // doesn't queue copies behind packets that haven't left yet.
+      // The acknowledgement is overdue. Resend only once the socket has accepted all earlier
+      // writes, so that copies don't pile up behind packets that haven't left yet.
       resendNanos = now + RESEND_NANOS;
       for (String text : unacknowledged) {
         write(text);
@@ -173,6 +176,7 @@ public final class PacketChannel implements TextSocket.Listener {
 
   @Override
   public void opened(TextSocket opened) {
+    // Completing fails if `abort` has already cancelled the future.
     if (!socket.complete(opened)) {
       opened.abort();
     }
@@ -188,13 +192,16 @@ public final class PacketChannel implements TextSocket.Listener {
     }
   }
 
+  /// Handles a message whose type and id (its *envelope*) could be parsed. Returns the packet if it
+  /// is to be delivered to the receiver.
   private Optional<Packet> read(PacketCodec.Envelope envelope, String text) {
     if (envelope.type().equals(PacketCodec.ACK)) {
       takeAcknowledgement(envelope.id());
       return Optional.empty();
     }
     if (envelope.type().equals(PacketCodec.ERROR)) {
-      return countDamagedPacket(); // The rejected packet is resent anyway.
+      // The peer couldn't parse one of this end's packets, which is resent after the timeout.
+      return countDamagedPacket();
     }
     Packet packet;
     try {
@@ -210,6 +217,7 @@ public final class PacketChannel implements TextSocket.Listener {
     write(PacketCodec.error(id, why));
   }
 
+  /// Counts a damaged packet. Always returns empty, because there is nothing to deliver.
   private synchronized Optional<Packet> countDamagedPacket() {
     if (++damaged >= MAX_DAMAGED) {
       closed(MAX_DAMAGED + " packets were damaged");
@@ -248,6 +256,7 @@ public final class PacketChannel implements TextSocket.Listener {
   /// Closes the connection immediately, even if its socket only opens later.
   public void abort() {
     closed("the connection was closed");
+    // Cancelling fails if the socket is already open. Otherwise, `opened` aborts it when it opens.
     if (!socket.cancel(false)) {
       socket.join().abort();
     }

@@ -17,8 +17,12 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Encodes and decodes packets. A packet is one JSON object that contains the envelope's `type` and
-/// `id` next to the packet's own fields.
+/// Encodes and decodes the packets between a volunteer (a PC that lends CPU time to jobs) and its
+/// gateway. A packet is one flat JSON object. Its `type` and `id` are the *envelope*, and the other
+/// fields depend on the type, as in `{"type":"data","id":7,"attempt":1,"data":"aGk="}`.
+///
+/// Each side numbers its packets from 1. The replies `ack` and `error` have no number of their own,
+/// and carry the `id` of the packet that they refer to.
 final class PacketCodec {
   static final String ACK = "ack";
   static final String ERROR = "error";
@@ -43,6 +47,7 @@ final class PacketCodec {
 
   record Envelope(String type, long id) {}
 
+  /// The fields of an `error` reply.
   private record Refusal(String code, String message) {}
 
   private PacketCodec() {}
@@ -53,11 +58,12 @@ final class PacketCodec {
 
   /// Returns the text of a packet.
   ///
-  /// @throws MillraceException TOO_LARGE
+  /// @throws MillraceException TOO_LARGE if the text would exceed `Packet.MAX_BYTES`. The size of a
+  ///   `Data` packet isn't checked
   static String write(long id, Packet packet) {
     if (packet instanceof Packet.Data(long attempt, byte[] data)) {
-      // A fast path: nearly all bytes are sent in `Data` packets, and the JDK's encoder uses vector
-      // instructions.
+      // Nearly all bytes are sent in `Data` packets, so their JSON is built by hand. That allows
+      // using the JDK's Base64 encoder, which is fast because it uses vector instructions.
       return head(name(Packet.Data.class), id)
           + ",\"attempt\":"
           + attempt
@@ -76,6 +82,7 @@ final class PacketCodec {
     return write(ERROR, id, new Refusal(why.code().name(), String.valueOf(why.getMessage())));
   }
 
+  /// Returns the start of a packet's JSON: the envelope, without a closing brace.
   private static String head(String type, long id) {
     return "{\"type\":\"" + type + "\",\"id\":" + id;
   }
@@ -95,7 +102,7 @@ final class PacketCodec {
   }
 
   /// Parses the envelope, reading no further than necessary, so that damage later in the packet
-  /// doesn't hide it.
+  /// doesn't hide it. Returns empty if no `type` and positive `id` can be read.
   static Optional<Envelope> envelope(String text) {
     String type = null;
     long id = 0;
@@ -119,7 +126,8 @@ final class PacketCodec {
 
   /// Reads the packet whose envelope is known.
   ///
-  /// @throws MillraceException UNSUPPORTED for an unknown type, INVALID_ARGUMENT
+  /// @throws MillraceException UNSUPPORTED for an unknown type, and INVALID_ARGUMENT for a
+  ///   malformed packet
   static Packet read(Envelope envelope, String text) {
     String what = "packet '" + Text.printable(envelope.type(), 40) + "'";
     Class<? extends Packet> type = TYPES.get(envelope.type());

@@ -14,9 +14,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
-/// Implements the input and output of a task on a volunteer's PC as requests to the gateway. The
-/// gateway responds in order, and at most [Packet#CREDIT] requests are outstanding. Only the task's
-/// thread may use this object.
+/// Implements the input and output of a task on a volunteer's PC, which lends spare CPU time to a
+/// cluster. Reads and writes become requests to the gateway, the cluster node that the PC is
+/// connected to. The gateway responds in order, and at most [Packet#CREDIT] requests are
+/// outstanding. Only the task's thread may use this object.
 ///
 /// A task's input is called a piece, and consists of segments, which are byte ranges of files.
 final class RemoteStreams {
@@ -24,14 +25,17 @@ final class RemoteStreams {
   /// own workers.
   private static final long READ_BYTES = ByteUnits.MIB;
 
+  /// Identifies this execution of the task in each request.
   private final long attempt;
+
   private final VolunteerTask task;
   private final List<Segment> segments;
 
   /// Output that hasn't been sent to the gateway yet.
   private final ByteBuffer unsent = ByteBuffer.allocate(Packet.DATA_BYTES);
 
-  /// The name of the output file that begins with the bytes in `unsent`, if one does.
+  /// The name that was passed to `beginFile`, until the next `Output` packet has carried it to the
+  /// gateway. That packet's bytes are the beginning of the named file.
   private Optional<String> unsentFile = Optional.empty();
 
   /// The number of requests, both reads and outputs, whose responses haven't been taken yet.
@@ -46,6 +50,9 @@ final class RemoteStreams {
             .toList();
   }
 
+  /// Returns the task's input.
+  ///
+  /// @param split how the job's files were divided into pieces
   PieceInput input(Split split) {
     return new PieceInput() {
       @Override
@@ -60,7 +67,10 @@ final class RemoteStreams {
 
       @Override
       public int read(Segment segment, long position, byte[] target, int offset, int length) {
+        // This throws if the task has been cancelled.
         task.check();
+        // `position` is an offset within the segment. Read up to `length` bytes, but stop at the
+        // segment's end or at the file's next multiple of `READ_BYTES`.
         long toBoundary = READ_BYTES - (segment.offset() + position) % READ_BYTES;
         int count = Math.clamp(Math.min(toBoundary, segment.lengthBytes() - position), 0, length);
         fetch(segments.indexOf(segment), position, ByteBuffer.wrap(target, offset, count));
@@ -70,7 +80,8 @@ final class RemoteStreams {
       @Override
       public int readInput(Segment segment, long position, byte[] target, int offset, int length) {
         // Here `position` is an offset in the whole file, but the gateway serves only the segment.
-        // If the segment is the whole file, reading past its end just gives a short read.
+        // A read that leaves the segment therefore fails, unless the segment is the whole file. In
+        // that case, reading past its end just gives a short read.
         long within = position - segment.offset();
         if (!(split instanceof Split.WholeFile)
             && (within < 0 || within + length > segment.lengthBytes())) {
@@ -115,6 +126,7 @@ final class RemoteStreams {
     };
   }
 
+  /// Starts a new output file. Later writes to the output stream belong to it.
   void beginFile(String name) {
     flushOutput();
     unsentFile = Optional.of(name);
@@ -125,6 +137,7 @@ final class RemoteStreams {
     if (unsent.position() == 0 && unsentFile.isEmpty()) {
       return;
     }
+    // If no further request may be outstanding, wait for the oldest one's response first.
     if (pending == Packet.CREDIT) {
       nextResponse();
     }

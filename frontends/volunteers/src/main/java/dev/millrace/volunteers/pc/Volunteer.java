@@ -33,7 +33,8 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/// Lends this PC's spare CPU time to a cluster, within the limits that its owner sets. It
+/// Lends this PC's spare CPU time to a cluster, within the limits that its owner sets. The PC
+/// connects to a *gateway* (a cluster node that serves clients), which sends it tasks. It
 /// reconnects automatically, and stores nothing on disk. One thread calls [#run], and any thread
 /// may call [#stop].
 public final class Volunteer {
@@ -52,7 +53,7 @@ public final class Volunteer {
   /// The settings that the PC's owner has chosen.
   ///
   /// @param gateway the first gateway to contact, which supplies the addresses of the others
-  /// @param controlGroup whether to try to create a cgroup
+  /// @param controlGroup whether to try to enforce the limits with a Linux cgroup
   public record Settings(
       ClientSocket.Address gateway, String token, VolunteerLimits limits, boolean controlGroup) {
     /// Leaves the token out: it is a secret.
@@ -66,6 +67,8 @@ public final class Volunteer {
   private final Instructions instructions;
   private final Consumer<String> statusListener;
   private final Clock clock;
+
+  /// How many tasks may compute at once (`slots`), and how many the PC may hold (`places`).
   private final Capacity capacity;
 
   /// One permit for each task that this PC may hold, whether it is computing or waiting. If all
@@ -87,6 +90,7 @@ public final class Volunteer {
   private long lastWorkedNanos;
   private String lastStatusLine = "";
 
+  /// @param instructions the programs that this PC can run as tasks
   /// @param statusListener receives a line of text whenever the volunteer's status changes
   /// @throws MillraceException `INVALID_ARGUMENT` if the limits are too low for even one task
   public Volunteer(
@@ -119,20 +123,22 @@ public final class Volunteer {
     try {
       boolean hasCgroupLimit = processCgroup.filter(ProcessCgroup::limitsCores).isPresent();
       var throttle = new CpuThrottle(limits.cores(), Platform.CpuUsage::ofProcess, clock);
+      // `SliceGate` makes the tasks take turns on the slots. If a cgroup limits the CPU time, they
+      // never have to wait for the throttle.
       var parts =
           new VolunteerTask.Parts(
               instructions,
               new SliceGate(capacity.slots(), clock, CpuTime.ofSystem()),
-              hasCgroupLimit ? () -> false : throttle::isExhausted);
+              /* cpuLimitReached= */ hasCgroupLimit ? () -> false : throttle::isExhausted);
       reportStatus(
           "lending "
               + limits.describe()
               + (hasCgroupLimit
                   ? ", enforced by a cgroup"
                   : ", enforced by monitoring and pausing"));
-      // Try the known gateways in turn, with exponential backoff. `retryMillis` is doubled before
-      // the wait, so it is halved again here. The wait is divided among the gateways, so that a
-      // round through all of them takes about as long as a retry with a single gateway.
+      // Try the known gateways in turn, with exponential backoff. With one gateway, the waits are
+      // 1, 2, 4, 8 and then 15 seconds (half of `retryMillis`, which has just been doubled). With
+      // several, each wait is divided by their number, so that each is tried about as often.
       do {
         runConnection(parts, hasCgroupLimit);
         gateways.add(gateways.remove());
@@ -143,7 +149,10 @@ public final class Volunteer {
     }
   }
 
+  /// Connects to the gateway at the front of `gateways`, and works until the connection ends or the
+  /// volunteer is stopped.
   private void runConnection(VolunteerTask.Parts parts, boolean hasCgroupLimit) {
+    // Tell the gateway which programs this PC has. `semantics()` is a program's version number.
     Map<String, Long> programs = new HashMap<>();
     instructions.all().forEach(one -> programs.put(one.info().name(), one.semantics()));
     var hello =
@@ -173,6 +182,7 @@ public final class Volunteer {
     }
   }
 
+  /// Runs once per tick. It passes the pause state to the connection, and updates the status line.
   private void step(GatewayConnection connection) {
     Optional<String> pause = checkPauseReason();
     connection.step(pause);
@@ -193,6 +203,8 @@ public final class Volunteer {
     }
   }
 
+  /// Returns why the volunteer must pause, or empty if it may work. If it is paused for lack of
+  /// memory and holds no tasks, this also frees memory from time to time.
   private Optional<String> checkPauseReason() {
     Optional<String> why = pausePolicy.step(Usage.measure(clock), clock.nanoTime());
     if (why.equals(Optional.of(PausePolicy.LOW_MEMORY_REASON))
@@ -215,6 +227,7 @@ public final class Volunteer {
       }
       reportStatus("not connected, trying again: " + why.getMessage());
     } else if (connection.goodbye().filter(bye -> !bye.retry()).isPresent()) {
+      // The gateway closed the connection, and told this volunteer not to retry.
       throw new MillraceException(
           ErrorCode.ACCESS_DENIED, connection.goodbye().orElseThrow().message());
     } else {
@@ -225,9 +238,11 @@ public final class Volunteer {
     }
   }
 
-  /// Adds the cluster's other gateways to the list. Every gateway receives the token, so a gateway
-  /// without HTTPS is added only if the configured gateway doesn't use HTTPS either. Even then, a
-  /// gateway accepts plain HTTP only from its own machine.
+  /// Rebuilds `gateways` from the current gateway, the configured one, and those that the cluster
+  /// has advertised.
+  ///
+  /// Connecting reveals the secret token, so a plain HTTP address is accepted only if the owner
+  /// configured plain HTTP too. Gateways serve plain HTTP only to clients on their own machine.
   private void addGateways(List<GatewayAddress> advertised) {
     if (advertised.isEmpty()) {
       return;
@@ -246,6 +261,7 @@ public final class Volunteer {
     gateways.addAll(all);
   }
 
+  /// Waits up to `millis` for a call to [#stop], and returns whether there has been one.
   private boolean stopsWithin(long millis) {
     Waits.uninterrupted(() -> stopped.await(millis, TimeUnit.MILLISECONDS));
     return stopped.getCount() == 0;

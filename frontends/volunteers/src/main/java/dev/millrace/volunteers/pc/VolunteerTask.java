@@ -27,23 +27,34 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Runs one task on a volunteer's PC, reading its input from the gateway and sending the output
+/// Runs one task on a volunteer's PC, which lends its CPU time to a cluster. The task reads its
+/// input from the gateway (the cluster node that the PC is connected to), and sends the output
 /// back. Tasks take turns on the PC's CPU slots, as on any worker. Other threads may call only
 /// [#deliver] and [#cancel].
 final class VolunteerTask implements TaskContext {
   private static final Duration THROTTLE_PAUSE = Duration.ofMillis(20);
+
+  /// How often a task that is waiting for the gateway checks whether it has been cancelled.
   private static final long CHECK_MILLIS = 100;
+
   private static final int MESSAGE_CHARS = 500;
 
   /// The dependencies that all tasks on a PC share.
   ///
+  /// @param instructions the programs that this PC can run
+  /// @param gate shares the CPU slots among the tasks by time slicing
   /// @param cpuLimitReached tests whether tasks must wait to stay within the CPU limit
   record Parts(Instructions instructions, SliceGate gate, BooleanSupplier cpuLimitReached) {}
 
+  /// The gateway's description of the task: its job, program, arguments and input.
   private final Packet.Task order;
+
   private final PacketChannel channel;
   private final Parts parts;
+
+  /// This task's claim to a CPU slot. `enter` waits for a slot, and `leave` gives it back.
   private final SlotHandle handle;
+
   private final BlockingQueue<Packet.OfTask> responses = new ArrayBlockingQueue<>(Packet.CREDIT);
   private final Map<String, Long> counters = new HashMap<>();
   private final Map<Class<?>, AutoCloseable> taskResources = new HashMap<>();
@@ -76,19 +87,21 @@ final class VolunteerTask implements TaskContext {
     handle.abandon();
   }
 
-  /// Computes the piece, and reports the result or the failure to the gateway.
+  /// Runs the program on the task's part of the input, and reports the result or the failure to the
+  /// gateway.
   void run() {
     handle.enter();
     try {
       check();
       Call call = parts.instructions().find(order.program()).parse(order.arguments());
       if (order.library().isPresent() && !order.library().equals(call.libraryFingerprint())) {
-        // With a different library, even a correct result would differ from the cluster's, and the
-        // mismatch would get this volunteer suspended.
+        // With a different compression library, even a correct result would differ from the
+        // cluster's, and the mismatch would get this volunteer suspended.
         throw new MillraceException(
             ErrorCode.UNSUPPORTED,
             "task: this PC's compression library differs from the cluster's: other workers will compute it");
       }
+      // The state is what the job needs from this task in order to combine all tasks' outputs.
       Bytes state = call.run(streams.input(call.split()), streams.output(), this);
       streams.flushOutput();
       channel.send(new Packet.Result(order.attempt(), state.toArray(), counters));
@@ -110,9 +123,10 @@ final class VolunteerTask implements TaskContext {
     }
   }
 
-  /// Sends a request that expects a response, waiting for space in the channel's window.
+  /// Sends a request that expects a response. If the channel has too many unacknowledged packets
+  /// (its window is full), this waits, and lets another task use the CPU slot meanwhile.
   void request(Packet.OfTask request) {
-    while (!channel.awaitWindowSpace(0)) {
+    while (!channel.awaitWindowSpace(/* millis= */ 0)) {
       withoutSlot(() -> channel.awaitWindowSpace(CHECK_MILLIS));
       check();
     }
@@ -131,6 +145,8 @@ final class VolunteerTask implements TaskContext {
     return Objects.requireNonNull(response.get());
   }
 
+  /// Lets another task have its turn if one is due, waits while the PC is at its CPU limit, and
+  /// throws CANCELLED if the task has been cancelled.
   @Override
   public void check() {
     handle.yieldIfDue();
@@ -168,6 +184,7 @@ final class VolunteerTask implements TaskContext {
     return order.inputs();
   }
 
+  /// The factor by which the job's resource limits are multiplied. They are never raised here.
   @Override
   public int limitFactor() {
     return 1;

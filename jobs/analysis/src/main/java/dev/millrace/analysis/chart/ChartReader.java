@@ -15,9 +15,13 @@ import java.util.function.DoublePredicate;
 /// thread-safe.
 ///
 /// A chart file holds one series at several *levels*: the samples themselves, and then their minima
-/// and maxima over ever wider intervals. A level's entries are stored in blocks, which are indexed
-/// by *pages* of [Link]s. A *packed* level stores evenly spaced samples compactly (see
-/// [PackedBlock]). The package documentation has the layout.
+/// and maxima over ever wider intervals. A level's entries are stored in blocks, with a two-step
+/// index: the file's directory links to *pages*, and each page links to blocks. A [Link] holds its
+/// target's position in the file and the time of its first entry. The package documentation has the
+/// layout.
+///
+/// The result is a *view*: a series of *columns*, each with the minimum and maximum for one
+/// horizontal step of the display.
 ///
 /// Opening the file takes one or two reads. A view of evenly sampled values reads one or two pages
 /// of links, and up to four blocks or one contiguous range of packed samples, regardless of the
@@ -37,10 +41,12 @@ public final class ChartReader {
 
   private static final int MAX_PACKED_READ_BYTES = 4 << 20;
 
-  /// The number of columns reserved for the two ends of the range, and for one column before and
-  /// after it.
+  /// The extra columns that a view can need: two because the range is extended to whole columns at
+  /// both ends, and two for the nearest entries before and after the range.
   private static final int OUTER_COLUMNS = 4;
 
+  /// @param widthMicros the interval that each entry covers, or 0 if the entries are samples
+  /// @param packed whether the level stores evenly spaced samples compactly (see [PackedBlock])
   private record Level(long widthMicros, List<Link> pages, boolean packed) {}
 
   /// A sample, for which `min` and `max` are both its value, or the extremes over an interval.
@@ -90,7 +96,8 @@ public final class ChartReader {
     try {
       for (Link page : covering(levels.getFirst().pages, start, Long.MAX_VALUE)) {
         for (Link block : covering(links(page), start, Long.MAX_VALUE)) {
-          // Blocks must advance through the file, so a crafted file can't have one read repeatedly.
+          // Each block must come after the previous one, so that a crafted file can't make this
+          // loop read the same block over and over.
           require(block.offset() >= offset);
           offset = block.offset() + block.length();
           for (Entry entry : entries(List.of(block), levels.getFirst(), start, Long.MAX_VALUE)) {
@@ -132,8 +139,8 @@ public final class ChartReader {
       long start = from - Math.floorMod(from, width);
       long end = to - Math.floorMod(to, width) + width;
       List<Link> pages = covering(level.pages, start, end);
-      // A few blocks span at most two pages, and `covering` adds one after the range. With more
-      // pages, this level is too fine, which is known without reading them.
+      // The few blocks that a view may read span at most two pages, and `covering` adds a third
+      // page after the range. More pages mean too many blocks, so skip this level without a read.
       if (pages.size() > 3) {
         continue;
       }
@@ -151,7 +158,7 @@ public final class ChartReader {
         List<Entry> entries = entries(blocks, level, start, end);
         // Show the samples themselves if each can have its own column.
         return level.widthMicros == 0 && entries.size() <= columns
-            ? toView(0, entries)
+            ? toView(/* width= */ 0, entries)
             : toView(width, mergeIntoColumns(entries, width));
       }
     }
@@ -241,10 +248,13 @@ public final class ChartReader {
     return entries;
   }
 
+  /// Combines the entries that fall into the same column of `width` microseconds.
   private static List<Entry> mergeIntoColumns(List<Entry> entries, long width) {
     List<Entry> columns = new ArrayList<>();
     for (Entry entry : entries) {
       long micros = entry.micros() - Math.floorMod(entry.micros(), width);
+      // Merge the entry into the last column if it belongs there. Otherwise, it starts a new column
+      // and is merged with itself, which changes nothing.
       Entry sum =
           !columns.isEmpty() && columns.getLast().micros() == micros ? columns.removeLast() : entry;
       columns.add(
@@ -280,14 +290,15 @@ public final class ChartReader {
     for (int i = 0; i < count; i++) {
       long width = bytes.getLong();
       require(i == 0 ? width == 0 : width > 0 && width <= ChartWriter.MAX_MICROS);
-      levels.add(new Level(width, pages(bytes), false));
+      levels.add(new Level(width, pages(bytes), /* packed= */ false));
     }
-    // A packed level follows the counted ones, where older releases don't read it. The first two
-    // levels are then only placeholders for those releases, and the packed level replaces both.
+    // If the samples are packed, their level comes after the `count` ordinary ones, so that older
+    // releases ignore it. The first two ordinary levels are then only placeholders for those
+    // releases, and the packed level replaces both.
     if (bytes.hasRemaining()) {
       require(count > 2 && bytes.getLong() == 0);
       levels.removeFirst();
-      levels.set(0, new Level(0, pages(bytes), true));
+      levels.set(0, new Level(/* widthMicros= */ 0, pages(bytes), /* packed= */ true));
     }
     return levels;
   }

@@ -18,11 +18,15 @@ import org.jspecify.annotations.Nullable;
 /// with a few small reads. Not thread-safe. See decisions 49 and 228.
 ///
 /// The file holds several *levels*: the samples themselves, and then their minima and maxima over
-/// ever wider intervals. A level's entries are stored in blocks, which are indexed by *pages* of
-/// [Link]s. Long series of evenly spaced samples are *packed* (see [PackedBlock]). The package
-/// documentation has the layout.
+/// ever wider intervals. A level's entries are stored in blocks. A *page* is a list of [Link]s
+/// (pointers) to up to 128 blocks, and the *directory* at the end of the file lists each level's
+/// pages. The package documentation has the layout.
 ///
-/// The writer keeps one block per level in memory, plus 20 bytes for each 1.5 MiB written.
+/// In a long series of evenly spaced samples, the samples are *packed*: their times are stored as
+/// *runs*, each with a start, a step and a count (see [PackedBlock]).
+///
+/// The writer keeps one block per level in memory, plus a 20-byte link for each page, which covers
+/// about 1.5 MiB of blocks.
 public final class ChartWriter {
   /// The maximum absolute value of a time, about 18,000 years.
   static final long MAX_MICROS = 1L << 59;
@@ -31,7 +35,10 @@ public final class ChartWriter {
   static final long MAGIC = 0x4d52434841525431L;
 
   static final int BLOCK_BYTES = 12 * 1024;
+
+  /// A 10-byte time, a gap flag and two floats.
   private static final int LONGEST_ENTRY_BYTES = 19;
+
   private static final int PAGE_LINKS = 128;
 
   /// The typical sampling interval of a series is estimated as the median over this many samples at
@@ -47,7 +54,8 @@ public final class ChartWriter {
   /// How many times wider each aggregated level is than the previous one.
   private static final int FACTOR = 4;
 
-  /// A series is packed if it fills its first block with at most this many evenly spaced runs.
+  /// A series is packed if it has at least `PackedBlock.MAX_SAMPLES` samples, and the first that
+  /// many samples form at most this number of runs.
   private static final int MAX_RUNS = 256;
 
   /// A level with at most this many entries needs no coarser level above it.
@@ -56,6 +64,9 @@ public final class ChartWriter {
   private final String file;
   private final OutputStream out;
   private long writtenBytes;
+
+  // The first `buffered` elements of these arrays are the samples that haven't been flushed yet.
+  // The times are in seconds.
   private double[] times = new double[PROBE_SAMPLES];
   private double[] values = new double[PROBE_SAMPLES];
   private int buffered;
@@ -161,9 +172,9 @@ public final class ChartWriter {
     if (packed) {
       // Releases up to 0.5.0 can't read packed samples. For those releases, write two placeholder
       // levels: an empty one, and one that points to the finest aggregated level. The packed level
-      // goes last, where they don't read it.
-      writeLevel(directory, 0, List.of());
-      writeLevel(directory, 1, levels.get(1).pages);
+      // goes last and is left out of the count above, so that they don't read it.
+      writeLevel(directory, /* widthMicros= */ 0, List.of());
+      writeLevel(directory, /* widthMicros= */ 1, levels.get(1).pages);
       levels.add(levels.removeFirst());
     }
     for (Level level : levels) {
@@ -182,7 +193,7 @@ public final class ChartWriter {
   }
 
   /// Returns the entry that lists this chart in an analysis report, with the time range of the data
-  /// written so far. Its person and limits are left empty.
+  /// written so far. The entry's `person`, and its `low` and `high` limits, are left empty.
   public Report.Chart describe(String channel, String unit) {
     double from = micros(samples == null ? times[0] : firstSeconds) / 1e6;
     double to = Math.max(from, micros(lastSeconds) / 1e6);
@@ -209,9 +220,11 @@ public final class ChartWriter {
     }
     Arrays.sort(steps);
     int factor = packed ? FIRST_PACKED_FACTOR : FIRST_FACTOR;
+    // The finest aggregated level is `factor` times as wide as the median step between samples.
     return new Level(0, factor * Math.clamp(steps[steps.length / 2], 1, MAX_MICROS / factor));
   }
 
+  /// Appends a block or page to the file, and returns a link to it.
   private Link store(long firstMicros, byte[] bytes, int length) throws IOException {
     out.write(bytes, 0, length);
     writtenBytes += length;
@@ -254,6 +267,8 @@ public final class ChartWriter {
     private long blockMicros;
     private long previousMicros;
     private long previousStep;
+
+    /// The number of entries in this level so far.
     private long entries;
 
     private final long aboveWidthMicros;
@@ -278,8 +293,9 @@ public final class ChartWriter {
         previousMicros = micros;
         previousStep = 0;
       }
-      // Store the time as the change in the step between entries, as a zigzag varint. The times 10,
-      // 12, 14 and 17 have the steps 0, 2, 2 and 3, and are stored as 0, 2, 0 and 1.
+      // Store the time as the change in the step between entries. The times 10, 12, 14 and 17 have
+      // the steps 0, 2, 2 and 3, and are stored as 0, 2, 0 and 1. The encoding is a zigzag varint
+      // as in Protocol Buffers: the sign moves to the lowest bit, and each byte holds 7 bits.
       long change = micros - previousMicros - previousStep;
       previousStep += change;
       previousMicros = micros;
@@ -295,7 +311,7 @@ public final class ChartWriter {
       }
       length = put(at, max);
       advanceTo(micros);
-      aggregate(min, max, gap, 1);
+      aggregate(min, max, gap, /* count= */ 1);
     }
 
     /// Writes the buffered samples as one packed block, and aggregates them for the level above.
@@ -304,9 +320,9 @@ public final class ChartWriter {
       double highest = Double.NEGATIVE_INFINITY;
       for (int from = 0; from < buffered; ) {
         advanceTo(micros(times[from]));
-        // Take a batch of samples that all fall into the current interval of the level above: guess
-        // the usual number, and drop those beyond the interval's end. Times are rounded to whole
-        // microseconds, so the end is half a microsecond earlier.
+        // Find a batch of samples that all fall into the current interval of the level above. Start
+        // with the 64 that an interval usually holds, and leave out any that are past its end. A
+        // time within half a microsecond of the end would be rounded up to it, so it is past too.
         double endSeconds = (aggregateEndMicros - 0.5) / 1e6;
         int end = Math.min(buffered, from + FIRST_PACKED_FACTOR);
         while (end > from + 1 && times[end - 1] >= endSeconds) {
@@ -340,8 +356,9 @@ public final class ChartWriter {
     private void advanceTo(long micros) throws IOException {
       if (micros >= aggregateEndMicros) {
         appendAggregateToLevelAbove();
-        // An entry usually falls in the very next interval, whose start is known without a
-        // division.
+        // The new interval ends one width after its start. Usually it is the very next interval,
+        // which starts at the old end. Otherwise, round `micros` down to a multiple of the width.
+        // The first case only saves a division.
         aggregateEndMicros =
             aboveWidthMicros
                 + (micros < aggregateEndMicros + aboveWidthMicros
@@ -395,8 +412,8 @@ public final class ChartWriter {
     }
 
     private void appendAggregateToLevelAbove() throws IOException {
-      // A few entries of this width cover the whole possible time range, so no coarser level is
-      // needed.
+      // Before the first entry, there is no aggregate yet. And a level needs no coarser one if its
+      // entries are so wide that a few dozen cover the whole possible time range.
       if (entries == 0 || widthMicros > MAX_MICROS / 16) {
         return;
       }

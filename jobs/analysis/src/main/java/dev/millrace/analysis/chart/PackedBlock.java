@@ -3,8 +3,16 @@ package dev.millrace.analysis.chart;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
-/// Encodes a block of mostly evenly spaced samples, typically in one or two bytes each. The package
-/// documentation has the layout.
+/// Encodes a block of a chart's samples, typically in one or two bytes each. A sample is a time and
+/// a value. The times are stored as *runs* of evenly spaced samples, and the values as integer
+/// *codes* of `width` bytes each:
+///
+/// ```
+/// block  = count:short run* values
+/// run    = length:short firstSeconds:double stepSeconds:double
+/// values = width:byte decimals:byte base:int code*    value = (base + code) / 10^decimals
+///        | 4:byte float*
+/// ```
 ///
 /// For example, the values 36.5, 36.6, NaN and 36.8 are one second apart. Their times are stored as
 /// one run: a length, a start and a step. One decimal place represents all the numbers exactly, so
@@ -31,7 +39,10 @@ final class PackedBlock {
 
   private PackedBlock() {}
 
-  /// Returns the index after the last sample of the evenly spaced run that begins at `from`.
+  /// Returns the index after the last sample of the evenly spaced run that begins at `from`. The
+  /// run's first two samples set its step.
+  ///
+  /// @param count the number of valid entries in `seconds`
   static int endOfRun(double[] seconds, int from, int count) {
     int end = Math.min(from + 2, count);
     double step = seconds[end - 1] - seconds[from];
@@ -47,12 +58,14 @@ final class PackedBlock {
   /// Encodes a block. `min` and `max` are the extremes of the values other than NaN.
   static byte[] write(double[] seconds, double[] values, int count, double min, double max) {
     int end = endOfRun(seconds, 0, count);
-    // In the worst case, each further run has two samples, and the values are floats.
+    // Allocate for the worst case: each run after the first has only two samples, and the values
+    // are floats.
     ByteBuffer out =
         ByteBuffer.allocate(
             HEADER_BYTES + RUN_BYTES * (2 + (count - end) / 2) + Float.BYTES * count);
     out.putShort((short) count);
     for (int from = 0; from < count; from = end) {
+      // The first run's end was found above.
       end = from == 0 ? end : endOfRun(seconds, from, count);
       out.putShort((short) (end - from))
           .putDouble(seconds[from])
@@ -102,6 +115,7 @@ final class PackedBlock {
     return true;
   }
 
+  /// Decodes a block, and passes its samples to `target` in order.
   static void read(ByteBuffer in, Samples target) {
     int count = in.getShort();
     ChartReader.require(count > 0 && count <= MAX_SAMPLES);
@@ -116,6 +130,7 @@ final class PackedBlock {
       }
     }
     int width = in.get();
+    // A width of 4 means floats, which have no `decimals` or `base` field.
     boolean floats = width == Float.BYTES;
     int decimals = floats ? 0 : in.get();
     int base = floats ? 0 : in.getInt();

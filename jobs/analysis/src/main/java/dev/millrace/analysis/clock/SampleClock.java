@@ -16,14 +16,15 @@ import java.util.stream.IntStream;
 ///
 /// @param perSecond the sampling rate, or 0 if the table has fewer than two distinct timestamps
 /// @param stepMicros the median step
-/// @param shared the fraction of timestamps that are shared by rows with different values
+/// @param shared the fraction of timestamps that are shared by rows with different values, or 0 if
+///   there are fewer than three such timestamps
 /// @param jitterMicros 0 for a steady clock. If rows were timestamped on arrival, this is the
 ///   longest step that does not count as a gap
 public record SampleClock(double perSecond, long stepMicros, double shared, long jitterMicros) {
   public static final SampleClock NONE = new SampleClock(0, 0, 0, 0);
 
-  /// If each timestamp has at least this many equal rows, they are treated as a packet of samples
-  /// from a flat signal, not as duplicates.
+  /// If the timestamps have at least this many rows each on average, even equal rows aren't taken
+  /// for duplicates. They are treated as a packet of samples from a flat signal.
   private static final int PACKET_ROWS = 8;
 
   /// The maximum number of samples by which a steady clock may deviate from its mean rate.
@@ -53,14 +54,18 @@ public record SampleClock(double perSecond, long stepMicros, double shared, long
   /// Estimates the sampling rate of a series from its first rows. The rows are sorted first if more
   /// than a quarter of them go back in time.
   ///
-  /// Normally, the rate is the mean over the regular steps, which are those shorter than 1.9 times
-  /// the median step. Longer steps are gaps.
+  /// Normally the clock is *steady*, and the rate is the mean over the regular steps, which are
+  /// those shorter than 1.9 times the median step. Longer steps are gaps.
   ///
   /// If the rows come in bursts, or drift from that rate by more than `MAX_DRIFT` samples, they are
   /// assumed to have been timestamped on arrival. A long step may then be a delivery delay instead
-  /// of a gap. To tell the two apart, this method takes the steps under two seconds, and picks the
-  /// fifth longest. Three times that length becomes `jitterMicros`, and all steps up to that limit
-  /// count toward the rate.
+  /// of a gap. The *typical delay* is taken to be the fifth longest step under two seconds. Steps
+  /// of up to three times that length (`jitterMicros`) count toward the rate.
+  ///
+  /// For example, a device delivers a burst of rows every 200 ms, with 1 ms between the rows of a
+  /// burst. The regular steps alone would suggest 1,000 Hz, which is far too high. The typical
+  /// delay is about 200 ms, so the pauses between bursts count too, and only a step of more than
+  /// about 600 ms is a gap.
   public static SampleClock of(List<Sample> rowsInFileOrder) {
     long backwardSteps =
         IntStream.range(1, rowsInFileOrder.size())
@@ -113,8 +118,8 @@ public record SampleClock(double perSecond, long stepMicros, double shared, long
     boolean bursts =
         stepsIncludingDelays.size() - regularSteps.size() >= MIN_DELAYS
             && rate(stepsIncludingDelays) * 2 < rate(regularSteps);
-    // The clock is steady unless there are bursts or drift. A slow table always counts as steady,
-    // so that a few closely spaced rows in it aren't mistaken for a waveform with long gaps.
+    // The clock is steady unless there are bursts or drift. A table whose steps are mostly two
+    // seconds or more is always steady, so that a few close rows aren't mistaken for bursts.
     if (median >= LONGEST_DELAY_MICROS
         || stepsIncludingDelays.size() < MIN_DELAYS
         || !(bursts || drift(regularSteps) > MAX_DRIFT)) {
@@ -126,8 +131,9 @@ public record SampleClock(double perSecond, long stepMicros, double shared, long
                 .mapToLong(Step::micros)
                 .sorted()
                 .toArray()[stepsIncludingDelays.size() - MIN_DELAYS];
-    // If rows arrive in bursts, count only whole bursts. A step under a sixth of `jitter` is within
-    // a burst. Drop everything up to and including the first long step, and after the last one.
+    // With bursts, count only whole bursts, by trimming the short steps at both ends of the list. A
+    // short step is under half the typical delay (`jitter / 6`). With or without bursts, the first
+    // remaining step is dropped too.
     List<Step> counted =
         all.stream()
             .filter(step -> step.micros() <= jitter)
@@ -141,6 +147,7 @@ public record SampleClock(double perSecond, long stepMicros, double shared, long
     return new SampleClock(rateSnappedToInteger(counted, true), median, shared, jitter);
   }
 
+  /// Returns the mean number of samples per second over these steps.
   private static double rate(List<Step> steps) {
     return steps.stream().mapToLong(Step::samplesIn).sum()
         * 1e6
@@ -150,6 +157,9 @@ public record SampleClock(double perSecond, long stepMicros, double shared, long
   /// Returns the sampling rate over these steps, rounded to a whole number if the timestamps are
   /// too coarse to distinguish it from one. For example, 249.9 becomes 250 if the steps' total
   /// length is uncertain by more than 0.04%. The rate is never changed by 0.2% or more.
+  ///
+  /// @param rounded whether the timestamps are inexact, because they were rounded or record when
+  ///   the rows arrived
   private static double rateSnappedToInteger(List<Step> steps, boolean rounded) {
     double rate = rate(steps);
     var lengths = steps.stream().mapToLong(Step::micros).summaryStatistics();
@@ -164,9 +174,13 @@ public record SampleClock(double perSecond, long stepMicros, double shared, long
         : rate;
   }
 
-  /// Returns this clock with its rate corrected using all rows of the table. The rate changes only
-  /// if no timestamps are shared, the row count differs from the expected one by more than one
-  /// sample plus the jitter, and the correction is less than 1%.
+  /// Returns this clock with its rate corrected using all rows of the table, since [#of] sees only
+  /// the first rows. The rate changes only if all of these hold:
+  ///
+  /// - `shared` is 0.
+  /// - The current rate predicts the wrong number of rows for `micros`. An error of one sample,
+  ///   plus the samples that fit in `jitterMicros`, is tolerated.
+  /// - The correction is less than 1%.
   ///
   /// @param steps the number of intervals between consecutive rows that are not gaps
   /// @param micros the total length of those intervals
@@ -181,6 +195,7 @@ public record SampleClock(double perSecond, long stepMicros, double shared, long
   /// Returns the peak-to-peak deviation of the rows from their mean rate, in samples.
   private static double drift(List<Step> steps) {
     double rate = rate(steps);
+    // How many more samples have been seen so far than the mean rate predicts.
     double ahead = 0;
     double least = 0;
     double most = 0;
@@ -196,6 +211,7 @@ public record SampleClock(double perSecond, long stepMicros, double shared, long
     return jitterMicros == 0;
   }
 
+  /// Whether the rows that share a timestamp disagree in any column, ignoring empty cells.
   private static boolean hasDifferingRows(Stamp stamp) {
     return stamp.rows().size() > 1
         && IntStream.range(0, stamp.rows().getFirst().size())
@@ -227,6 +243,7 @@ public record SampleClock(double perSecond, long stepMicros, double shared, long
   /// @param lastRegularStepMicros the last step that was not a gap
   /// @param rows the number of rows with the earlier timestamp
   public boolean isGap(long micros, long lastRegularStepMicros, long rows) {
+    // The last line is the exception. The pattern `10+` matches 10, 100, 1000 and so on.
     return micros > jitterMicros
         && samplesIn(micros) > 1.5 * Math.max(1, samplesIn(lastRegularStepMicros))
         && !(samplesIn(micros) <= 2 * rows + 1 && Long.toString(micros).matches("10+"));

@@ -39,7 +39,7 @@ public final class TimeFormatDetector {
 
   private static final String COMPACT_PATTERN = "yyyyMMddHHmmssSSS";
 
-  /// Matches a header unit such as `ticks` or `frames`, which shows that the clock counts ticks but
+  /// Matches a header unit such as `ticks` or `frames`, which shows that the time counts ticks but
   /// not how long a tick is.
   private static final Pattern UNKNOWN_TICK =
       Pattern.compile("(?i).*(?:tick|count|frame|cycle|sample|jiff|\\d ?k?hz|/ ?\\d).*");
@@ -63,9 +63,16 @@ public final class TimeFormatDetector {
   private final Occurrences spreadsheetDays = new Occurrences();
   private final Occurrences compactDates = new Occurrences();
   private final Occurrences twoFieldTimes = new Occurrences();
+
+  /// The lengths of the fractions that follow a third colon, such as 2 for `0:00:01:50`.
   private final Set<Integer> fractionDigits = new HashSet<>();
+
+  /// The first `MAX_NUMBERS` numeric times.
   private final List<Double> values = new ArrayList<>();
+
+  /// The first unit that was written in a cell, after the number.
   private Optional<TimeFormat> unitInCells = Optional.empty();
+
   private long dates;
   private long timesOfDay;
 
@@ -78,8 +85,9 @@ public final class TimeFormatDetector {
   /// @param plainName whether the column has a name such as `time`, which usually counts seconds
   /// @param waves whether any column is named like a waveform, which needs 50 or more samples per
   ///   second
-  /// @param perSecond the sampling rate that the title or the template states
-  /// @param tickSeconds the length of the unit, if the header states a fraction of a second
+  /// @param perSecond the sampling rate that the table's title or the analysis template states
+  /// @param tickSeconds the length of one tick, if the header gives the unit as a fraction of a
+  ///   second, as in `time [s/256]`
   public record Hints(
       String unit,
       boolean plainName,
@@ -108,6 +116,7 @@ public final class TimeFormatDetector {
       addNumber(line, text, number.get());
       return;
     }
+    // `minutesAndSeconds` and `timeOfDay` return -1 if the text doesn't have that form.
     boolean minutes = DateText.minutesAndSeconds(text) >= 0;
     if (minutes) {
       twoFieldTimes.add(line, text);
@@ -136,7 +145,8 @@ public final class TimeFormatDetector {
     }
   }
 
-  /// Whether enough rows have been seen to determine the format.
+  /// Whether enough rows have been seen to determine the format. Only dates whose order of day and
+  /// month is still ambiguous need more rows.
   public boolean hasSeenEnoughRows() {
     return dateOrder.settled();
   }
@@ -154,6 +164,9 @@ public final class TimeFormatDetector {
 
   /// Warns if the stated unit contradicts the header, which can happen when an answer was meant for
   /// another file.
+  ///
+  /// @param stated the format that the user stated
+  /// @param unit the unit as written in the header
   public void warnIfUnitContradictsHeader(
       TimeFormat stated, String unit, Consumer<String> warnings) {
     Units.ofTime(unit)
@@ -164,6 +177,7 @@ public final class TimeFormatDetector {
                     .formatted(stated.word(), written.word())));
   }
 
+  /// Whether dates are the most common kind of cell.
   private boolean hasDates() {
     return dates >= Math.max(numbers.count(), timesOfDay + stopwatchTimes);
   }
@@ -189,8 +203,9 @@ public final class TimeFormatDetector {
       return (seconds >= 1e9 && seconds < 1e10 ? TimeFormat.EPOCH_SECONDS : TimeFormat.SECONDS)
           .word();
     }
-    // Other numbers are Unix time if some unit puts them in the years 2001 to 2286 (1e15 to 1e16
-    // microseconds). For milliseconds, the range begins in 1973 (1e14 microseconds).
+    // Other numbers are Unix time if their unit puts them in the years 2001 to 2286 (1e15 to 1e16
+    // microseconds). For milliseconds, the range begins in 1973 (1e14 microseconds). If no unit is
+    // stated, each unit is tried.
     Optional<TimeFormat> epoch =
         Stream.of(TimeFormat.values())
             .filter(format -> format.kind() == TimeFormat.Kind.EPOCH)
@@ -200,6 +215,7 @@ public final class TimeFormatDetector {
                         >= (format == TimeFormat.EPOCH_MILLISECONDS ? 1e14 : 1e15)
                     && median * format.unitMicros() < 1e16)
             .findFirst();
+    // Numbers without a unit may instead be dates, if more than 90% look like `20270314080000`.
     if (compactDates.count() * 10 > numbers.count() * 9 && unit.isEmpty()) {
       return compactDate(epoch.orElse(TimeFormat.SECONDS));
     }
@@ -211,9 +227,12 @@ public final class TimeFormatDetector {
     return epoch.or(() -> unit).orElseGet(() -> inferUnit(hints, warnings)).word();
   }
 
-  /// Distinguishes a time of day from a stopwatch time in minutes and seconds. A stopwatch starts
-  /// near 0:00, whereas a wall clock rarely does. The user is therefore asked if most times have
-  /// two fields, the first of them starts with `0:` or `00:`, and the header doesn't settle it.
+  /// Decides whether times such as `3:19` are times of day, or stopwatch times in minutes and
+  /// seconds. They are stopwatch times if most are invalid as a time of day, such as `45:10`, or if
+  /// the header's unit says so. Otherwise, they are normally times of day.
+  ///
+  /// The exception is a column of two-field times whose first cell starts with `0:` or `00:`, as a
+  /// stopwatch would. The user is then asked, unless the header's unit says hours and minutes.
   ///
   /// @param unit the header's unit without punctuation, such as `mmss` or `hhmm`
   private TimeFormat timeOfDayOrStopwatch(String unit) {
@@ -265,6 +284,7 @@ public final class TimeFormatDetector {
             .filter(step -> step > 0)
             .sorted()
             .toArray();
+    // `step` is the median interval between rows, in the unknown unit.
     double step = steps.length == 0 ? 1 : steps[steps.length / 2];
     // A time that rises by 1 in most rows is a sample index, if the table has a waveform or states
     // a sampling rate.
@@ -273,6 +293,7 @@ public final class TimeFormatDetector {
         && (hints.waves() || hints.perSecond().isPresent())) {
       return TimeFormat.SAMPLES;
     }
+    // Ask if more than a quarter of the numbers look like spreadsheet dates.
     if (spreadsheetDays.count() * 4 > numbers.count()) {
       throw formatQuestion(
           spreadsheetDays.describeFirst()
@@ -298,7 +319,9 @@ public final class TimeFormatDetector {
     // A large step is plausible as seconds only if it is a whole number of minutes, such as 300,
     // and not a multiple of 1,000, which suggests milliseconds.
     boolean implausibleAsSeconds = step > 200 && (step % 60 != 0 || step % 1000 == 0);
-    // The question offers only the units that put rows at least 50 microseconds apart (20 kHz).
+    // If no unit fits, seconds are the default, but only for a column with a name such as `time`
+    // and a plausible step. Otherwise ask, offering the units that put rows at least 50
+    // microseconds apart (20 kHz).
     if (byRate.isEmpty() && (!hints.plainName() || implausibleAsSeconds)) {
       throw formatQuestion(
           numbers.describeFirst() + ", and the time has no unit",

@@ -23,10 +23,10 @@ import org.jspecify.annotations.Nullable;
 /// Parses the time cell of one row, doing only the work that does not depend on other rows.
 /// Thread-safe.
 ///
-/// The result is a *stamp*: a `long` that holds microseconds shifted left by one bit. The low bit
-/// is set if the time is known to be in UTC: it is a Unix timestamp, or its text has a UTC offset,
-/// which has then been subtracted. A primitive is used instead of a record because there is one
-/// stamp per row.
+/// The result is a *stamp*: a `long` that holds microseconds shifted left by one bit. They count
+/// from 1970 for a date, from midnight for a time of day, and from zero for an elapsed time. The
+/// low bit is set if the time is known to be in UTC, because it is a Unix timestamp or was written
+/// with a UTC offset. A primitive is used instead of a record because there is one stamp per row.
 public final class TimeParser {
   /// Matches a time whose fraction of a second follows a third colon, such as `0:00:01:50`. Group 1
   /// is the time, and group 2 is the fraction.
@@ -42,7 +42,11 @@ public final class TimeParser {
   /// The settings that say how the table's times are written.
   private final RowClock clock;
 
+  /// The named format. For a custom `pattern` it is `YEAR_FIRST`, so that its kind is `DATE`.
   private final TimeFormat format;
+
+  /// The microseconds that a numeric time of 1 stands for, such as 1,000 for milliseconds or 4,000
+  /// for sample numbers at 250 Hz. NaN if the format's times aren't numbers.
   private final double unitMicros;
 
   /// Present if the format is a custom date pattern, rather than the name of a [TimeFormat].
@@ -59,6 +63,8 @@ public final class TimeParser {
     this.pattern = knownFormat.isPresent() ? Optional.empty() : Optional.of(strict(clock.format()));
   }
 
+  /// Returns a formatter that rejects impossible dates, such as 30 February. In strict mode `yyyy`
+  /// needs an era, which therefore defaults to AD.
   private static DateTimeFormatter strict(String pattern) {
     return new DateTimeFormatterBuilder()
         .parseCaseInsensitive()
@@ -72,8 +78,9 @@ public final class TimeParser {
     return format;
   }
 
-  /// Whether evenly spaced stamps always give evenly spaced times. A time zone, for example, can
-  /// prevent this.
+  /// Whether evenly spaced stamps always give evenly spaced final times. That requires each cell to
+  /// hold the row's own time (`Basis.TIMES`). It also rules out a time zone, which may switch to
+  /// daylight saving time, and times of day, which start over at midnight.
   public boolean isLinear() {
     return clock.basis() == RowClock.Basis.TIMES
         && clock.zone().isEmpty()
@@ -83,6 +90,7 @@ public final class TimeParser {
   /// Returns the stamp, or [DateText#NONE] if the text is not a valid time. If times are derived by
   /// counting rows, the text is ignored and the stamp is always 0.
   public long parse(String written) {
+    // If the table writes decimals after a colon, rewrite `0:00:01:50` as `0:00:01.50`.
     String text =
         clock.decimalsAfterColon() && pattern.isEmpty()
             ? FRACTION_AFTER_COLON.matcher(written).replaceFirst("$1.$2")
@@ -106,6 +114,8 @@ public final class TimeParser {
     };
   }
 
+  /// Builds a stamp. With an offset, the time is converted to UTC and the low bit is set. A null
+  /// offset means that the time zone is unknown or doesn't apply.
   private static long stamp(long micros, @Nullable ZoneOffset offset) {
     if (micros == DateText.NONE) {
       return micros;
@@ -115,11 +125,13 @@ public final class TimeParser {
         : ((micros - offset.getTotalSeconds() * 1_000_000L) << 1) | 1;
   }
 
+  /// Converts the -1 that some [DateText] methods return for invalid text to `DateText.NONE`.
   private static long unlessNegative(long micros) {
     return micros < 0 ? DateText.NONE : micros;
   }
 
-  /// Parses minutes and seconds. After an hour, a stopwatch adds a third field.
+  /// Parses minutes and seconds, such as `59:58`. After an hour a stopwatch shows `1:00:02`, which
+  /// is parsed like a time of day.
   private static long parseStopwatch(String text) {
     long micros = DateText.minutesAndSeconds(text);
     return unlessNegative(micros < 0 ? DateText.timeOfDay(text) : micros);
@@ -129,6 +141,7 @@ public final class TimeParser {
   /// its own. Returns `DateText.NONE` if the text is invalid or out of range.
   private long parseNumericTime(String text) {
     double micros = Numbers.parse(text, clock.mark()) * unitMicros;
+    // The text isn't a plain number, so try a number with a unit, such as `5 min`.
     if (Double.isNaN(micros)) {
       micros =
           Quantity.of(text)
@@ -140,8 +153,8 @@ public final class TimeParser {
     return Math.abs(micros) < MAX_MICROS ? Math.round(micros) : DateText.NONE;
   }
 
-  /// Parses a spreadsheet serial date. It is rounded to milliseconds, because the fraction of a day
-  /// has too few digits for microseconds.
+  /// Parses a spreadsheet serial date, which is a number of days since 30 December 1899. It is
+  /// rounded to milliseconds, because the fraction of a day has too few digits for microseconds.
   private long spreadsheetDay(String text) {
     long micros = parseNumericTime(text);
     return micros == DateText.NONE
@@ -149,6 +162,7 @@ public final class TimeParser {
         : stamp(SPREADSHEET_EPOCH + Math.round(micros / 1e3) * 1000, null);
   }
 
+  /// Returns the stamp of a date, trying the fast parser for ISO timestamps first.
   long parseDate(String text) {
     long micros = DateText.parseIso(text);
     if (micros != DateText.NONE) {

@@ -30,7 +30,12 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Elapsed times count from 0, and dates from 1970. A date without a zone is treated as UTC, and is
 /// later written without a zone again.
+///
+/// A table may interleave several *series*, such as the rows of different persons. The order of the
+/// rows is followed separately for each series. A *step* is the time from one of its rows to the
+/// next, and is negative if the time goes back.
 public final class TimeReader {
+  /// Stands for a missing or invalid time.
   private static final long NONE = DateText.NONE;
 
   private static final long MINUTE = 60_000_000;
@@ -66,7 +71,7 @@ public final class TimeReader {
   /// date that differs in this respect is invalid.
   private @Nullable Boolean zoned;
 
-  /// The last time of one series, and its last non-zero step.
+  /// The last time of one series, its last non-zero step, and its row count (used with `ROWS`).
   private static final class SeriesState {
     long last = NONE;
     long step;
@@ -81,7 +86,7 @@ public final class TimeReader {
     this.zone = clock.zone().map(ZoneId::of);
     this.originMicros =
         format.kind() == TimeFormat.Kind.ELAPSED && clock.start().isPresent()
-            ? resolveDate(parser.parseDate(clock.start().get()), new SeriesState(), 0)
+            ? resolveDate(parser.parseDate(clock.start().get()), new SeriesState(), /* line= */ 0)
             : NONE;
   }
 
@@ -107,6 +112,7 @@ public final class TimeReader {
   /// Returns the time of the next row of a series, or [DateText#NONE] if it is invalid.
   ///
   /// @param series a key that is equal for all rows of one person, or of one channel of a person
+  /// @param line the row's line number, for use in a question to the user
   /// @throws AmbiguousFileException if the order of the rows does not determine the day or the hour
   public long read(long stamp, Object series, long line) {
     if (stamp == NONE) {
@@ -131,6 +137,8 @@ public final class TimeReader {
     return time == NONE || originMicros == NONE ? time : originMicros + time;
   }
 
+  /// Resolves a date or a time of day, which may depend on the series' earlier rows, and records it
+  /// as the series' last time.
   private long inOrder(long stamp, SeriesState state, long line) {
     return recordTime(
         state,
@@ -175,6 +183,7 @@ public final class TimeReader {
   private long timeOfDay(long time, SeriesState state, long line) {
 
     long day = DateText.DAY_MICROS;
+    // No day is added to a time of 24:00 or more, to the first row, or if all rows are of one day.
     if (time >= day || state.last == NONE || format == TimeFormat.TIME_OF_DAY_UNORDERED) {
       return time;
     }
@@ -213,6 +222,7 @@ public final class TimeReader {
   /// Converts the stamp of a date to microseconds since 1970. Returns `NONE` if the date is
   /// invalid.
   private long resolveDate(long stamp, SeriesState state, long line) {
+    // If the text had a UTC offset, the parser has already converted it to UTC.
     boolean inUtc = (stamp & 1) == 1 || clock.utc();
     boolean absolute = inUtc || zone.isPresent();
     if (zoned == null) {
@@ -252,6 +262,7 @@ public final class TimeReader {
     if (change.isGap()) {
       return NONE;
     }
+    // The local time occurs twice: at `early`, before the clock change, and at `late`, after it.
     long early = micros(local, change.getOffsetBefore());
     long late = micros(local, change.getOffsetAfter());
     if (state.last == NONE) {
@@ -259,9 +270,10 @@ public final class TimeReader {
     }
     long transitionMicros = change.toEpochSecond() * 1_000_000;
     long overlapMicros = late - early;
-    // The file runs backwards in time if its last step went back by more than a repeated row would,
-    // if that step went back and the previous row is later than both candidates, or if the previous
-    // row is later than the whole repeated hour.
+    // The file lists its newest rows first if any of these holds:
+    // - The last step went back further than a repeated row would.
+    // - The last step went back, and the previous row is later than both `early` and `late`.
+    // - The previous row is later than both occurrences of the repeated hour.
     boolean newestFirst =
         state.step < -MAX_REPEAT_MICROS
             || (state.step < 0 && state.last > late)
@@ -269,10 +281,12 @@ public final class TimeReader {
     boolean passedTransition =
         newestFirst ? state.last < transitionMicros : state.last >= transitionMicros;
     long back = newestFirst ? late - state.last : state.last - early;
-    // "Second" is in file order, so it means `early` in a file that runs backwards. `back` is how
-    // far the first occurrence would go against the file's direction. The second is chosen if the
-    // rows have already passed the clock change, if `back` is too large for a repeated row, or if
-    // the same local time appears twice in rows that are otherwise an hour or more apart.
+    // In file order, the second occurrence is `late`, or `early` if the newest rows come first.
+    // `back` is how far the first occurrence would step against the file's direction. The second
+    // occurrence is chosen if any of these holds:
+    // - The rows have already passed the clock change.
+    // - `back` is too large for a repeated row.
+    // - The time repeats although rows are at least an hour apart, as in 01:00, 02:00, 02:00.
     boolean isSecondOccurrence =
         passedTransition
             || back > MAX_REPEAT_MICROS

@@ -36,8 +36,8 @@ public final class CohortTable {
       "recording,folder,file,person,state,from,to,seconds,coverage,needs_look,reasons,warnings,"
           + "rows_in,rows_kept";
 
-  /// Columns that follow `HEADER`. They are kept separate because `HEADER` is used to recognize the
-  /// cohort tables of all releases.
+  /// The columns that follow `HEADER`. They can't be added to it, because `isCohortTable` must also
+  /// recognize tables from older releases, which lack them.
   private static final List<String> ASSESSMENT_COLUMNS =
       List.of("outcome", "checked", "worst_episode", "severity", "not_checked");
 
@@ -46,7 +46,8 @@ public final class CohortTable {
   /// One recording, which gives a row for each person in it.
   private record Entry(String name, String folder, String file, RecordingSummary summary) {}
 
-  /// The statistics that at least one row has for a vital sign.
+  /// The columns of one vital sign. `figures` has the name of each statistic that at least one row
+  /// has for that sign, and `rows` counts the rows that have the sign.
   private static final class Columns {
     final Set<String> figures = new LinkedHashSet<>();
     int rows;
@@ -67,8 +68,11 @@ public final class CohortTable {
 
   /// Adds a recording.
   ///
-  /// @param parent the name of the folder that contains the recording's files. It is shown if
-  ///   `name` includes no folder
+  /// @param name the recording's name. If it includes a folder, as `ward3/bed1` does, that part
+  ///   goes into the `folder` column
+  /// @param parent the name of the folder that contains the recording's files, which goes into that
+  ///   column otherwise
+  /// @param file the name of the recording's main file
   public void add(String name, String parent, String file, RecordingSummary summary) {
     int slash = name.lastIndexOf('/');
     entries.add(new Entry(name, slash < 0 ? parent : name.substring(0, slash), file, summary));
@@ -114,6 +118,7 @@ public final class CohortTable {
   private static void write(
       CsvWriter table, Entry entry, PersonSummary person, List<String> columns) throws IOException {
     RecordingSummary summary = entry.summary;
+    // The columns of `HEADER`. `needs_look` is `yes` if there is any reason to review the row.
     table
         .text(entry.name)
         .text(entry.folder)
@@ -129,6 +134,7 @@ public final class CohortTable {
         .text(String.join(" | ", summary.warnings()))
         .number(summary.rowsIn())
         .number(summary.kept());
+    // The `ASSESSMENT_COLUMNS`. Summaries from release 0.3.0 have no assessment.
     Optional<Assessment> assessment = person.assessment();
     table
         .text(
@@ -145,6 +151,7 @@ public final class CohortTable {
                 .map(it -> it.name().toLowerCase(Locale.ROOT))
                 .orElse(""))
         .text(String.join(" | ", assessment.map(Assessment::notChecked).orElse(List.of())));
+    // The vital signs' columns, which stay empty for a statistic that this person lacks.
     Map<String, String> cells = new HashMap<>();
     for (SignSummary sign : person.signs()) {
       cells.put(sign.name() + "_" + UNIT, sign.unit());

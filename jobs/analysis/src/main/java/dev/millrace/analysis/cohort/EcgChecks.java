@@ -10,18 +10,19 @@ import dev.millrace.client.operation.CohortOperations.Severity;
 import dev.millrace.tables.CsvWriter;
 import java.util.Optional;
 
-/// Checks the summary of an ECG or a list of RR intervals against thresholds, and reports the
-/// results to `ReviewAssessor`, which decides whether the recording needs review. A finding is
-/// something abnormal, such as a pause or a fast run of beats, and its weight determines its rank.
-/// A data problem, such as noise, prevents the conclusion that all is normal.
+/// Checks the summary of an ECG, or of a list of RR intervals (the times between heartbeats),
+/// against thresholds. The results go to `ReviewAssessor`, which decides whether the recording
+/// needs review.
 ///
-/// `V` stands for a ventricular beat, and `S` for a supraventricular one. A `Point` is a value with
-/// its time: for a pause, `value()` is its length and `seconds()` is when it starts. `noSignal`
-/// lists the periods without a usable signal, each with its reason.
+/// A *finding* is something abnormal, such as a pause or a fast run of beats. It is mild, moderate
+/// or severe, and its weight ranks it among findings of the same severity, highest first. A *data
+/// problem*, such as noise, prevents the conclusion that all is normal. Data problems are ranked by
+/// their `share`, which is the affected fraction of the data.
 ///
 /// `docs/analysis-cohort.md` gives the source of each threshold.
 final class EcgChecks {
-  /// With `HIGH_RATE`, the normal range of the mean heart rate if the report has no limits for it.
+  /// `LOW_RATE` to `HIGH_RATE` is the normal range of the mean heart rate, unless the report has
+  /// its own limits.
   private static final double LOW_RATE = 50;
 
   private static final double HIGH_RATE = 100;
@@ -32,8 +33,8 @@ final class EcgChecks {
 
   private static final double RED_HIGH_RATE = 130;
 
-  /// With `HIGHEST_RATE`, the range outside which even a ten-second rate is a finding, and a rate
-  /// over a whole minute is a severe one. Only `judgeRates` uses them.
+  /// A rate below this, or above `HIGHEST_RATE`, is a moderate finding if it lasts ten seconds, and
+  /// a severe one if it lasts a minute. Only `judgeRateExtremes` uses these two limits.
   private static final double LOWEST_RATE = 30;
 
   private static final double HIGHEST_RATE = 180;
@@ -44,9 +45,9 @@ final class EcgChecks {
   /// Irregular or paced beats are reported once they reach this fraction of all beats.
   private static final double NOTABLE_SHARE = 0.03;
 
-  /// It is a data problem if more than this fraction of the RR intervals are not between normal
-  /// beats. The same threshold, applied to the fraction of irregular beats, makes an irregular
-  /// rhythm a moderate finding outside a ward.
+  /// This threshold has two uses. If a larger fraction of the RR intervals begin or end at an
+  /// abnormal beat, that is a data problem. If a larger fraction of the beats are irregular, that
+  /// is a moderate finding, even in a recording that wasn't made on a hospital ward.
   private static final double MAX_EXCLUDED_SHARE = 0.2;
 
   /// If the fraction of normal beats is below this, the beats classified as ventricular (V) may be
@@ -63,29 +64,31 @@ final class EcgChecks {
   }
 
   void assess(EcgSummary ecg) {
+    // `ecg.rate()` describes the per-second heart rate as a vital sign. Its `Burden` holds the
+    // limits that applied, and the time spent beyond them.
     Optional<Report.Burden> limits = ecg.rate().flatMap(Report.Sign::burden);
     double low = limits.flatMap(Report.Burden::low).orElse(LOW_RATE);
     double high = limits.flatMap(Report.Burden::high).orElse(HIGH_RATE);
     ecg.rate().ifPresent(this::judgeRate);
-    // The first two arguments of `addFinding` are whether the finding is severe, and its weight.
     ecg.meanRate()
         .filter(rate -> rate < low || rate > high)
         .ifPresent(rate ->
             addFinding(
-                rate < RED_LOW_RATE || rate > RED_HIGH_RATE,
-                0.5,
+                /* severe= */ rate < RED_LOW_RATE || rate > RED_HIGH_RATE,
+                /* weight= */ 0.5,
                 "Mean heart rate of " + Math.round(rate) + " a minute",
                 Optional.empty()));
     double early = (double) ecg.earlyBeats() / (double) ecg.beats();
     if (early >= NOTABLE_EARLY_BEAT_SHARE) {
+      // In the text, `V` stands for ventricular beats and `S` for supraventricular ones.
       String kinds =
           ecg.events()
               .map(all ->
                   " (" + all.ventricularBeats() + " V, " + all.supraventricularBeats() + " S)")
               .orElse("");
       addFinding(
-          false,
-          early,
+          /* severe= */ false,
+          /* weight= */ early,
           FindingFormatter.percent(early) + " of the beats are early" + kinds,
           Optional.empty());
     }
@@ -103,13 +106,16 @@ final class EcgChecks {
     ecg.quality().ifPresent(quality -> assess(ecg, quality));
   }
 
+  /// Checks the per-second heart rate against its limits, like any other vital sign. A long gap in
+  /// it is a data problem.
   private void judgeRate(Report.Sign rate) {
     new LimitChecks(assessor, Summaries.ECG, "Heart rate", rate).assess();
     rate.lapses()
         .flatMap(Report.Lapses::gap)
         .ifPresent(gap ->
             assessor.addDataProblem(
-                0, "the ECG has no usable beats " + assessor.formatter.describePeriod(gap)));
+                /* share= */ 0,
+                "the ECG has no usable beats " + assessor.formatter.describePeriod(gap)));
   }
 
   /// Returns the weight of a pause, which ranks it among the findings of the same severity. The
@@ -122,12 +128,13 @@ final class EcgChecks {
         : 1 + (ReviewAssessor.MAX_WEIGHT - 1) * seconds / (seconds + 60);
   }
 
-  /// Reports the longest pause. If a period without a usable signal begins during the pause, the
-  /// text adds that the cause may be technical.
+  /// Reports the longest pause. If a period without a usable signal (see `ecg.noSignal()`) begins
+  /// during the pause, the text adds that the cause may be technical.
   private void judgePauses(Events events, EcgSummary ecg) {
     if (events.pauses() <= 0 || events.longestPause().isEmpty()) {
       return;
     }
+    // `pause.seconds()` is the time at which the pause starts, and `pause.value()` is its length.
     var pause = events.longestPause().get();
     String cause =
         ecg.noSignal().stream()
@@ -178,14 +185,16 @@ final class EcgChecks {
   private void addRateFinding(boolean severe, String direction, Point rate) {
     addFinding(
         severe,
-        0.4,
+        /* weight= */ 0.4,
         "Heart rate %s to %s a minute %s"
             .formatted(direction, Math.round(rate.value()), assessor.formatter.at(rate)),
         Optional.of(rate));
   }
 
   /// Reports the longest run of ventricular beats, and the longest run of fast beats unless that is
-  /// the same run.
+  /// the same run. A fast run is mild, unless it is sustained or was recorded on a hospital ward.
+  ///
+  /// @param lacksNormalBeats whether normal beats are rarer than `MIN_NORMAL_BEAT_SHARE`
   private void judgeRuns(Events events, boolean lacksNormalBeats) {
     Optional<EcgSummary.Run> ventricular = events.longestVentricularRun();
     ventricular.ifPresent(run ->
@@ -193,7 +202,7 @@ final class EcgChecks {
             run.seconds() >= SUSTAINED_SECONDS && run.rate().value() > HIGH_RATE
                 ? Severity.SEVERE
                 : Severity.MODERATE,
-            0.7,
+            /* weight= */ 0.7,
             "V",
             run,
             lacksNormalBeats
@@ -207,10 +216,10 @@ final class EcgChecks {
                 run.isSustained() || assessor.setting == Template.Setting.WARD
                     ? Severity.MODERATE
                     : Severity.MILD,
-                0.45,
+                /* weight= */ 0.45,
                 "fast",
                 run,
-                ""));
+                /* caveat= */ ""));
   }
 
   private void addRunFinding(
@@ -237,17 +246,21 @@ final class EcgChecks {
   private void judgeIrregularity(EcgSummary ecg, EcgSummary.Quality quality) {
     double share = quality.irregularShare();
     var fibrillation = ecg.atrialFibrillation().filter(found -> found.episodes() > 0).orElse(null);
+    // The result is inconclusive if too much of the rhythm was irregular, but too slow for the
+    // fibrillation detector to judge.
     boolean conclusive =
         ecg.atrialFibrillation().map(EcgSummary.AtrialFibrillation::conclusive).orElse(true);
     if (fibrillation != null) {
       Report.Stretch longest = fibrillation.longest().getFirst();
+      // The text gives the longest episode, the number of episodes, and the `burden`: the fraction
+      // of the time spent in fibrillation.
       addFinding(
-          false,
-          0.7 + 0.3 * fibrillation.burden(),
+          /* severe= */ false,
+          /* weight= */ 0.7 + 0.3 * fibrillation.burden(),
           "Irregular rhythm like atrial fibrillation %s; %s%s %% of the time%s"
               .formatted(
                   assessor.formatter.describePeriod(
-                      new Report.Stretch(longest.from(), longest.seconds(), false)),
+                      new Report.Stretch(longest.from(), longest.seconds(), /* untilEnd= */ false)),
                   fibrillation.episodes() > 1 ? fibrillation.episodes() + " episodes, " : "",
                   (conclusive ? "" : "at least ")
                       + FindingFormatter.number(100 * fibrillation.burden()),
@@ -273,11 +286,13 @@ final class EcgChecks {
   }
 
   /// Reports an irregular rhythm, periods without beats, and problems with the signal's quality.
-  /// The ECG is marked as checked only if enough of it is usable.
+  /// Only if enough of the ECG is usable does the assessor list it among the things checked.
   private void assess(EcgSummary ecg, EcgSummary.Quality quality) {
     judgeIrregularity(ecg, quality);
-    // An oscillation may be ventricular fibrillation. If the report has no longest one, use the
-    // first that `noSignal` lists.
+    // Report the longest episode that may be ventricular fibrillation. If the summary lacks one,
+    // use the first oscillation (a fast, sine-like wave) among the unusable periods in `noSignal`.
+    // Despite its name, `longestOscillation` can also be a long chaotic stretch with no such wave,
+    // which gets a more cautious text.
     ecg.longestOscillation()
         .map(one -> new Stretch(one.from().seconds(), one.from().seconds() + one.seconds(), ""))
         .or(() ->
@@ -288,14 +303,13 @@ final class EcgChecks {
                 overlapsOscillation(ecg, one)
                     ? "Fast, even waves without separate beats"
                     : "Noise or fibrillation without ordinary beats"));
-    // The first argument of `addDataProblem` is the affected fraction of the data, from 0 to 1. It
-    // only determines the order of the problems.
     if (ecg.beats() == 0) {
-      assessor.addDataProblem(1, "no beats were found in the ECG");
+      assessor.addDataProblem(/* share= */ 1, "no beats were found in the ECG");
       return;
     }
-    // Release 0.4.0 did not count a final stretch without beats as a pause, so it is reported here.
-    // Reports from that release are recognized by their empty `rate`.
+    // Look for an unusable period that reaches the last second of the recording. One without beats
+    // normally counts as a pause, and has been reported already. The exception is a report from
+    // release 0.4.0, which is recognized by its empty `rate`.
     for (Stretch last : ecg.noSignal()) {
       if (last.toSeconds() >= quality.seconds() - 1
           && last.reason().equals("no beats")
@@ -303,7 +317,7 @@ final class EcgChecks {
         addNoBeatsFinding(last, "No beat until the end of the recording");
       } else if (last.toSeconds() >= quality.seconds() - 1 && last.reason().equals("flat")) {
         assessor.addDataProblem(
-            0,
+            /* share= */ 0,
             "the ECG ends in a flat line of "
                 + FindingFormatter.duration(last.toSeconds() - last.fromSeconds()));
       }
@@ -317,7 +331,7 @@ final class EcgChecks {
     }
     if (quality.leftOutShare() > MAX_EXCLUDED_SHARE) {
       assessor.addDataProblem(
-          0,
+          /* share= */ 0,
           FindingFormatter.percent(quality.leftOutShare())
               + " of the intervals are not between normal beats");
     }
@@ -327,7 +341,7 @@ final class EcgChecks {
           "only " + FindingFormatter.percent(quality.usableShare()) + " of the ECG is usable");
     } else if (quality.usableShare() * quality.seconds() < MIN_SECONDS) {
       assessor.addDataProblem(
-          0, "the ECG has only " + FindingFormatter.duration(quality.seconds()));
+          /* share= */ 0, "the ECG has only " + FindingFormatter.duration(quality.seconds()));
     } else {
       assessor.markChecked(
           ecg.samplesPerSecond() > 0
@@ -347,6 +361,7 @@ final class EcgChecks {
 
   private void addNoBeatsFinding(Stretch stretch, String what) {
     double seconds = stretch.toSeconds() - stretch.fromSeconds();
+    // As for a pause, the point's value is the period's length, and its time is the period's start.
     var start = new Point(seconds, stretch.fromSeconds(), CsvWriter.plain(stretch.fromSeconds()));
     addFinding(
         seconds >= SEVERE_PAUSE_SECONDS,

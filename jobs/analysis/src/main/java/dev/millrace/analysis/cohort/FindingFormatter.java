@@ -11,10 +11,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// Formats the times and numbers of one recording for the text of findings.
+/// Formats times and numbers for findings, which are the sentences that tell a reader what the
+/// analysis of a patient's recording found. An instance formats the times of one recording.
 public final class FindingFormatter {
+  /// Matches a time of day such as `03:14:07` or `2026-03-01T03:14:07Z`. Group 1 is the date, if
+  /// there is one, and group 2 is the hours and minutes.
   private static final Pattern CLOCK =
       Pattern.compile("(?:(\\d{4}-\\d\\d-\\d\\d)T)?(\\d\\d:\\d\\d).*");
+
   private static final double DAY_SECONDS = 86_400;
   private static final int MAX_LISTED_NAMES = 10;
 
@@ -27,7 +31,8 @@ public final class FindingFormatter {
     this.withDate = seconds > DAY_SECONDS;
   }
 
-  /// A length such as `3.6 s`, `12 min` or `6 h 02 min`.
+  /// Formats a duration, with less precision the longer it is: `3.6 s`, `45 s`, `2 min 05 s`, `12
+  /// min` or `6 h 02 min`.
   public static String duration(double seconds) {
     long wholeSeconds = Math.round(seconds);
     long minutes = Math.round(seconds / 60);
@@ -78,7 +83,7 @@ public final class FindingFormatter {
         + at(stretch.from());
   }
 
-  /// Returns a text such as `"APN" at 03:14`.
+  /// Quotes text from the recording with the time at which it first appears: `"APN" at 03:14`.
   String quote(Report.Quote quote) {
     return "\"" + quote.text() + "\" " + at(quote.first());
   }
@@ -116,7 +121,7 @@ public final class FindingFormatter {
                 .formatted(report.template(), name));
   }
 
-  /// Sentences that name what was checked, and what was not.
+  /// Returns a text of the form `Checked: A, B. Not checked: C.`, leaving out an empty list.
   public static String describeWhatWasChecked(Assessment assessment) {
     return (labelledList("Checked", assessment.checked())
             + labelledList("Not checked", assessment.notChecked()))

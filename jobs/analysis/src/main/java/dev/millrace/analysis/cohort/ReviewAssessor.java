@@ -41,8 +41,8 @@ final class ReviewAssessor {
   static final double MAX_WEIGHT = 1.9;
 
   // Findings and obstacles are sorted by priority, highest first. A priority is one of these base
-  // ranks plus a weight, such as the affected fraction of the recording. Mild findings have the
-  // base rank -1.
+  // ranks plus a weight, such as the affected fraction of the recording. `SEVERE` and `MODERATE`
+  // are for findings, and the others are for obstacles. Mild findings have the base rank -1.
   private static final double SEVERE = 10;
   private static final double MODERATE = 8;
   static final double FAILURE = 7;
@@ -55,7 +55,10 @@ final class ReviewAssessor {
   private record Ranked<T>(double priority, T what) {}
 
   final FindingFormatter formatter;
+
+  /// Where the recording was made, such as on a ward, which determines what counts as normal.
   final Template.Setting setting;
+
   private final List<Ranked<Finding>> findings = new ArrayList<>();
   private final List<Ranked<String>> obstacles = new ArrayList<>();
 
@@ -68,7 +71,11 @@ final class ReviewAssessor {
   private List<String> unchecked = List.of();
   private Optional<Sparkline> sparkline = Optional.empty();
   private Optional<String> assumption = Optional.empty();
+
+  /// The smallest fraction of the recording for which any checked sign has values.
   private double leastCoverage = 1;
+
+  /// Describes the worst episode, which is a period in which a sign was outside its limits.
   private Optional<String> worstEpisode = Optional.empty();
 
   private ReviewAssessor(FindingFormatter formatter, Template.Setting setting) {
@@ -79,6 +86,9 @@ final class ReviewAssessor {
   /// Runs all checks for one person, or for a recording that has only waveforms if `person` is
   /// empty. If the analysis failed, the failure is recorded as an obstacle instead. The report's
   /// `doubts` are questions that the user must answer before the analysis can succeed.
+  ///
+  /// @param scriptChanged whether the lab's own analysis script has changed since the report was
+  ///   written
   static ReviewAssessor of(Report report, Optional<Report.Person> person, boolean scriptChanged) {
     double seconds =
         person
@@ -115,7 +125,8 @@ final class ReviewAssessor {
 
   /// Records a finding.
   ///
-  /// @param weight from 0 to [#MAX_WEIGHT]; it orders findings of the same severity
+  /// @param weight orders findings of the same severity. It is from 0 to 1, or up to [#MAX_WEIGHT]
+  ///   for a severe finding
   void addFinding(
       Severity severity, double weight, String sign, String text, Optional<Report.Point> location) {
     double rank =
@@ -161,12 +172,15 @@ final class ReviewAssessor {
     return findings.stream().anyMatch(one -> one.what().severity().compareTo(severity) >= 0);
   }
 
+  /// Returns the highest priority of any finding or obstacle, or 0 if there are only mild findings
+  /// or none.
   double priority() {
     return Stream.concat(findings.stream(), obstacles.stream())
         .mapToDouble(Ranked::priority)
         .reduce(0, Math::max);
   }
 
+  /// Returns the texts of the moderate and severe findings, followed by those of the obstacles.
   List<String> reasons() {
     Stream<String> found =
         findings.stream()
@@ -212,8 +226,8 @@ final class ReviewAssessor {
         sparkline);
   }
 
-  /// Chooses the miniature chart for the summary: that of the sign with the highest-ranked finding
-  /// that has one, or else that of the first sign that has one.
+  /// Chooses the miniature chart (sparkline) for the summary. Not every sign has one, so this takes
+  /// the first that exists. It tries the signs with findings, worst first, and then all signs.
   private Optional<Sparkline> sparkline(Report report, Optional<Report.Person> person) {
     Map<String, Report.Sign> signs =
         new LinkedHashMap<>(person.map(Report.Person::signs).orElse(Map.of()));
@@ -252,12 +266,14 @@ final class ReviewAssessor {
             || findings.stream().anyMatch(one -> one.what().sign().equals(Summaries.NEWS2));
     Map<String, Report.Sign> signs = person.map(Report.Person::signs).orElse(Map.of());
     Set<String> names = new LinkedHashSet<>();
+    // Start with every sign that has values, except the inputs of a NEWS2 score that was checked.
     signs.forEach((name, sign) -> {
       if (sign.values().count() > 0
           && (!scored || BuiltIn.STANDARD.column(name).flatMap(Column::news2).isEmpty())) {
         names.add(name);
       }
     });
+    // Add the waveforms. These are the charted channels that belong to no person and aren't signs.
     report.charts().stream()
         .filter(chart -> chart.person().isEmpty())
         .map(Report.Chart::channel)
@@ -293,9 +309,9 @@ final class ReviewAssessor {
             .map(worst -> formatter.episode(worst.getKey(), worst.getValue()));
   }
 
-  /// Adds the obstacles that concern the recording as a whole: rejected rows, the report's
-  /// warnings, an outdated analysis, or nothing having been checked. It must run after the checks
-  /// of the signs, because it depends on which of them were checked.
+  /// Adds the obstacles that concern the whole recording: rejected rows, the report's warnings, an
+  /// outdated analysis, or nothing having been checked. It must run after the checks of the signs,
+  /// because it depends on which of them were checked.
   private void assess(Report report, Optional<Report.Person> person) {
     double rejected = (double) report.rejected() / report.rowsIn();
     if (rejected >= MAX_REJECTED_ROW_SHARE) {
@@ -316,6 +332,8 @@ final class ReviewAssessor {
             // Most devices export some column for which the analysis has no rules. This warning is
             // an obstacle only if no vital sign was checked or found too short to check.
             case Warning.NO_RULES -> !(checked.isEmpty() && tooShort.isEmpty());
+            // A NEWS2 score needs all its inputs to be measured close together. This warning that
+            // some weren't is an obstacle only if the person got no score at all.
             case Warning.NO_NEWS2_ROUND -> scored;
             default -> false;
           };
@@ -332,7 +350,8 @@ final class ReviewAssessor {
     }
   }
 
-  /// The code of a warning. Reports of releases up to 0.6.0 have only its text.
+  /// Returns the code of a warning. Reports from releases up to 0.6.0 have no codes, so the code is
+  /// then inferred from the text.
   private static String code(Report report, String warning) {
     return report.warningInfo().stream()
         .filter(info -> info.text().equals(warning))
@@ -345,15 +364,15 @@ final class ReviewAssessor {
   }
 
   /// Reports rejected input rows that have abnormal values (`setAside`) as a data problem. A row
-  /// that names no known person counts for everyone. Also reports a gap in the ECG if any rows were
-  /// rejected, because the gap may hide a finding.
+  /// that names no known person counts for everyone. If any rows were rejected, a gap of a second
+  /// or more in the ECG is a data problem too, because it may hide a finding.
   private void judgeRejectedRows(Report report, Optional<Report.Person> person) {
     String name = person.map(Report.Person::name).orElse("");
     report.setAside().stream()
         .filter(rows -> rows.person().isEmpty() || rows.person().equals(name))
         .forEach(rows ->
             addDataProblem(
-                1,
+                /* share= */ 1,
                 (rows.rows() == 1
                         ? "a rejected row has "
                         : rows.rows() + " rejected rows have abnormal values, first ")
@@ -369,9 +388,9 @@ final class ReviewAssessor {
     }
   }
 
-  /// Removes the advice after a warning's last colon. The warning is kept whole if it ends in a
-  /// parenthesis, or if the text before the colon has at most four words and so only names a
-  /// location.
+  /// Shortens a warning of the form `problem: advice` by cutting it at its last colon. It is kept
+  /// whole if it ends in a parenthesis. It is also kept whole if the text before the colon has at
+  /// most four words, because such a short text only names a location, not the problem.
   private static String withoutRemedy(String warning) {
     String start = warning.substring(0, Math.max(0, warning.lastIndexOf(": ")));
     return !warning.endsWith(")") && start.split(" ", -1).length > 4 ? start : warning;

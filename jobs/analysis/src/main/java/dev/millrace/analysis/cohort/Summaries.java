@@ -19,6 +19,9 @@ import java.util.stream.Stream;
 /// Reduces the full analysis report of one recording to the summary shown in a table of many
 /// recordings. For each person, the summary has the recorded period, the statistics ("figures") of
 /// each vital sign, and an assessment of whether the recording needs review.
+///
+/// The ECG and the NEWS2 early warning score are listed like vital signs, under the names [#ECG]
+/// and [#NEWS2].
 public final class Summaries {
   public static final String ECG = "ECG";
   public static final String NEWS2 = "NEWS2";
@@ -26,7 +29,7 @@ public final class Summaries {
   private Summaries() {}
 
   public static RecordingSummary of(Report report) {
-    return of(report, false);
+    return of(report, /* scriptChanged= */ false);
   }
 
   /// Summarizes a report.
@@ -63,6 +66,8 @@ public final class Summaries {
         }
       }
     }
+    // Present only if the charts supply the period. Otherwise, the start, end and duration below
+    // fall back to the person's own.
     var period = Optional.of(chartTimes).filter(times -> times.getCount() > 0);
     RecordingClock clock = RecordingClock.of(report.start());
     ReviewAssessor assessor = ReviewAssessor.of(report, person, scriptChanged);
@@ -86,11 +91,14 @@ public final class Summaries {
 
   /// Returns the summary of a recording whose job failed without writing a report.
   public static RecordingSummary failed(String file, String failure) {
-    return of(new Findings().report(file, "", Optional.of(failure), List.of()));
+    return of(
+        new Findings()
+            .report(file, /* template= */ "", Optional.of(failure), /* questions= */ List.of()));
   }
 
-  /// Whether the checks evaluate this entry: it is a vital sign with limits, the ECG, or the NEWS2
-  /// early warning score. Only the ECG has the statistic `beats`, and only NEWS2 has `highest`.
+  /// Whether an entry is evaluated by the *checks*, which decide if a recording needs review. They
+  /// evaluate vital signs with limits, the ECG and NEWS2. The entry's type shows in its statistics:
+  /// only the ECG has `beats`, and only NEWS2 has `highest`.
   public static boolean isEvaluatedByChecks(SignSummary sign) {
     return Stream.of("low_limit", "high_limit", "beats", "highest")
         .anyMatch(sign.figures()::containsKey);
@@ -113,7 +121,7 @@ public final class Summaries {
   }
 
   /// Returns the mean coverage of the ECG and of the vital signs that have values. A recording with
-  /// neither an ECG nor a person uses the mean over all channels.
+  /// neither an ECG nor a person uses the mean over all channels. Empty if the analysis failed.
   private static Optional<Double> coverage(Report report, Optional<Report.Person> person) {
     DoubleSummaryStatistics shares = new DoubleSummaryStatistics();
     report.ecg().flatMap(EcgSummary::quality).ifPresent(ecg -> shares.accept(ecg.usableShare()));
@@ -143,6 +151,8 @@ public final class Summaries {
                 signs.add(figures(one, sign).of(name, sign.values().unit()));
               }
             }));
+    // `highestAtLeast` also considers incomplete scores, whose missing vital signs could only have
+    // raised them.
     person
         .flatMap(Report.Person::news2)
         .filter(scores -> scores.highest().or(scores::highestAtLeast).isPresent())
@@ -150,12 +160,16 @@ public final class Summaries {
             new Figures()
                 .put("highest", scores.highest())
                 .put("highest_at_least", scores.highestAtLeast()))
-        .ifPresent(figures -> signs.add(figures.of(NEWS2, "")));
-    report.ecg().ifPresent(ecg -> signs.add(figures(ecg).of(ECG, "")));
+        .ifPresent(figures -> signs.add(figures.of(NEWS2, /* unit= */ "")));
+    report.ecg().ifPresent(ecg -> signs.add(figures(ecg).of(ECG, /* unit= */ "")));
+    // Add the statistics that the lab's own analysis script has computed, if any.
     signs.addAll(ScriptFindings.figures(report, person));
     return signs;
   }
 
+  /// Collects one vital sign's statistics. Its `Burden` says how long and how far it was beyond its
+  /// limits. For oxygen saturation, `desaturations3` and `desaturations4` count drops of at least 3
+  /// and 4 percentage points, and `t90` is the time below 90%.
   private static Figures figures(Report.Person person, Report.Sign sign) {
     Optional<Burden> burden = sign.burden();
     return new Figures()
@@ -178,12 +192,15 @@ public final class Summaries {
         .put("t90_share", sign.oximetry().map(Report.Oximetry::t90Share));
   }
 
+  /// Collects the ECG's statistics. Those from `sdnn_ms` to `lf_hf` are the standard measures of
+  /// heart rate variability.
   private static Figures figures(EcgSummary ecg) {
     Optional<EcgSummary.Quality> quality = ecg.quality();
     EcgSummary.Variability variability = ecg.variability();
     Optional<EcgSummary.Events> events = ecg.events();
     // The result for atrial fibrillation (AF) is inconclusive if too much of the rhythm couldn't be
-    // classified. The burden is then omitted, and so is an episode count of 0.
+    // classified. In that case, `af_burden` (the share of time in AF) is omitted, and `af_episodes`
+    // is reported only if it is above 0.
     Optional<EcgSummary.AtrialFibrillation> fibrillation = ecg.atrialFibrillation();
     return new Figures()
         .put("beats", ecg.beats())
@@ -223,6 +240,7 @@ public final class Summaries {
                 .map(EcgSummary.AtrialFibrillation::burden));
   }
 
+  /// Rounds to six decimal places. A huge value is left as it is.
   private static double round(double value) {
     return Math.abs(value) < 1e9 ? Math.rint(value * 1e6) / 1e6 : value;
   }

@@ -13,17 +13,12 @@ import java.util.Map;
 import java.util.Optional;
 
 /// Checks the vital signs of one person, and reports the results to `ReviewAssessor`, which decides
-/// whether the recording needs review. A finding is something abnormal, such as a high NEWS2
-/// (National Early Warning Score). An obstacle is a data problem, such as a gap, that prevents the
-/// conclusion that all is normal.
+/// whether the recording needs review.
 ///
-/// The numbers that are passed to the assessor only determine the order of the results. For
-/// `addFinding`, the number is a weight that ranks findings of the same severity. For
-/// `addDataProblem`, which adds an obstacle, it stands for the affected share of the data, from 0
-/// to 1. In both cases a higher number ranks higher.
-///
-/// A sign's `lapses` describe its gaps and its cells that hold text instead of a number. Its
-/// `burden` holds its limits, its desaturation rates and the total time that has values.
+/// A *finding* is something abnormal, such as a high NEWS2 (National Early Warning Score). Its
+/// `weight` ranks it among findings of the same severity, highest first. A *data problem*, such as
+/// a gap, prevents the conclusion that all is normal. Data problems are ranked by their `share`,
+/// which is nominally the affected fraction of the data: 1 ranks first, and 0 last.
 ///
 /// `docs/analysis-cohort.md` gives the source of each threshold.
 final class VitalSignChecks {
@@ -47,8 +42,8 @@ final class VitalSignChecks {
 
   private static final double MIN_SECONDS = 300;
 
-  /// The coverage required of occasional measurements. Temperature is not taken on every round, and
-  /// a watch measures only now and then.
+  /// The fraction of the recording that occasional measurements must cover. Nurses don't take the
+  /// temperature on every round, and a smartwatch measures only now and then.
   private static final double MIN_OCCASIONAL_COVERAGE = 0.5;
 
   /// A vital sign that has a value at least this often is considered continuous, and is expected
@@ -68,13 +63,15 @@ final class VitalSignChecks {
     person
         .signs()
         .forEach((name, sign) -> {
+          // A sign's `burden` holds its limits, its desaturation rates and the total time that has
+          // values. Its `lapses` describe its gaps, and its cells that hold text.
           new LimitChecks(assessor, name, name, sign).assess();
           sign.burden().ifPresent(burden -> judgeDesaturations(name, burden));
           sign.lapses().ifPresent(lapses -> judgeTextCells(name, lapses));
           judgeCoverage(name, sign);
         });
     if (person.signs().values().stream().allMatch(sign -> sign.values().count() == 0)) {
-      assessor.addDataProblem(1, "no sign has a value");
+      assessor.addDataProblem(/* share= */ 1, "no sign has a value");
     } else {
       judgeAbsence(List.of("SpO2"));
       judgeAbsence(List.of("HR", "PULSE"));
@@ -83,7 +80,7 @@ final class VitalSignChecks {
         .frozen()
         .ifPresent(frozen ->
             assessor.addDataProblem(
-                0,
+                /* share= */ 0,
                 "no sign changes %s, so the values may be frozen"
                     .formatted(assessor.formatter.describePeriod(frozen))));
     person.news2().ifPresent(this::assess);
@@ -92,9 +89,8 @@ final class VitalSignChecks {
     judgeAlarmsAndOxygen();
   }
 
-  /// Reports the longest gap, together with all vital signs that share it. The gap is listed before
-  /// the obstacles that only give a percentage of missing data, because it says when the data is
-  /// missing.
+  /// Reports the longest gap, together with all vital signs that share it. It ranks above the data
+  /// problems that only give a percentage, because it also says when the data is missing.
   private void judgeGaps() {
     Map<Report.Stretch, List<String>> names = new LinkedHashMap<>();
     person
@@ -110,20 +106,22 @@ final class VitalSignChecks {
         .max(Comparator.comparingDouble(one -> one.getKey().seconds()))
         .ifPresent(one ->
             assessor.addDataProblem(
-                1,
+                /* share= */ 1,
                 FindingFormatter.joinNames(one.getValue())
                     + (one.getValue().size() == 1 ? " has" : " have")
                     + " no usable value "
                     + assessor.formatter.describePeriod(one.getKey())));
   }
 
+  /// Reports the cells of a vital sign that hold text instead of a number. An alarm word, such as
+  /// `LO` or `ASYSTOLE`, is a finding. Text that can't be read is a data problem.
   private void judgeTextCells(String name, Report.Lapses lapses) {
     lapses.words().forEach(word -> addAlarmWordFinding(name, name, word));
     lapses
         .unreadable()
         .ifPresent(cell ->
             assessor.addDataProblem(
-                0,
+                /* share= */ 0,
                 name
                     + (cell.cells() == 1
                         ? " has a cell that can't be read, "
@@ -139,7 +137,8 @@ final class VitalSignChecks {
     List<Map.Entry<String, Report.Sign>> signs =
         person.signs().entrySet().stream().filter(one -> names.contains(one.getKey())).toList();
     if (!signs.isEmpty() && signs.stream().allMatch(one -> one.getValue().values().count() == 0)) {
-      assessor.addDataProblem(1, signs.getFirst().getKey() + " has no value for 100 % of the time");
+      assessor.addDataProblem(
+          /* share= */ 1, signs.getFirst().getKey() + " has no value for 100 % of the time");
     }
   }
 
@@ -160,23 +159,30 @@ final class VitalSignChecks {
                     ? ""
                     : ", as are the zeros of " + FindingFormatter.joinNames(others)));
       }
-      case TOO_LONG -> assessor.addDataProblem(0.9, describe(zeros));
-      case IN_EPISODE -> addZerosFinding(zeros, Severity.MODERATE, 0, "next to abnormal values");
+      // The zeros last too long to be blamed on a loose sensor.
+      case TOO_LONG -> assessor.addDataProblem(/* share= */ 0.9, describe(zeros));
+      case IN_EPISODE ->
+          addZerosFinding(zeros, Severity.MODERATE, /* weight= */ 0, "next to abnormal values");
       case BESIDE_ABNORMAL_SIGN ->
-          addZerosFinding(zeros, Severity.MODERATE, 0, "while another sign is abnormal");
+          addZerosFinding(
+              zeros, Severity.MODERATE, /* weight= */ 0, "while another sign is abnormal");
       case ONLY_SIGN_STOPS ->
           addZerosFinding(
               zeros,
               Severity.SEVERE,
-              0,
+              /* weight= */ 0,
               "with no other sign of life: an arrest, or the sensor is off");
       case IN_SEVERE_EPISODE ->
-          addZerosFinding(zeros, Severity.SEVERE, 0, "next to critical values");
+          addZerosFinding(zeros, Severity.SEVERE, /* weight= */ 0, "next to critical values");
       case BESIDE_FAILING_SIGN ->
-          addZerosFinding(zeros, Severity.SEVERE, 0, "while another sign is critical");
+          addZerosFinding(
+              zeros, Severity.SEVERE, /* weight= */ 0, "while another sign is critical");
       case OTHER_SIGNS_STOP ->
           addZerosFinding(
-              zeros, Severity.SEVERE, 0, "as do other signs: an arrest, or all sensors are off");
+              zeros,
+              Severity.SEVERE,
+              /* weight= */ 0,
+              "as do other signs: an arrest, or all sensors are off");
       case PATIENT_WORSENS ->
           addZerosFinding(
               zeros, Severity.SEVERE, ReviewAssessor.MAX_WEIGHT, "which may be an arrest");
@@ -193,6 +199,8 @@ final class VitalSignChecks {
         Optional.of(zeros.stretch().from()));
   }
 
+  /// Describes the worst period of zeros. The total length of all such periods (`allSeconds`) is
+  /// added if it is more than 10 % longer.
   private String describe(Report.Zeros zeros) {
     return zeros.sign()
         + " reads 0 "
@@ -211,7 +219,7 @@ final class VitalSignChecks {
           person.signs().values().stream().allMatch(sign -> sign.spotChecks().isEmpty());
       assessor.addFinding(
           found.severity(),
-          0,
+          /* weight= */ 0,
           found.signs().getFirst(),
           "%s together have %s or more points of NEWS2 %s"
               .formatted(
@@ -224,16 +232,17 @@ final class VitalSignChecks {
     }
   }
 
-  /// Reports an alarm word in an alarm or note, and a high flow of supplemental oxygen.
+  /// Reports a critical alarm in an alarm or note column, and a high flow of supplemental oxygen.
+  /// `person.oxygen()` has the highest flow, and `first()` is its first occurrence.
   private void judgeAlarmsAndOxygen() {
-    person.alarm().ifPresent(word -> addAlarmWordFinding("An alarm or note", "", word));
+    person.alarm().ifPresent(word -> addAlarmWordFinding("An alarm or note", /* sign= */ "", word));
     person
         .oxygen()
         .filter(most -> most.first().value() >= MODERATE_OXYGEN_FLOW)
         .ifPresent(most ->
             assessor.addFinding(
                 most.first().value() >= SEVERE_OXYGEN_FLOW ? Severity.SEVERE : Severity.MODERATE,
-                0.5,
+                /* weight= */ 0.5,
                 "SpO2",
                 "Oxygen reaches " + assessor.formatter.quote(most),
                 Optional.of(most.first())));
@@ -244,7 +253,7 @@ final class VitalSignChecks {
   private void addAlarmWordFinding(String subject, String sign, Report.Quote word) {
     assessor.addFinding(
         ChartedTexts.mentionsArrest(word.text()) ? Severity.SEVERE : Severity.MODERATE,
-        0.5,
+        /* weight= */ 0.5,
         sign,
         subject
             + " reads "
@@ -253,10 +262,11 @@ final class VitalSignChecks {
         Optional.of(word.first()));
   }
 
-  /// Reports frequent desaturations. In a recording shorter than an hour, the count is not
-  /// extrapolated to a full hour for comparison with the thresholds. Five drops of 4 percentage
-  /// points in an hour are a moderate finding, as are 15 drops of 3 points. Thirty drops of 4
-  /// points are a severe one.
+  /// Reports frequent desaturations (drops in SpO2). Five drops of 4 percentage points per hour are
+  /// a moderate finding, as are 15 drops of 3 points. Thirty drops of 4 points are a severe one.
+  ///
+  /// In a recording shorter than an hour, the actual count must reach these thresholds. For
+  /// example, 3 drops in 20 minutes count as 3, and not as 9 per hour.
   private void judgeDesaturations(String name, Burden burden) {
     double fractionOfHour = Math.min(1, burden.seconds() / HOUR_SECONDS);
     double threePointDropsPerHour = burden.desaturations3PerHour().orElse(0.0);
@@ -268,7 +278,7 @@ final class VitalSignChecks {
           fourPointDropsPerHour * fractionOfHour >= SEVERE_ODI
               ? Severity.SEVERE
               : Severity.MODERATE,
-          index / 1000,
+          /* weight= */ index / 1000,
           name,
           "%s falls by %s points or more %s times an hour"
               .formatted(name, deep ? 4 : 3, Math.round(index)),
@@ -278,8 +288,7 @@ final class VitalSignChecks {
 
   /// Marks a vital sign as checked if it has enough values. Otherwise, records that it covers too
   /// little of the recording, or that its series is too short. A sign is skipped if it has no
-  /// values, or if its `burden` has neither limit. A unit that starts with `°` identifies a
-  /// temperature, which needs less coverage.
+  /// values, or has neither a lower nor an upper limit to be checked against.
   private void judgeCoverage(String name, Report.Sign sign) {
     Report.Channel values = sign.values();
     Optional<Burden> burden = sign.burden();
@@ -287,6 +296,8 @@ final class VitalSignChecks {
         || burden.filter(one -> one.low().isEmpty() && one.high().isEmpty()).isPresent()) {
       return;
     }
+    // `seconds` is the total time for which the sign has values, and `coverage` is the fraction of
+    // the recording in which it has no gap.
     double seconds = burden.map(Burden::seconds).orElse(0.0);
     double coverage = Summaries.coverage(person, sign);
     // A continuous sign is expected throughout, so its coverage can't exceed the share of the
@@ -296,6 +307,8 @@ final class VitalSignChecks {
         && seconds <= CONTINUOUS_SECONDS * (double) values.count()) {
       coverage = Math.min(coverage, seconds / person.seconds().orElse(seconds));
     }
+    // Less coverage is required of a temperature (its unit starts with `°`), and of a recording
+    // from daily life.
     if (coverage
         < (values.unit().startsWith("°") || assessor.setting == Template.Setting.DAILY_LIFE
             ? MIN_OCCASIONAL_COVERAGE
@@ -323,7 +336,7 @@ final class VitalSignChecks {
     if (score >= URGENT_NEWS2 && news2Applies(scores)) {
       assessor.addFinding(
           score >= EMERGENCY_NEWS2 ? Severity.SEVERE : Severity.MODERATE,
-          1,
+          /* weight= */ 1,
           Summaries.NEWS2,
           "NEWS2 reaches "
               + score
@@ -340,18 +353,19 @@ final class VitalSignChecks {
                   : "A " + noun(parameter) + " of " + FindingFormatter.number(point.value());
           assessor.addFinding(
               notAlert ? Severity.SEVERE : Severity.MODERATE,
-              0,
+              /* weight= */ 0,
               Summaries.NEWS2,
               what + " " + assessor.formatter.at(point) + ", which is 3 points of NEWS2",
               Optional.of(point));
         });
+    // `complete()` counts the rounds of observations that have all seven NEWS2 parameters.
     if (scores.complete() > 0) {
-      assessor.markChecked(Summaries.NEWS2, 1);
+      assessor.markChecked(Summaries.NEWS2, /* coverage= */ 1);
     }
   }
 
-  /// Whether NEWS2 applies. Sleep and exercise also score points, so outside a ward at least one
-  /// complete round of observations is required.
+  /// Whether a high NEWS2 total is meaningful. Healthy people score points too when they sleep or
+  /// exercise, so outside a hospital ward at least one complete round of observations is required.
   private boolean news2Applies(Report.Scores scores) {
     return assessor.setting == Template.Setting.WARD || scores.complete() > 0;
   }

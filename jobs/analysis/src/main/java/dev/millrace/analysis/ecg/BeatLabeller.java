@@ -10,14 +10,17 @@ import java.util.function.Consumer;
 /// Labels heartbeats as normal, early or other (see `BeatLabel`) by comparing each with its
 /// neighbours. It buffers several hours of beats, and labels them in batches.
 ///
-/// A beat's interval is the RR interval that ends with it, and the "usual" interval is a running
-/// median of the nearby intervals. Most thresholds are relative to the usual interval: if that is 1
-/// s, shortening by 0.2 gives an interval of 0.8 s.
+/// A beat's *interval* is the time since the previous beat (the RR interval), and the *usual*
+/// interval is a running median of the nearby ones. Most thresholds are relative to the usual
+/// interval: if that is 1 s, shortening by 0.2 gives an interval of 0.8 s. Unknown intervals are
+/// NaN, so `!(a > b)` is used where a test must also pass for an unknown interval.
 ///
-/// A beat's `deviation` measures how far its shape is from the usual one, and above 1 it counts as
-/// another shape. Its `atrialLikeness` is the correlation of its P wave (the atrial wave before the
-/// beat) with those of nearby beats. Unknown intervals are NaN, so `!(a > b)` is used where a test
-/// must also pass for an unknown interval.
+/// A normal beat starts in the atria, which produce a small *P wave* just before it. A
+/// *ventricular* beat starts in the ventricles instead, so it typically comes early, has an unusual
+/// shape, and has no P wave. Two measurements of each beat (`Qrs`) help to tell them apart:
+///
+/// - `deviation` is how far its shape is from the usual one. Above 1, it counts as another shape.
+/// - `atrialLikeness` is the correlation of its P wave with those of nearby beats.
 final class BeatLabeller {
   private static final int BUFFERED_BEATS = 24_000;
 
@@ -39,6 +42,7 @@ final class BeatLabeller {
   /// this fraction, or a pause after it.
   private static final double SHORTENING_WITH_OTHER_SHAPE = 0.05;
 
+  /// A beat is followed by a pause if the next interval is at least this multiple of its own.
   private static final double MIN_PAUSE_RATIO = 1.12;
 
   /// In an irregular rhythm, a beat with an unusual shape counts as early unless its interval
@@ -78,7 +82,9 @@ final class BeatLabeller {
   /// count as a normal-to-normal (NN) interval.
   private static final double LONGEST_NN = 1.6;
 
+  /// Receives the labelled beats, in order.
   private final Consumer<Beat> next;
+
   private final List<Qrs> beats = new ArrayList<>();
 
   /// The index of the first buffered beat that has not been passed on yet.
@@ -96,8 +102,8 @@ final class BeatLabeller {
   void add(Qrs beat) {
     beats.add(beat);
     if (beats.size() == BUFFERED_BEATS) {
-      // Label all but the last margin. Keep two margins: the labelled one as context for the next
-      // batch, followed by the unlabelled one.
+      // The last `MARGIN_BEATS` beats can't be labelled yet, because they lack later context. Keep
+      // them for the next batch, together with the `MARGIN_BEATS` before them as earlier context.
       new Series().labelAndEmit(BUFFERED_BEATS - MARGIN_BEATS);
       beats.subList(0, BUFFERED_BEATS - 2 * MARGIN_BEATS).clear();
       firstPendingBeat = MARGIN_BEATS;
@@ -115,10 +121,13 @@ final class BeatLabeller {
     /// For each beat, the length of the run of fast beats that it belongs to, or 0.
     private final int[] runLengths = TachycardiaRuns.lengths(intervals);
 
+    /// Says whether the rhythm around each beat is regular, irregular or noisy (its `Beat.Kind`),
+    /// and whether its changes in rate merely follow the person's breathing.
     private final RhythmClassifier classifier = new RhythmClassifier(beats, intervals, runLengths);
 
     private final double[] medianIntervals = computeMedianIntervals();
 
+    /// Labels the beats from `firstPendingBeat` up to `end` (exclusive), and passes them on.
     void labelAndEmit(int end) {
       for (int i = firstPendingBeat; i < end; i++) {
         Qrs beat = beats.get(i);
@@ -176,11 +185,14 @@ final class BeatLabeller {
       if (kind == Beat.Kind.NOISY) {
         return BeatLabel.OTHER;
       }
+      // A wide tachycardia is a stretch of so many fast, wide beats that they form the rhythm.
       if (beats.get(i).hasOtherShape()) {
         return beats.get(i).inWideTachycardia() || isEarlyOfOtherShape(i, kind)
             ? BeatLabel.EARLY_OTHER_SHAPE
             : BeatLabel.OTHER;
       }
+      // The beat has the usual shape, so only its timing counts. In these two rhythms, short
+      // intervals are to be expected, and don't make a beat early.
       if (kind == Beat.Kind.IRREGULAR || classifier.followsBreathing(i)) {
         return BeatLabel.NORMAL;
       }
@@ -193,11 +205,15 @@ final class BeatLabeller {
     /// Whether a beat with an unusual shape is an early ventricular beat.
     private boolean isEarlyOfOtherShape(int i, Beat.Kind kind) {
       Qrs beat = beats.get(i);
-      // A beat is "almost on time" if it is less than 10% early. Two kinds of beat are ruled out:
-      // - A beat outside a fast run that has the usual P wave and is almost on time. It is a fusion
-      //   beat, or is conducted aberrantly.
-      // - An unpaced beat in an irregular rhythm whose shape deviates too little: by less than 1.5
-      //   if it is almost on time, and otherwise by less than 1.2.
+      // First rule out two kinds of beat, one on each side of the `||`. "Almost on time" means that
+      // the interval is shortened by less than `MIN_SHORTENING`.
+      //
+      // 1. It has the usual P wave, is almost on time, and isn't in a fast run. Such a beat started
+      //    in the atria. Its shape is unusual because it merged with a ventricular beat (fusion),
+      //    or took an abnormal path through the ventricles (aberrant conduction).
+      // 2. The rhythm is irregular, the beat doesn't come from a pacemaker, and its deviation is
+      //    small. The limit is `VENTRICULAR_DEVIATION` if the beat is almost on time, and the lower
+      //    `MAX_ABERRANT_DEVIATION` if it is earlier.
       if ((beat.atrialLikeness() > SAME_P_WAVE_CORRELATION
               && intervalAt(i) > (1 - MIN_SHORTENING) * medianIntervals[i]
               && runLengths[i] == 0)
@@ -209,8 +225,8 @@ final class BeatLabeller {
               && beat.pacing() == Qrs.Pacing.NONE)) {
         return false;
       }
-      // In a regular rhythm, a very different shape without a P wave is enough, unless the beat is
-      // late or follows a pacing spike.
+      // After a normal beat in a regular rhythm, a very different shape without a P wave is enough,
+      // unless the beat is late or follows a pacemaker's spike.
       if (previousLabel == BeatLabel.NORMAL
           && kind == Beat.Kind.REGULAR
           && beat.deviation() > VENTRICULAR_DEVIATION
@@ -219,13 +235,16 @@ final class BeatLabeller {
           && intervalAt(i) < LATE_INTERVAL_RATIO * medianIntervals[i]) {
         return true;
       }
-      // Otherwise the timing decides: the beat is in a fast run, comes slightly early, or isn't
-      // late and has either an irregular rhythm or a pause after it. Consecutive ventricular beats
-      // lower the median, so for those the median at the last normal beat also counts.
+      // Consecutive ventricular beats lower the median. After one of them, therefore, compare with
+      // the median at the last normal beat if that is longer.
       double expected =
           previousLabel == BeatLabel.EARLY_OTHER_SHAPE
               ? Math.max(medianIntervals[i], lastMedianInterval)
               : medianIntervals[i];
+      // The timing decides. Any one of these is enough:
+      // - The beat is in a fast run.
+      // - It comes at least slightly early.
+      // - It isn't late, and either the rhythm is irregular or a pause follows.
       return runLengths[i] > 0
           || intervalAt(i) <= (1 - SHORTENING_WITH_OTHER_SHAPE) * expected
           || (intervalAt(i) < LATE_INTERVAL_RATIO * medianIntervals[i]
@@ -236,12 +255,12 @@ final class BeatLabeller {
     /// Whether a beat with the usual shape is early. Breathing also shortens the intervals, but
     /// gradually and without a pause afterward.
     private boolean isEarly(int i) {
-      // An interval is clearly shorter than its neighbour if it is at most `share` (0.8 to 0.9) of
-      // it. `sudden` compares it with the previous interval, and `pause` with the next.
-      // If the jitter is unknown (NaN), `share` is 0.8.
+      // An interval is clearly shorter than another if it is at most `maxRatio` times as long. That
+      // ratio is between 0.9 for a steady rhythm and 0.8 for a high or unknown (NaN) jitter.
       double shortening = TIMES_JITTER * classifier.jitter(i);
       double maxRatio =
           1 - (shortening < MAX_SHORTENING ? Math.max(MIN_SHORTENING, shortening) : MAX_SHORTENING);
+      // Whether the interval is clearly shorter than the previous one, and than the next one.
       boolean sudden = !(intervalAt(i) > maxRatio * intervalAt(i - 1));
       boolean pause = !(intervalAt(i) > maxRatio * intervalAt(i + 1));
       // A very short interval needs no pause after it. It must be sudden or follow an early beat,

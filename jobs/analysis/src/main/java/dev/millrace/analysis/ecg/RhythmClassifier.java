@@ -22,7 +22,10 @@ import java.util.stream.IntStream;
 /// `Qrs.atrialLikeness` is the correlation of a beat's P wave with those of nearby beats. It is NaN
 /// if the recording has no ECG waveform.
 final class RhythmClassifier {
+  /// The number of earlier intervals with which each interval is compared.
   private static final int LAGS = 3;
+
+  /// The number of values on each side that a moving median covers.
   private static final int WINDOW_RADIUS = 20;
 
   /// A sequence of beats is irregular if its jitter exceeds `MIN_IRREGULAR_JITTER`. If P waves are
@@ -35,7 +38,8 @@ final class RhythmClassifier {
   private static final double ABSENT_P_CORRELATION = 0.7;
 
   /// An irregular sequence continues while its jitter stays above this fraction of the jitter
-  /// limit. In this test, the lower limit applies until steady P waves return.
+  /// limit. For this purpose, the limit is `JITTER_WITHOUT_P` whenever the P waves' correlation is
+  /// below `STEADY_P_CORRELATION`, and not only when they are absent.
   private static final double END_SHARE = 0.6;
 
   /// P waves are considered steady if their correlation reaches this value.
@@ -56,6 +60,7 @@ final class RhythmClassifier {
   /// Below this jitter, a rhythm is a steady one with early beats, and not atrial fibrillation.
   private static final double MIN_FIBRILLATION_JITTER = 0.02;
 
+  /// The fraction of plain intervals that `isMostlyPlain` requires.
   private static final double MIN_PLAIN_SHARE = 0.8;
 
   /// Breathing doesn't shorten an interval to less than this share of the median.
@@ -67,6 +72,8 @@ final class RhythmClassifier {
 
   private final List<Qrs> beats;
   private final boolean[] premature;
+
+  /// Tests whether the plain intervals change smoothly or repeat periodically.
   private final IntervalPattern pattern;
 
   /// Like `pattern`, but including the premature beats, which may themselves recur regularly.
@@ -108,6 +115,8 @@ final class RhythmClassifier {
             plain, Arrays.stream(plain).mapToDouble(i -> beats.get(i).atrialLikeness()).toArray());
     this.irregular = findIrregular();
     this.paced = findPaced(intervals);
+    // Blank all but the plain intervals for `pattern`. Then fill the premature ones back in for
+    // `withPremature`.
     double[] plainIntervals = new double[intervals.length];
     Arrays.setAll(plainIntervals, i -> i > 0 && endsPlainInterval(i) ? intervals[i] : Double.NaN);
     this.pattern = new IntervalPattern(plainIntervals, premature);
@@ -125,6 +134,7 @@ final class RhythmClassifier {
         breathing[i] = !premature[i] && intervals[i] > SHORTEST_BY_BREATHING * medians[i];
       }
     }
+    // Step from one fast run to the next, and check those that are long enough to have a jitter.
     for (int i = 0; i < runs.length; i += Math.max(1, runs[i])) {
       if (runs[i] > 2 * LAGS) {
         markRunIfIrregular(i, Math.min(i + runs[i], runs.length), intervals);
@@ -202,8 +212,10 @@ final class RhythmClassifier {
     return jitters;
   }
 
-  /// Returns, for each beat, the median of `values` over the nearby plain intervals. A plain
-  /// interval is between two beats of the usual shape, and is not premature, noisy or a pause.
+  /// Returns, for each beat, the median of `values` over the nearby plain intervals.
+  ///
+  /// @param plain the indexes of the beats that end a plain interval
+  /// @param values one value for each element of `plain`
   private double[] localMedians(int[] plain, double[] values) {
     double[] ofPlain = Medians.movingMedian(values, WINDOW_RADIUS);
     // Each beat takes the median of the first plain interval at or after it, or else of the last.
@@ -220,6 +232,8 @@ final class RhythmClassifier {
   /// `MIN_SHARE` of its beats.
   private boolean[] findIrregular() {
     boolean[] found = new boolean[beats.size()];
+    // The current candidate sequence starts at `from`, and `reached` of its beats exceed the full
+    // limit. The extra round at `found.length` ends the last sequence.
     int from = 0;
     int reached = 0;
     for (int i = 0; i <= found.length; i++) {
@@ -247,10 +261,11 @@ final class RhythmClassifier {
   /// absent.
   ///
   /// Any other proposed beat is accepted only if no lasting pattern explains the intervals, and the
-  /// rhythm is either irregular or *scattered*. Scattered means that all of the following hold: the
-  /// detector also finds fibrillation in the plain intervals alone, most nearby intervals are
-  /// plain, the jitter is too high for a steady rhythm with early beats, and there are no steady P
-  /// waves.
+  /// rhythm is either irregular or *scattered*. Scattered means that all of the following hold:
+  /// - The detector also finds fibrillation in the plain intervals alone.
+  /// - Most nearby intervals are plain.
+  /// - The jitter is too high for a steady rhythm with early beats.
+  /// - There are no steady P waves.
   private boolean[] findFibrillation(double[] intervals, int[] plain) {
     boolean[] found = FibrillationDetector.detect(intervals);
     if (IntStream.range(0, found.length).noneMatch(i -> found[i])) {
@@ -261,8 +276,8 @@ final class RhythmClassifier {
     double[] confirmed =
         localMedians(
             plain, IntStream.range(0, plain.length).mapToDouble(i -> inPlain[i] ? 1 : 0).toArray());
-    // The moving median of 0s and 1s acts as a majority vote, here and in `confirmed`. A beat that
-    // has no pattern and wasn't proposed is NaN, and doesn't vote.
+    // The moving median of 0s and 1s acts as a majority vote, here and in `confirmed`. A beat with
+    // a pattern votes 1, and a proposed beat without one votes 0. All others abstain with NaN.
     double[] patterns = new double[found.length];
     Arrays.setAll(patterns, i -> hasPattern(i) ? 1 : found[i] ? 0 : Double.NaN);
     // Require a lasting pattern, because a long fibrillation has brief ones by chance.
@@ -327,6 +342,7 @@ final class RhythmClassifier {
   /// shape and their intervals are almost exactly constant.
   private double[] findPaced(double[] intervals) {
     double[] values = new double[intervals.length];
+    // `values` first holds each interval's deviation from the median, and then each beat's vote.
     Arrays.setAll(values, i -> Math.abs(intervals[i] - medians[i]));
     double[] scatter = Medians.movingMedian(values, 2 * WINDOW_RADIUS);
     Arrays.setAll(

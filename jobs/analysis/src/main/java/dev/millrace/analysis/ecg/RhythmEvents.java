@@ -16,8 +16,9 @@ import java.util.stream.Stream;
 final class RhythmEvents {
   private static final int RUN_BEATS = 3;
 
-  /// Once a ventricular run has this many beats, it continues across a few fast beats with a
-  /// different label, which are fusion beats or noise.
+  /// A ventricular run with this many beats is *established*. A few fast beats that aren't labelled
+  /// as ventricular then no longer end it, but are *bridged*: they count as part of the run. Such
+  /// beats are noise, or fusion beats (a mix of a normal and a ventricular beat).
   private static final int ESTABLISHED_BEATS = 15;
 
   private static final int MAX_BRIDGED_BEATS = 4;
@@ -26,18 +27,22 @@ final class RhythmEvents {
   private final Rates tenSeconds = new Rates(10);
   private final Rates minute = new Rates(60);
 
-  /// The runs of fast beats. A run whose mean rate exceeds `FAST_RATE` ranks above one whose rate
-  /// doesn't, and then a sustained run above a brief one. No beats are bridged.
+  /// The runs of fast beats. The worst run is chosen first by whether its mean rate exceeds
+  /// `FAST_RATE` (100 per minute), and then by whether it is sustained (long and very fast).
   private final Runs fast =
       new Runs(
-          Comparator.comparing(RhythmEvents::isFast).thenComparing(EcgSummary.Run::isSustained), 0);
+          Comparator.comparing(RhythmEvents::isFast).thenComparing(EcgSummary.Run::isSustained),
+          /* maxBridged= */ 0);
 
   /// The runs of ventricular beats, which are early and have an unusual shape.
   private final Runs ventricular =
       new Runs(Comparator.comparing(RhythmEvents::isFast), MAX_BRIDGED_BEATS);
 
   private long ventricularBeats;
+
+  /// The number of beats that are early, but have the usual shape.
   private long supraventricularBeats;
+
   private long pauses;
   private double longestPauseSeconds = Double.NaN;
   private double longestPauseStart;
@@ -59,12 +64,12 @@ final class RhythmEvents {
     ventricular.add(beat, beat.label() == BeatLabel.EARLY_OTHER_SHAPE);
   }
 
-  /// Records the time between two beats as a possible pause. `add` does this for ordinary RR
-  /// intervals, so other classes only call it for periods that are too long to count as RR
-  /// intervals.
+  /// Records the time between two beats as a possible pause. [#add] does this for each beat's own
+  /// interval. Other classes call it only for a stretch without beats that is too long to count as
+  /// a beat's interval.
   void addPause(double fromSeconds, double seconds) {
     pauses += seconds >= EcgSummary.Events.PAUSE_SECONDS ? 1 : 0;
-    // Keep the longest. The comparison is negated so that it also holds for the initial NaN.
+    // Keep the longest. `!(a <= b)` means `a > b`, but is also true while `b` is the initial NaN.
     if (!(seconds <= longestPauseSeconds)) {
       longestPauseSeconds = seconds;
       longestPauseStart = fromSeconds;
@@ -110,13 +115,14 @@ final class RhythmEvents {
     }
 
     void add(Beat beat) {
+      // Start again after noise, or after a gap in the signal, which makes the interval NaN.
       if (Double.isNaN(beat.intervalSeconds()) || beat.rhythm() == Beat.Kind.NOISY) {
         times.clear();
       }
       times.add(beat.seconds());
-      // The window starts at the latest beat that is at least `windowSeconds` old. It is removed
-      // from `times`, whose size is then the number of intervals in the window. The comparisons
-      // below are negated so that they also hold while `lowest` and `highest` are NaN.
+      // Remove the beats that are at least `windowSeconds` old. The last of them, `first`, starts
+      // the window, and each remaining beat ends one interval in it. If no beat is removed, no rate
+      // is computed for this beat.
       double first = Double.NaN;
       while (beat.seconds() - times.element() >= windowSeconds) {
         first = times.remove();
@@ -125,6 +131,7 @@ final class RhythmEvents {
         return;
       }
       double rate = 60 * times.size() / (beat.seconds() - first);
+      // The negated comparisons are also true while `lowest` and `highest` are still NaN.
       if (rate > 0 && !(rate >= lowest)) {
         lowest = rate;
         lowestAt = (first + beat.seconds()) / 2;

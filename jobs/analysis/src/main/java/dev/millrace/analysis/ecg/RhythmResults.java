@@ -22,6 +22,10 @@ import java.util.function.DoubleFunction;
 /// Writes the results of an ECG analysis as heartbeats are detected: `beats.csv`,
 /// `variability.csv`, the beat and heart rate charts, and the statistics and warnings for the
 /// report. Not thread-safe.
+///
+/// A detected beat passes through `signalTracker`, which keeps track of where the signal is
+/// unusable, and then `labeller`, which classifies it. It waits in `labelled` until [#flush] writes
+/// it and adds it to the statistics.
 final class RhythmResults {
   private final List<String> leads;
   private final double hertz;
@@ -34,14 +38,21 @@ final class RhythmResults {
   private final HeartRate heartRate;
   private final FibrillationEpisodes fibrillation;
   private final Rhythm rhythm = new Rhythm();
+
+  /// For each lead (ECG channel), the number of beats that were detected in it.
   private final long[] beatsOfLead;
+
   private final CsvWriter table;
   private final VariabilityWindows windows;
   private final ChartWriter beatChart;
   private final ChartWriter rateChart;
+
+  /// The time of the last beat that was written, or NaN before the first.
   private double lastSeconds = Double.NaN;
 
+  /// @param leads the names of the leads
   /// @param hertz the sampling rate, or 0 if the beats do not come from a sampled signal
+  /// @param timeFormatter formats a time that is given in seconds since the recording's start
   RhythmResults(
       List<String> leads,
       double hertz,
@@ -108,6 +119,9 @@ final class RhythmResults {
     fibrillation.add(beat);
     windows.add(beat);
     beatsOfLead[beat.lead()]++;
+    // Write the row of `beats.csv`. `sample` is the beat's sample number, if there are samples.
+    // `rr_ms` is the time since the previous beat, and `nn` is 1 if that is a normal-to-normal
+    // interval.
     table
         .number(hertz > 0 ? Math.rint(beat.seconds() * hertz) : Double.NaN)
         .text(beat.label().symbol())
@@ -119,8 +133,8 @@ final class RhythmResults {
         .text(leads.get(beat.lead()))
         .endRow();
     beatChart.add(beat.seconds(), beat.label().number());
-    // Chart the rate in beats per minute, to one decimal. If the interval is unknown, a NaN at the
-    // previous beat breaks the chart's line.
+    // Chart the rate in beats per minute (60 / interval), rounded to one decimal. The interval is
+    // unknown after a gap in the signal. A NaN at the previous beat then breaks the chart's line.
     if (!Double.isNaN(beat.intervalSeconds())) {
       rateChart.add(beat.seconds(), Math.rint(600 / beat.intervalSeconds()) / 10);
     } else if (!Double.isNaN(lastSeconds)) {
@@ -130,6 +144,7 @@ final class RhythmResults {
   }
 
   private EcgSummary summary(double seconds) throws IOException {
+    // Compute each lead's share of the beats. The summary names the lead with the most.
     int best = 0;
     Map<String, Double> shares = new LinkedHashMap<>();
     for (int lead = 0; lead < leads.size(); lead++) {
@@ -144,7 +159,7 @@ final class RhythmResults {
         rhythm.normalBeats(),
         rhythm.earlyBeats(),
         roundIfFinite(rhythm.meanRate()),
-        roundIfFinite(60_000 / rhythm.meanRate()),
+        /* meanRrMillis= */ roundIfFinite(60_000 / rhythm.meanRate()),
         roundIfFinite(rhythm.intervalMillis().getMin()),
         roundIfFinite(rhythm.intervalMillis().getMax()),
         rhythm.variability(),

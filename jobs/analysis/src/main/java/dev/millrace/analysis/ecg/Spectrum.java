@@ -1,8 +1,12 @@
 package dev.millrace.analysis.ecg;
 
 /// Computes the spectral power of NN intervals (the times between consecutive normal heartbeats) in
-/// the low and high frequency bands, in ms². It averages the Lomb periodograms of five-minute
-/// windows, which need no interpolation for excluded intervals.
+/// the low (LF) and high (HF) frequency bands, in ms². These are standard measures of heart rate
+/// variability.
+///
+/// The intervals are collected in windows of up to five minutes, and the windows' spectra are
+/// averaged. Each spectrum is a Lomb periodogram. Unlike a Fourier transform, it accepts unevenly
+/// spaced samples, so the gaps left by excluded beats need no interpolation.
 final class Spectrum {
   private static final double WINDOW_SECONDS = 300;
   private static final double SHORTEST_WINDOW_SECONDS = 120;
@@ -10,23 +14,28 @@ final class Spectrum {
   /// The NN intervals must fill this share of a window.
   private static final double MIN_COVERAGE = 0.8;
 
-  /// The width of a frequency bin. The spectrum is evaluated at the centre of each bin, and the
-  /// following constants are the bins at which the bands begin and end.
+  /// The width of a frequency bin. The spectrum is evaluated at the centre of each bin.
   private static final double BIN_HERTZ = 0.002;
 
+  // The bins at which LF begins (0.04 Hz), HF begins (0.15 Hz), and HF ends (0.4 Hz).
   private static final int LF_BIN = 20;
   private static final int HF_BIN = 75;
   private static final int END_BIN = 200;
 
-  // Large enough for a window of 200 ms intervals.
+  // The current window has `windowCount` intervals. Interval `i` ends at the time
+  // `windowSeconds[i]`, and is `windowMillis[i]` long. The arrays fit five intervals per second.
   private final double[] windowSeconds = new double[(int) (WINDOW_SECONDS * 5 + 1)];
   private final double[] windowMillis = new double[windowSeconds.length];
   private int windowCount;
+
+  /// The total length of the windows whose spectra have been added.
   private double spectrumSeconds;
+
+  // For each band, the sum over those windows of the band's power times the window's length.
   private double lfSum;
   private double hfSum;
 
-  /// Adds the NN interval that ends at `seconds`.
+  /// Adds an NN interval that is `millis` long, and ends at the time `seconds`.
   void add(double seconds, double millis) {
 
     if (windowCount == windowSeconds.length || seconds - windowSeconds[0] >= WINDOW_SECONDS) {
@@ -60,6 +69,8 @@ final class Spectrum {
     for (int i = 0; i < intervals; i++) {
       sum += windowMillis[i];
     }
+    // The seconds from the start of the first interval to the end of the last. The window is used
+    // only if it is long enough, and its intervals cover enough of it.
     double span = windowSeconds[intervals - 1] - windowSeconds[0] + windowMillis[0] / 1000;
     if (span >= SHORTEST_WINDOW_SECONDS && sum / 1000 >= MIN_COVERAGE * span) {
       addSpectrum(intervals, sum / intervals, span);
@@ -81,7 +92,8 @@ final class Spectrum {
       cos[i] = StrictMath.cos(step * (LF_BIN + 0.5));
       sin[i] = StrictMath.sin(step * (LF_BIN + 0.5));
     }
-    // Stop at half the heart rate, above which the spectrum is only a mirror image.
+    // Stop at half the heart rate (`500 / meanMillis` Hz), above which the spectrum is only a
+    // mirror image.
     for (int bin = LF_BIN; bin < END_BIN && (bin + 1) * BIN_HERTZ < 500 / meanMillis; bin++) {
       double valueCos = 0;
       double valueSin = 0;
@@ -96,8 +108,8 @@ final class Spectrum {
         cosCos += c * c;
         cosSin += c * s;
       }
-      // This loop is separate from the previous one, because the JIT can only vectorize it without
-      // the sums.
+      // Rotate to the next bin's wave. This is a separate loop because the JIT couldn't vectorize
+      // it if it also computed the sums above.
       for (int i = 0; i < intervals; i++) {
         double c = cos[i];
         double s = sin[i];
@@ -112,6 +124,8 @@ final class Spectrum {
                   - 2 * cosSin * valueCos * valueSin
                   + cosCos * valueSin * valueSin)
               / (cosCos * sinSin - cosSin * cosSin);
+      // `explained / intervals` is the fitted wave's variance. Multiplying by `span` gives a power
+      // density in ms²/Hz, and multiplying by the bin's width gives the power in the bin.
       double power = explained / intervals * span * BIN_HERTZ;
       // Weight each window by its length. The getters divide by the total length.
       if (bin < HF_BIN) {

@@ -8,7 +8,7 @@ import java.util.stream.IntStream;
 /// Runs need their own search because all intervals within a run are short, so none of its beats
 /// looks early compared with its neighbours.
 ///
-/// A run must either start or end suddenly. At its other end, the rate may change gradually, but
+/// A run must start or end suddenly, or both. At its other end, the rate may change gradually, but
 /// only over a few beats. This distinguishes a run from exercise and breathing, which change the
 /// rate gradually at both ends. For example, the intervals 1.0, 1.0, 0.5, 0.5, 0.5, 1.0 s contain a
 /// run of three beats.
@@ -30,6 +30,7 @@ final class TachycardiaRuns {
   /// a run to be sudden.
   private static final double SUDDEN_CHANGE_RATIO = 1.22;
 
+  /// The number of recent intervals whose median is the *baseline*, the usual interval.
   private static final int BASELINE_BEATS = 7;
 
   /// A run of more than this many beats must exceed 100 beats per minute (`SLOWEST_SECONDS`). If it
@@ -64,6 +65,8 @@ final class TachycardiaRuns {
   private static final double PAROXYSMAL_SECONDS = 60.0 / 130;
 
   private final double[] intervals;
+
+  /// For each beat, the number of beats in its run, or 0. To *mark* a run is to fill this in.
   private final int[] lengths;
 
   private TachycardiaRuns(double[] intervals) {
@@ -76,7 +79,7 @@ final class TachycardiaRuns {
   /// @param intervals the RR interval before each beat, or NaN
   static int[] lengths(double[] intervals) {
     TachycardiaRuns runs = new TachycardiaRuns(intervals);
-    runs.findRuns(true);
+    runs.findRuns(/* markAll= */ true);
     // `findRuns` only finds runs that start suddenly. Search the reversed series too, to find the
     // runs that start gradually and end suddenly.
     TachycardiaRuns backward =
@@ -84,7 +87,7 @@ final class TachycardiaRuns {
             IntStream.range(0, intervals.length)
                 .mapToDouble(i -> intervals[intervals.length - 1 - i])
                 .toArray());
-    backward.findRuns(false);
+    backward.findRuns(/* markAll= */ false);
     for (int i = 0; i < intervals.length; i++) {
       int length = backward.lengths[intervals.length - 1 - i];
       // Adopt a long run from the backward search, unless it overlaps one that is at least as long.
@@ -103,10 +106,11 @@ final class TachycardiaRuns {
   /// Marks the runs that begin suddenly. The baseline for each run is the median of the recent
   /// intervals outside runs.
   ///
-  /// @param markAll whether to mark all such runs. If false, a run is marked only if it is a long
-  ///   paroxysmal run that lasts until a gap or the end of the series, or if it ends gradually.
+  /// @param markAll whether to mark all such runs. The backward search passes false, to mark only
+  ///   those that the forward search can miss
   private void findRuns(boolean markAll) {
     double[] baseline = new double[BASELINE_BEATS];
+    // Until there are recent intervals, use the median of the first `MAX_BEATS`.
     Arrays.fill(baseline, Medians.of(intervals, 0, MAX_BEATS));
     int baselineUpdates = 0;
     int start = 1;
@@ -114,6 +118,8 @@ final class TachycardiaRuns {
       boolean sudden = !(intervals[start - 1] < SUDDEN_CHANGE_RATIO * intervals[start]);
       int end = sudden ? findEndOfRun(start, Medians.of(baseline)) : start;
       if (end > start) {
+        // Without `markAll`, mark two kinds of run: a long paroxysmal one that lasts until a gap or
+        // the end of the series, and one that ends gradually.
         if (markAll
             || ((end == intervals.length || Double.isNaN(intervals[end]))
                 && end - start > MAX_RAMP_BEATS
@@ -135,9 +141,11 @@ final class TachycardiaRuns {
   /// begins there.
   ///
   /// The candidate run lasts while its intervals are at most `FAST_INTERVAL_RATIO` of the baseline.
-  /// If it ends suddenly, it needs at least two beats. If it ends gradually, it must be longer than
-  /// `MAX_SHORT_RUN_BEATS` and clearly fast, and it is extended to the beat at which the usual
-  /// rhythm returns.
+  ///
+  /// - If it ends suddenly, it needs at least two beats. If it has more than `MAX_SHORT_RUN_BEATS`,
+  ///   its mean rate must also exceed 100 beats per minute.
+  /// - If it ends gradually, it must be longer than `MAX_SHORT_RUN_BEATS` and clearly fast. It is
+  ///   then extended to the beat at which the usual rhythm returns.
   private int findEndOfRun(int start, double baselineInterval) {
     double limit = FAST_INTERVAL_RATIO * baselineInterval;
     int end = start;
@@ -179,8 +187,8 @@ final class TachycardiaRuns {
             < Math.min(PAROXYSMAL_SECONDS, CLEARLY_FAST * baselineInterval);
   }
 
-  /// Returns the first beat at or after `from` at which the usual rhythm has returned, or `start`
-  /// if that takes too long.
+  /// Returns the first beat at or after `from` at which the usual rhythm has returned. If that
+  /// takes too long, returns `start`, which means that there is no run.
   private int endOfRamp(int start, int from, double baselineInterval) {
     for (int end = from; end < Math.min(intervals.length, from + MAX_RAMP_BEATS); end++) {
       if (intervals[end] >= RECOVERED * baselineInterval) {
@@ -195,7 +203,9 @@ final class TachycardiaRuns {
   /// then fast too.
   ///
   /// `slow` collects the indexes of slow beats, and starts over when two are more than
-  /// `MAX_SALVO_BEATS` apart. Once it has `MIN_SALVOS`, the beats after each are marked as a salvo.
+  /// `MAX_SALVO_BEATS` apart. Once it holds `MIN_SALVOS` slow beats, the fast beats that follow
+  /// each of them are marked as a salvo. From then on, a smaller drop in the interval
+  /// (`SALVO_REPEAT_RATIO`) or a gap also begins a salvo, if it is close to the last slow beat.
   private void findSalvos() {
     int[] slow = new int[intervals.length];
     int count = 0;
@@ -214,9 +224,10 @@ final class TachycardiaRuns {
     }
   }
 
-  /// Marks the salvo that begins at `start`. It lasts while the intervals stay within the lowest
-  /// third of the range between its first interval and the slow one before it: after 1.3 s and 0.4
-  /// s, the limit is 0.7 s.
+  /// Marks the salvo that begins at `start`, unless it has more than `MAX_SALVO_BEATS` beats. It
+  /// lasts while the intervals stay below a limit, which lies a third of the way from its first
+  /// interval to the slow one before it. For 0.4 s after 1.3 s, the limit is 0.7 s. If the slow
+  /// interval is a gap, it is taken to be `SALVO_START_RATIO` times the first.
   private void markSalvo(int start) {
     double slow =
         Double.isNaN(intervals[start - 1])

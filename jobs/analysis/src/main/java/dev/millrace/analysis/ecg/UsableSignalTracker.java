@@ -10,11 +10,16 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /// Tracks the stretches (periods) of an ECG that are unusable, for example because the signal is
-/// flat or samples are missing. It receives beats from the beat detector and forwards them to the
-/// labeller, ensuring that no RR interval (the time between two beats) spans an unusable stretch.
+/// flat or samples are missing. It receives beats from the beat detector, and forwards them to the
+/// next stage, which classifies them. The first beat after an unusable stretch is forwarded without
+/// its RR interval (the time since the previous beat), because that interval isn't reliable.
 ///
-/// It also reports long periods without beats as pauses. A pause continues through a stretch that
-/// is flat or merely has no beats. Any other kind of unusable stretch interrupts it.
+/// It also reports long periods without beats as *pauses*, in which the heart may have stopped. A
+/// pause continues through a stretch that is flat or merely has no beats. It is interrupted by
+/// missing samples or by a fast oscillation.
+///
+/// For example, take a beat at 10 s, a flat line, and the next beat at 16 s. That is a pause of six
+/// seconds. If the samples from 11 s to 15 s were missing instead, no pause would be reported.
 final class UsableSignalTracker implements QrsFinder.Listener {
   /// The longest RR interval. If two beats are further apart, the time between them counts as a
   /// stretch without a signal.
@@ -24,14 +29,21 @@ final class UsableSignalTracker implements QrsFinder.Listener {
   /// line is not reported as a pause.
   private static final double MAX_PADDING_SECONDS = 10;
 
+  /// The reason for a stretch that this class finds itself, because two beats are too far apart.
   static final String NO_BEATS = "no beats";
 
+  /// Finds the longest fast, regular oscillation, which may be ventricular fibrillation.
   final LongestOscillation oscillation = new LongestOscillation();
+
+  /// Receives the beats. A `Qrs` is one detected beat.
   private final Consumer<Qrs> next;
+
   private final Pauses pauses;
   private final List<EcgSummary.Stretch> stretches = new ArrayList<>();
   private long stretchCount;
   private double stretchSeconds;
+
+  /// The total length of the intervals that end with a noisy beat.
   private double noisySeconds;
 
   /// The number of waves that were taken for T waves but may be early beats.
@@ -69,8 +81,8 @@ final class UsableSignalTracker implements QrsFinder.Listener {
   public void beat(Qrs beat) {
     advanceTo(beat.seconds());
     noisySeconds += beat.noisy() ? beat.seconds() - lastSeconds : 0;
-    // If only flat or beatless stretches lie between the previous beat and this one, the whole time
-    // between them is a pause.
+    // The condition means that an unusable stretch precedes this beat, but that nothing has
+    // interrupted the pause since the previous beat. The whole time between the beats is a pause.
     if (!afterBeat && pauseFollowsBeat) {
       pauses.add(pauseStart, beat.seconds() - pauseStart);
     } else {
@@ -103,7 +115,8 @@ final class UsableSignalTracker implements QrsFinder.Listener {
     return doubtfulWaveCount;
   }
 
-  /// Records that no beat occurred between the last beat or gap and `seconds`.
+  /// Notes that no beat occurred between the last beat or gap and `seconds`. If that is longer than
+  /// any RR interval, it is recorded as an unusable stretch.
   void advanceTo(double seconds) {
     if (seconds - lastSeconds > LONGEST_INTERVAL_SECONDS) {
       addUnusablePeriod(lastSeconds, seconds, NO_BEATS);
@@ -138,6 +151,8 @@ final class UsableSignalTracker implements QrsFinder.Listener {
     return noisySeconds;
   }
 
+  /// Records an unusable stretch. Unless it is flat or merely has no beats, the next pause can't
+  /// start before the stretch's end.
   private void addUnusablePeriod(double fromSeconds, double toSeconds, String reason) {
     if (stretchCount++ < EcgSummary.LISTED_STRETCHES) {
       stretches.add(new EcgSummary.Stretch(round(fromSeconds), round(toSeconds), reason));

@@ -28,9 +28,14 @@ public final class Output implements Closeable {
   private final Runnable cancellationCheck;
   private final WorkQueue queue;
   private Optional<Store> store = Optional.empty();
+
+  /// Whether a file is being written straight to `store`. Only one file can be.
   private boolean streaming;
+
   private final SortedMap<String, EncryptedSpool> files = new TreeMap<>();
   private final Map<String, Long> cleanedRows = new LinkedHashMap<>();
+
+  /// All temporary buffers (*spools*), including those of the result files, for `close` to discard.
   private final List<EncryptedSpool> spools = new ArrayList<>();
 
   /// The destination to which the result is published. It accepts one file at a time.
@@ -49,7 +54,8 @@ public final class Output implements Closeable {
     this.queue = new WorkQueue(idleSlotRequester);
   }
 
-  /// Returns a queue for pieces of work that are independent and may run in parallel.
+  /// Returns a queue for pieces of work that are independent and may run in parallel. `sink`
+  /// receives their results in the order in which the pieces were added.
   public <T> OrderedWork<T> inParallel(OrderedWork.Sink<T> sink) {
     return new OrderedWork<>(queue, PARALLEL_PIECES, sink);
   }
@@ -85,7 +91,8 @@ public final class Output implements Closeable {
     return store.get().stream();
   }
 
-  /// Removes all files except the named ones from the result, including any file that was streamed.
+  /// Removes all files except the named ones from the result. A file that was written straight to
+  /// the destination is always removed, even if it is named.
   public void keepOnly(Set<String> names) {
     files.keySet().retainAll(names);
     if (streaming) {

@@ -24,8 +24,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Runs the analysis of one recording on a worker, as a single task that reads all of the
-/// recording's files and writes the result files. See decision 48.
+/// Runs the analysis of one *recording*, a set of measurements such as a patient's vital signs, on
+/// a worker. A single task reads all of the recording's files and writes the result files. See
+/// decision 48.
 ///
 /// @param template the settings that describe how to read and check the recording
 /// @param script the user's own script that runs after the built-in analysis, if the template has
@@ -51,6 +52,8 @@ record AnalyseCall(Template template, Optional<Script> script) implements Call {
     return new Combine.Files();
   }
 
+  /// Redacts the input for a volunteer's PC, which is a computer outside the cluster that helps to
+  /// run tasks. Returns empty if the recording must stay in the cluster.
   @Override
   public Optional<PieceInput> forVolunteer(PieceInput input, TaskContext context)
       throws IOException {
@@ -65,13 +68,15 @@ record AnalyseCall(Template template, Optional<Script> script) implements Call {
   public Bytes run(PieceInput input, OutputStream resultStream, TaskContext context)
       throws IOException {
     List<Source> files = files(input);
+    // Only a signal recording can have several files. Its main file, such as the header of the WFDB
+    // waveform format, must come first.
     if (files.size() > 1 && !Signals.isMainFile(files.getFirst().name())) {
       throw new MillraceException(
           ErrorCode.BAD_INPUT,
           "recording: several inputs, and the first is not a WFDB header: use 'millrace analyse'");
     }
-    // The job's script must be the file that the template names, ignoring its version, or both must
-    // have no script.
+    // The job and the template must name the same script file, or both have no script.
+    // `ObjectRef.current` drops the version of the job's script for this comparison.
     if (!TemplateScript.of(template)
         .map(TemplateScript::file)
         .equals(script.map(it -> ObjectRef.current(it.file().bucket(), it.file().key())))) {
@@ -102,11 +107,14 @@ record AnalyseCall(Template template, Optional<Script> script) implements Call {
     return Bytes.EMPTY;
   }
 
-  /// Adapts an input segment to a `Source`. Only bytes that are read sequentially and for the first
-  /// time count as progress.
+  /// Adapts one input file (a segment of the task's input) to a `Source`. The analysis may read a
+  /// file in any order and several times, so only bytes that are read sequentially and for the
+  /// first time count as the task's progress.
   private static final class InputFile implements Source {
     private final PieceInput input;
     private final Segment segment;
+
+    /// The position up to which the file has been counted as progress.
     private long progressBytes;
 
     InputFile(PieceInput input, Segment segment) {
@@ -129,8 +137,9 @@ record AnalyseCall(Template template, Optional<Script> script) implements Call {
       if (position >= sizeBytes()) {
         return 0;
       }
-      // `readInput` doesn't count as progress, and `read` does. A repeated read stops at
-      // `progressBytes`, so that the next one continues there and is counted.
+      // Only a read that starts at `progressBytes` uses `input.read`, which reports progress. Any
+      // other uses `input.readInput`, which doesn't. A read that starts earlier is cut short at
+      // `progressBytes`, so that the following read starts exactly there and is counted.
       if (position != progressBytes) {
         int maxLength =
             position < progressBytes ? (int) Math.min(length, progressBytes - position) : length;

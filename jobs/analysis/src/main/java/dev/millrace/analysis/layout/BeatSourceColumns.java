@@ -65,7 +65,7 @@ record BeatSourceColumns(TableScan scan, Timing timing, Consumer<Warning> warnin
       leads(checkCancelled).forEach(column -> uses.put(column, Field.Use.LEAD));
     } else {
       // The sampling rate is too low to find beats in a waveform. Warn if a column is named like a
-      // lead, unless the table has at most two rows per second.
+      // lead, but only if the table has more than two rows per second.
       scan.numericColumns().stream()
           .map(scan::bestName)
           .filter(name -> LeadNames.isLead(name) && timing.sampling().perSecond() > 2)
@@ -76,6 +76,7 @@ record BeatSourceColumns(TableScan scan, Timing timing, Consumer<Warning> warnin
                       "no beats are searched in %s, which has fewer than 50 samples per second"
                           .formatted(name))));
     }
+    // Without any leads, fall back on the first column of RR intervals that covers every beat.
     if (uses.isEmpty()) {
       scan.rrIntervalCandidates().stream()
           .filter(this::hasOneIntervalPerBeat)
@@ -103,8 +104,8 @@ record BeatSourceColumns(TableScan scan, Timing timing, Consumer<Warning> warnin
   /// 2 and 3 seconds are too regular, and are taken to come from a data logger.
   boolean rowsAreBeats() {
     List<Long> times = timing.micros();
-    // The table must be in wide format (not one row per named measurement), and its measurement
-    // columns may hold only beat annotations, not numbers.
+    // The table must be in wide format (a column per measurement, not a row). Apart from the time,
+    // its columns may hold only beat annotations, not numbers.
     if (!scan.header().isWide()
         || !scan.numericColumns().isEmpty()
         || times.size() < MIN_BEATS
@@ -134,9 +135,11 @@ record BeatSourceColumns(TableScan scan, Timing timing, Consumer<Warning> warnin
   }
 
   /// Returns the columns that hold ECG leads. If the template specifies a lead, only that column is
-  /// used. Otherwise the leads are the columns with a lead's name, or the table's only numeric
-  /// column if the template specifies a method. If there are still none, the values of generically
-  /// named columns, such as `ch1`, are tested for an ECG waveform.
+  /// used. Otherwise, the first of these rules that finds a column applies:
+  ///
+  /// 1. The columns that are named like leads.
+  /// 2. The table's only numeric column, if the template specifies a method that needs heartbeats.
+  /// 3. The generically named columns, such as `ch1`, whose values look like an ECG waveform.
   private List<Integer> leads(Runnable checkCancelled) throws IOException {
     Template template = scan.template();
     List<Integer> numeric = scan.numericColumns();
@@ -150,9 +153,9 @@ record BeatSourceColumns(TableScan scan, Timing timing, Consumer<Warning> warnin
                         LeadNames.isLead(scan.bestName(i))
                             || (template.method().isPresent() && numeric.size() == 1)))
             .toList();
-    // These columns might be leads: they have a generic name or a unit of voltage, or are the only
-    // numeric column. Only those with a generic name are tested below. The others can still be
-    // suggested in the warning.
+    // A candidate has a generic name or a unit of voltage (such as `mv`), or is the only numeric
+    // column. Rule 3 tests only the generically named candidates. If no lead is found, the final
+    // warning suggests the first candidate of any kind.
     List<Integer> candidates =
         numeric.stream()
             .filter(i ->
@@ -193,6 +196,7 @@ record BeatSourceColumns(TableScan scan, Timing timing, Consumer<Warning> warnin
     return scan.header().names().get(column);
   }
 
+  /// Reads the first `PROBE_SECONDS` of the given columns, and returns those with an ECG waveform.
   private List<Integer> columnsThatLookLikeEcg(List<Integer> columns, Runnable checkCancelled)
       throws IOException {
     double rate = timing.sampling().perSecond();
@@ -223,21 +227,20 @@ record BeatSourceColumns(TableScan scan, Timing timing, Consumer<Warning> warnin
 
   /// Whether a column has exactly one RR interval per beat. A monitor may instead write its latest
   /// interval every second, which misses some beats and repeats others. The column is accepted in
-  /// any of three cases.
+  /// any of three cases:
   ///
-  /// First, the times of the rows were themselves computed from the intervals.
-  ///
-  /// Second, more than a third of the intervals equal the time since the previous row, to within 2
-  /// ms. In addition, either the column's name must indicate intervals or the rows must be unevenly
-  /// spaced.
-  ///
-  /// Third, the column's name indicates intervals, and they add up to the elapsed time to within
-  /// 10%. In addition, either the rows must be unevenly spaced or some cells must hold several
-  /// intervals.
+  /// 1. The times of the rows were themselves computed from the intervals.
+  /// 2. There is a row per beat: over a third of the intervals equal the time since the previous
+  ///    row, to within 2 ms. To rule out a coincidence, the column must also be named like RR
+  ///    intervals, or the rows must have at least three different spacings.
+  /// 3. No time is missing: the column is named like RR intervals, and they add up to the elapsed
+  ///    time to within 10%. To rule out a monitor that writes once a second, the rows must also be
+  ///    unevenly spaced, or some cells must hold several intervals.
   private boolean hasOneIntervalPerBeat(int column) {
     double unit = scan.intervalUnit(column).orElseThrow().unitMicros();
     double[] values =
         scan.sample().cells(column).mapToDouble(BeatSourceColumns::sumIntervals).toArray();
+    // The rows that have both an interval and a valid time.
     int[] rows =
         IntStream.range(0, values.length)
             .filter(i -> values[i] > 0 && timing.micros().get(i) != DateText.NONE)
@@ -260,6 +263,7 @@ record BeatSourceColumns(TableScan scan, Timing timing, Consumer<Warning> warnin
       }
     }
     boolean namedAsIntervals = scan.isNamedAsRrIntervals(column);
+    // The three alternatives are cases 1 to 3 above.
     if (timing.clock().basis() == RowClock.Basis.INTERVALS
         || (exactMatches * 3 > rows.length && (namedAsIntervals || steps.size() > 2))
         || (namedAsIntervals

@@ -15,13 +15,17 @@ import java.util.stream.DoubleStream;
 /// a table with one row per measurement, there is a profile for each item (kind of measurement)
 /// instead. Not thread-safe.
 final class ColumnProfile {
+  /// The number of cells that is enough to infer a column's type.
   private static final int MAX_CELLS = 2000;
+
+  /// The maximum number of values that are kept for [#values].
   private static final int MAX_VALUES = 256;
 
   /// Digits that count as text instead of a number: 16 or more, or at least four that start with a
   /// zero, such as `0042`.
   private static final Pattern IDENTIFIER = Pattern.compile("-?\\d{16,}|0\\d{3,}");
 
+  /// In a column about oxygen supply, a lone `N` may mean either "no" or "nasal cannula".
   private static final Pattern NO_OR_CANNULA = Pattern.compile("[nN]");
 
   /// Loosely matches a list of numbers, such as `65 85`. It is applied only to cells that
@@ -38,14 +42,27 @@ final class ColumnProfile {
 
   private double[] values = {};
   private int valueCount;
+
+  // Each cell is counted in exactly one of `numbers`, `texts` and `pressureCells` (see `add`).
   private int numbers;
   private int texts;
+
+  /// The text cells that look like a list of numbers.
   private int lists;
+
   private int pressureCells;
+
+  /// The blood pressures that have a third part, the mean pressure, as in `120/80 (93)`.
   private int pressureCellsWithMean;
+
   private int twoNumberCells;
+
+  /// The cells with two numbers whose second one looks like a quality indicator.
   private int qualityCells;
+
+  /// How often a single number differed from the previous one, which `last` holds.
   private int changes;
+
   private double last = Double.NaN;
   private String unit = "";
   private boolean sawLetterN;
@@ -70,7 +87,8 @@ final class ColumnProfile {
       double value = quantity.get().value();
       changes += numbers++ > 0 && value != last ? 1 : 0;
       last = value;
-      // Remember the first unit that a cell has, unless the text after the number is only a flag.
+      // Remember the first unit that a cell has. A flag for an abnormal value, such as the `H` in
+      // `39.8 H`, doesn't count as a unit.
       unit =
           unit.isEmpty()
                   && !quantity.get().unit().isEmpty()
@@ -117,7 +135,8 @@ final class ColumnProfile {
     return other >= 0 && other <= 100 && Math.abs(other - value) > 0.1 * value;
   }
 
-  /// Whether nearly all cells have a value followed by a quality indicator.
+  /// Whether the cells hold a value followed by a quality indicator. Nearly all numeric cells must
+  /// have two numbers, and in most of those the second must look like a quality.
   boolean hasValueAndQuality() {
     return twoNumberCells >= 5
         && twoNumberCells > 0.9 * numbers
@@ -158,7 +177,8 @@ final class ColumnProfile {
     return numbers > 0 && texts == 0;
   }
 
-  /// Returns 2 or 3 for cells such as `120/80` and `120/80 (93)`, and otherwise 0.
+  /// Returns the number of parts in the column's blood pressures: 3 if any has a mean, as in
+  /// `120/80 (93)`, and otherwise 2. Returns 0 unless there are more pressures than plain numbers.
   int pressureParts() {
     return pressureCells <= numbers ? 0 : pressureCellsWithMean > 0 ? 3 : 2;
   }
@@ -186,7 +206,7 @@ final class ColumnProfile {
     return mostValuesMatch(value -> value >= low && value <= high);
   }
 
-  /// Whether the value changes frequently from row to row, as in a waveform.
+  /// Whether the value changes in more than a fifth of the rows, as in a waveform.
   boolean changesFrequently() {
     return changes * 5L > numbers;
   }

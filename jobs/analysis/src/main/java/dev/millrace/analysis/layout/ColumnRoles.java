@@ -25,6 +25,9 @@ import java.util.stream.Stream;
 /// channel, so that they don't count as duplicates. Columns are given by index, and -1 means that
 /// there is no such column.
 record ColumnRoles(Sample sample, Template template) {
+  /// Column names that clearly indicate a person. All name patterns in this class are matched
+  /// against a name's letters and digits in lower case, so `Patient_ID` is matched as `patientid`.
+  /// Some include German or Spanish names, such as `wert` (value) and `einheit` (unit).
   private static final Pattern PERSON =
       Pattern.compile(
           "(?:patient|subject|person|pat|case|stay|participant|proband|volunteer|encounter)(?:id|no|nr|number|nummer|code|name)?|pid|mrn");
@@ -35,6 +38,7 @@ record ColumnRoles(Sample sample, Template template) {
       Pattern.compile(
           "(?:record|study|user|animal|pt|hadm|.*(?:patient|subj|stay|admission|participant).*)?id|(?:full|last|sur|user)?name|room|paciente|subj|user(?:code|no|key)?");
 
+  /// Longer names that mention a person and end in "id", such as `subject_study_id`.
   private static final Pattern ID_OF_PERSON =
       Pattern.compile(".*(?:patient|subj|participant|hospitali[sz]ation|encounter).*id");
 
@@ -54,10 +58,16 @@ record ColumnRoles(Sample sample, Template template) {
       Pattern.compile(
           "(?:.*(?<!val|ac|flu|liqu|carot|lip|o))?id|.*(?:nr|number)|(?:sample|frame|row|packet|n)?(?:|index|idx|no|seq|counter)|sampleinterval|unnamed0");
 
+  /// The most distinct values that an automatically chosen key column may have.
   private static final int MAX_KEYS = 12;
+
+  /// The length of the longest text that is still taken for a device ID.
   private static final int LONGEST_LABEL = 64;
+
+  /// How many distinct values are examined when a column is tested for vital sign names or units.
   private static final int MAX_LABELS = 100;
 
+  /// Whether a heading is that of an ID or counter column. A heading with a known unit never is.
   static boolean isIdentifier(Heading heading) {
     return heading.matches(IDENTIFIER) && heading.unit().flatMap(Units::canonical).isEmpty();
   }
@@ -72,8 +82,8 @@ record ColumnRoles(Sample sample, Template template) {
     Optional<Integer> configuredChannel =
         configured.flatMap(Template.Measurements::channel).map(sample::indexOfColumn);
     // The value column is the one in the template, or else one with a name such as `value`. Failing
-    // that, it is found from its numbers, which needs a channel column. None is looked for if a
-    // column is named after a vital sign, because the table is then wide.
+    // that, it is found from its numbers, which needs a channel column. Unless the template sets
+    // one, a table with a column named after a vital sign has no channel column: it is wide.
     int value =
         configured
             .flatMap(Template.Measurements::value)
@@ -85,7 +95,7 @@ record ColumnRoles(Sample sample, Template template) {
             .orElseGet(() ->
                 findValueColumn(
                     configuredChannel.orElseGet(
-                        () -> hasVitalSignColumn() ? -1 : findChannelColumn(-1)),
+                        () -> hasVitalSignColumn() ? -1 : findChannelColumn(/* value= */ -1)),
                     time));
     int channel = value < 0 ? -1 : configuredChannel.orElseGet(() -> findChannelColumn(value));
     if (configured.isPresent() && channel < 0) {
@@ -100,6 +110,8 @@ record ColumnRoles(Sample sample, Template template) {
             .map(sample::indexOfColumn)
             .orElseGet(() -> channel < 0 ? -1 : findUnitColumn(channel, value));
     List<Integer> person = findPersonColumns(channel);
+    // The key columns are the template's, or else the device columns, minus any that already serve
+    // as person, time or channel.
     List<Integer> key =
         template
             .duplicates()
@@ -117,6 +129,8 @@ record ColumnRoles(Sample sample, Template template) {
             channel,
             channel < 0 ? -1 : value,
             unit);
+    // Look for a further key column only in a table that has one row per measurement and a known
+    // person, and only if the template says nothing about duplicates.
     boolean hasPerson = !person.isEmpty() || !template.person().isEmpty();
     return hasPerson && !header.isWide() && template.duplicates().isEmpty()
         ? withKey(header)
@@ -125,7 +139,8 @@ record ColumnRoles(Sample sample, Template template) {
 
   /// Adds a key column, if there is one: a column that distinguishes rows with the same time,
   /// person and channel. A clinical trial, for example, measures several times per visit, and has a
-  /// column that says which repetition each row is.
+  /// column that says which repetition each row is. If several columns qualify, the one with the
+  /// fewest distinct values is chosen.
   private Header withKey(Header header) {
     return header.unassignedColumns().stream()
         .filter(i ->
@@ -137,7 +152,8 @@ record ColumnRoles(Sample sample, Template template) {
         .orElse(header);
   }
 
-  /// Whether the column that identifies persons is known, as opposed to guessed.
+  /// Whether the column that identifies persons is known, as opposed to guessed. It is known if the
+  /// template sets it, if it has more than one value, or if its name clearly indicates a person.
   boolean isPersonColumnCertain(Header header) {
     return !template.person().isEmpty()
         || header.person().stream()
@@ -147,6 +163,8 @@ record ColumnRoles(Sample sample, Template template) {
                     || sample.heading(i).matches(ID_OF_PERSON));
   }
 
+  /// Whether any column is named after a vital sign. `template.column(name)` returns the vital sign
+  /// or other variable that a name stands for, if the template knows one.
   private boolean hasVitalSignColumn() {
     return sample.headings().stream()
         .anyMatch(heading -> template.column(heading.name()).filter(Column::numeric).isPresent());
@@ -194,8 +212,10 @@ record ColumnRoles(Sample sample, Template template) {
     return best;
   }
 
-  /// Finds the unit column by its name, or else as the column of units nearest to the value column,
-  /// preferring one to its right.
+  /// Finds the unit column, or returns -1. A column with a name such as `unit` wins. Otherwise, the
+  /// candidates are the columns whose cells are mostly units, and the one nearest to the value
+  /// column is chosen. A distance of `d` columns counts as `d` to the right, but as `2d + 1` to the
+  /// left, because a unit usually follows its value.
   private int findUnitColumn(int channel, int value) {
     return firstColumnNamed(UNIT) >= 0
         ? firstColumnNamed(UNIT)
@@ -213,10 +233,12 @@ record ColumnRoles(Sample sample, Template template) {
             .orElse(-1);
   }
 
-  /// Whether a column could be the unit column. At least one of its cells must fit the vital sign
-  /// named in the same row, unless no row can be checked. Temperatures are not checked. This rules
-  /// out columns that only look like units, such as a ward `C`, a sex `F` or a patient `K`. A cell
-  /// fits if it is the sign's unit, `kPa`, `Hz` or empty.
+  /// Whether `column` could hold the units of the vital signs that the column `channel` names. This
+  /// rules out columns that only look like units, such as a ward `C`, a sex `F` or a patient `K`.
+  ///
+  /// A cell *fits* if it is the unit of its row's vital sign, or is `kPa`, `Hz` or empty. Rows with
+  /// a temperature, or with no known unit, aren't checked. The column passes if at least one cell
+  /// fits, or if no row could be checked. A column that is named like a person column never passes.
   private boolean hasUnitsOf(int channel, int column) {
     List<Boolean> fitting =
         sample.rows().stream()
@@ -269,6 +291,8 @@ record ColumnRoles(Sample sample, Template template) {
     return best;
   }
 
+  /// Counts the different vital signs that a column's cells name. A column that mostly holds
+  /// numbers or times names none.
   private long countVitalSignNames(int column) {
     return sample.mostCellsMatch(column, TableStart::isValue)
         ? 0
@@ -292,6 +316,7 @@ record ColumnRoles(Sample sample, Template template) {
           .toList();
     }
     List<Integer> devices = findDeviceColumns();
+    // A `room` column stands in for the person only if there is no device column.
     List<Integer> repeating =
         sample.columnsNamed(MAYBE_PERSON).stream()
             .filter(i ->
@@ -299,9 +324,9 @@ record ColumnRoles(Sample sample, Template template) {
                     && sample.repeats(i)
                     && (devices.isEmpty() || !sample.heading(i).hasName("room")))
             .toList();
-    // Prefer a clear name such as `patient`. Next come the vaguer names whose values repeat
-    // (`repeating`). But if they leave out a column with a name such as `subject_study_id` (`ids`),
-    // use `ids` instead.
+    // The first choice is a clear name such as `patient`. The second is `repeating`, the columns
+    // with vaguer names whose values repeat. `ids`, the columns with names like `subject_study_id`,
+    // replaces the second choice if it has a column that `repeating` lacks.
     List<Integer> ids = nonEmptyColumnsNamed(ID_OF_PERSON);
     return Stream.of(nonEmptyColumnsNamed(PERSON), repeating.containsAll(ids) ? repeating : ids)
         .filter(columns -> !columns.isEmpty())

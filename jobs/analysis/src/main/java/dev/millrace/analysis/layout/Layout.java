@@ -31,10 +31,11 @@ import java.util.stream.Collectors;
 /// a `FormatQuestion`, a question for the user. Once constructed, a layout may be read by any
 /// thread.
 ///
-/// A table has either one column per vital sign (it is *wide*), or one row per measurement. In the
-/// second form, each row names the kind of measurement, which is called its *item*. The data
-/// columns and items become *fields*. A field *has rules* if it has a valid range, thresholds or a
-/// part in the NEWS2 early warning score.
+/// A table has either one column per vital sign (it is *wide*), or one row per measurement, such as
+/// `10:00,HR,72`. In the second form, the kind of measurement (`HR`) is called an *item*. Each data
+/// column or item becomes a *field*, or several: a blood pressure of `120/80` gives two.
+///
+/// Start reading at [#detect], and then the constructor.
 public final class Layout {
   /// Above this sampling rate, a table is considered to contain waveforms.
   private static final double FASTEST_TREND_HERTZ = 10;
@@ -54,7 +55,10 @@ public final class Layout {
     COMPLETE
   }
 
+  /// What has been read of the table. `sample()` has its first rows, and `scanner()` has statistics
+  /// (a `ColumnProfile`) about the cells of each column or item.
   private final TableScan scan;
+
   private final List<FormatQuestion> questions = new ArrayList<>();
   private final List<Warning> warnings = new ArrayList<>();
   private final Optional<Timing> timing;
@@ -64,18 +68,21 @@ public final class Layout {
   /// Finds the columns that might identify persons. Empty if the person column is already known.
   private final Optional<PersonColumnCandidates> columnCandidates;
 
-  /// The label columns that are constant in the first rows, but might change later and turn out to
-  /// identify persons. Maps each column's field index to its column index. See `checkPerson`.
+  /// The columns that have the same label, such as `Bed 4`, in all of the first rows. The label
+  /// might change later and turn out to identify persons. Maps each column's field index to its
+  /// column index. See `checkPerson`.
   private final Map<Integer, Integer> constantLabels = new HashMap<>();
 
   private Layout(TableScan scan, Runnable checkCancelled) throws IOException {
     this.scan = scan;
+    // Ask whether the decimal mark is a point or a comma, if the cells don't show it.
     scan.scanner().decimal().question().ifPresent(questions::add);
     this.columnCandidates =
         new ColumnRoles(scan.sample(), template()).isPersonColumnCertain(header())
             ? Optional.empty()
             : Optional.of(new PersonColumnCandidates(scan.sample(), template(), header()));
     this.timing = detectPersonsAndTiming();
+    // The columns from which heartbeats can be derived can only be found once the timing is known.
     this.fields =
         decideFields(
             timing.isEmpty()
@@ -114,7 +121,9 @@ public final class Layout {
       String file, Rows.Opener written, Template template, Depth depth, Runnable checkCancelled)
       throws IOException {
     var hints = new MonitorHints(template);
+    // A flowsheet has a column for each time. Turn it into a table with a row for each time.
     Rows.Opener rows = Flowsheet.transposeIfFlowsheet(written, hints, checkCancelled);
+    // Separate the header and data from the title, which is any text or device settings above them.
     TableStart start =
         TableStart.of(file, rows, hints, checkCancelled)
             .orAfterSettings(file, rows, hints, checkCancelled);
@@ -124,6 +133,7 @@ public final class Layout {
       return new Layout(
           TableScan.of(table, title, template, depth, checkCancelled), checkCancelled);
     } catch (Table.MoreColumns _) {
+      // A second header further down adds columns, so scan again with all of them.
       return new Layout(
           TableScan.of(
               table.withAllColumns(checkCancelled), title, template, depth, checkCancelled),
@@ -158,7 +168,9 @@ public final class Layout {
 
   /// Decides what each column contains, apart from those with a role such as time or person. In a
   /// table with one row per measurement, it does the same for each kind of measurement.
-  /// `beatSourceUses` holds the ECG lead and RR interval columns, by column index.
+  ///
+  /// @param beatSourceUses the columns from which heartbeats are derived, by column index. Each is
+  ///   an ECG lead, or holds RR intervals (the times between heartbeats)
   private Fields decideFields(Map<Integer, Field.Use> beatSourceUses) {
     var signResolver = new VitalSignResolver(template(), warnings::add);
     var builder = new Fields.Builder();
@@ -169,11 +181,8 @@ public final class Layout {
       Heading heading = sample.heading(column);
       ColumnProfile profile = scan.scanner().column(column);
       List<Field> found;
-      // There are three cases. A column that isn't a measurement, such as an ID, is kept as text. A
-      // source of heartbeats gets the use that was found for it. Any other is matched to a vital
-      // sign, unless its name is misleading: it is a waveform, or a homonym such as `HF` next to
-      // `LF`. In a table of waveforms, numeric fields without rules count as waveforms too.
       if (!scan.measurementColumns().contains(column)) {
+        // A column that isn't a measurement, such as an ID, is kept as text.
         boolean isRowNumber =
             (ColumnRoles.isIdentifier(heading) || heading.hasGenericName())
                 && !sample.repeats(column);
@@ -184,12 +193,17 @@ public final class Layout {
                     Column.Type.TEXT,
                     isRowNumber ? Field.Use.ROW_NUMBER : Field.Use.VALUES));
       } else if (beatSourceUses.containsKey(column)) {
+        // A source of heartbeats is matched to a vital sign only if the template lists its name.
         Field field =
             template().findByNameOrAlias(heading.name()).isPresent()
                 ? signResolver.of(heading, profile, Optional.empty()).getFirst()
                 : Field.plain(heading, Column.Type.NUMBER, Field.Use.VALUES);
         found = List.of(field.usedAs(beatSourceUses.get(column)));
       } else {
+        // Match the column to a vital sign, unless its name misleads: `RESP` may be a waveform, and
+        // `PR` next to `QRS` is a duration, not a pulse rate. In a table of waveforms, a numeric
+        // field is a waveform too unless it has rules: a valid range, thresholds, or a part in the
+        // NEWS2 early warning score.
         found =
             (isWave(column) || scan.isHomonym(column)
                     ? List.of(Field.plain(heading, Column.Type.NUMBER, Field.Use.VALUES))
@@ -233,6 +247,8 @@ public final class Layout {
             || profile.mostValuesMatch(value -> value < 3));
   }
 
+  /// Warns about ragged rows, uneven times, and fields whose values won't be checked. In the
+  /// messages, "figures" are statistics.
   private void addDataWarnings() {
     if (table().hasShortRows()) {
       warnings.add(
@@ -250,8 +266,9 @@ public final class Layout {
               "the times are uneven, so the samples count as evenly spaced at %s per second: if you know the rate, add --answer clock.column=none and clock.rate=NUMBER"
                   .formatted(Math.round(samplingRateHertz()))));
     }
-    // Look at the fields for which the template has no rules. The numeric ones are collected for a
-    // single warning. A text field gets its own warning if it seems meant to hold numbers.
+    // Look at the fields that the template doesn't list, and that have no rules. The numeric ones
+    // are collected for a single warning, except in a table of waveforms. A text field gets its own
+    // warning if its cells or its name suggest that it is meant to hold numbers.
     Set<String> unchecked = new LinkedHashSet<>();
     BiConsumer<List<Integer>, ColumnProfile> inspectField =
         (fieldIndexes, profile) -> {
@@ -305,7 +322,7 @@ public final class Layout {
   }
 
   /// Whether an unrecognized column could hold RR intervals, judging by its values and by rows that
-  /// are frequent enough to be heartbeats.
+  /// are frequent enough to be heartbeats (0.3 per second is 18 per minute).
   private boolean mayHaveIntervals(int column) {
     Field field =
         fields.all().get(Objects.requireNonNull(fields.ofColumns().get(column)).getFirst());

@@ -25,15 +25,17 @@ import java.util.stream.Stream;
 /// column. The analysis asks the user about these columns instead of treating all rows as one
 /// person's.
 ///
-/// Any *label* column, which holds recurring words or long numbers, is a candidate. A column of
-/// small numbers, or one whose name suggests something else, needs more evidence: it must
-/// distinguish rows with the same time, or the time or a vital sign must jump when its value
-/// changes.
+/// Only *label* columns are considered, which hold words or whole numbers that aren't measurements.
+/// A label column whose values recur is a candidate if it tells apart rows that have the same time.
+/// Unless its heading suggests something else, such as `status`, it is also a candidate if it looks
+/// like names or IDs, or if the time or a vital sign jumps when its value changes.
 ///
 /// A table is *wide* (`header.isWide()`) if it has one column per vital sign. Otherwise, it has one
 /// row per measurement, and its *channel* column says which vital sign the row is about.
 ///
 /// @param sample the first rows of the table
+/// @param template the settings that describe how to read the table, such as its known columns
+/// @param header says which columns already have a role, such as the time or the channel
 record PersonColumnCandidates(Sample sample, Template template, Header header) {
   private static final Pattern NON_PERSON_NAME =
       Pattern.compile(
@@ -41,9 +43,12 @@ record PersonColumnCandidates(Sample sample, Template template, Header header) {
               + "|source|version|device|sensor|mode|rhythm|type|category|sex|gender|zone|day|step|lap|trend|tag)s?");
   private static final Pattern ID_NAME =
       Pattern.compile("(?i).*(?:id|nr|number|code|key|(?<![a-z])no|#)\\.?");
+
+  /// Cell values that are common flags or mere punctuation, and so can't name a person.
   private static final Pattern PLAIN_WORD =
       Pattern.compile(
           "(?i)true|false|yes|no|on|off|ok|good|poor|bad|low|high|normal|(?:in)?valid|left|right|[ap]m|[yn]|\\W+");
+
   private static final Pattern SMALL_NUMBER = Pattern.compile("\\d{1,4}(?:\\.0)?");
   private static final Pattern LONG_NUMBER = Pattern.compile("\\d{5,}(?:\\.0)?");
 
@@ -57,8 +62,9 @@ record PersonColumnCandidates(Sample sample, Template template, Header header) {
   ///
   /// @throws AmbiguousFileException if there are any such columns
   void askIfAnyColumnMayIdentifyPersons() {
-    // A candidate has several values that recur (at most two distinct values for every three rows).
-    // Columns that tell apart simultaneous rows are the strongest candidates, and are listed first.
+    // The first filter requires several values that recur: at most two distinct values for every
+    // three rows. The second applies the rules in the class comment. Columns that tell apart
+    // simultaneous rows are the strongest candidates, and are listed first.
     List<Integer> possible =
         labelColumns()
             .filter(i ->
@@ -78,8 +84,8 @@ record PersonColumnCandidates(Sample sample, Template template, Header header) {
   }
 
   /// Returns the label columns whose value is constant in the first rows. Such a column may still
-  /// change later in the file. In a table with one row per measurement, its cells must also contain
-  /// digits.
+  /// change later in the file. In a table with one row per measurement, a column is returned only
+  /// if its value also contains a digit.
   List<Integer> constantLabelColumns() {
     return labelColumns()
         .filter(i -> sample.distinctCount(i) == 1 && !nameSuggestsNonPerson(i))
@@ -117,6 +123,8 @@ record PersonColumnCandidates(Sample sample, Template template, Header header) {
                     || ColumnProfile.isMeasured(cell)
                     || PLAIN_WORD.matcher(cell).matches()
                     || DateText.isTime(cell));
+    // The first filter is a quick test of a column's first cells. The second counts the labels in
+    // all sampled rows, and caches the result for each distinct cell in `seen`.
     return header.unassignedColumns().stream()
         .filter(i -> !isMeasurement(sample.heading(i)) && sample.mostCellsMatch(i, isLabel))
         .filter(i -> {
@@ -127,6 +135,8 @@ record PersonColumnCandidates(Sample sample, Template template, Header header) {
         });
   }
 
+  /// Whether a heading names something measured: a column that the template knows, a quantity with
+  /// a unit, a vital sign, the intervals between heartbeats (RR), a time or date, or an ECG lead.
   private boolean isMeasurement(Heading heading) {
     NameWords words = heading.words();
     return template.findByNameOrAlias(heading.name()).isPresent()
@@ -154,9 +164,9 @@ record PersonColumnCandidates(Sample sample, Template template, Header header) {
                 <= 3L * sample.rows().size());
   }
 
-  /// Whether a column's name suggests something other than a person, such as `status`. A name with
-  /// a word that rules out a vital sign (`Term.OTHER`) also counts, unless the name ends like an
-  /// ID.
+  /// Whether a column's name suggests something other than a person, such as `status`. A name also
+  /// counts if it has a word that the vocabulary of column names files under `Term.OTHER` (known,
+  /// but not a vital sign), unless the name ends like an ID.
   private boolean nameSuggestsNonPerson(int column) {
     Heading heading = sample.heading(column);
     return heading.matches(NON_PERSON_NAME)
@@ -165,7 +175,8 @@ record PersonColumnCandidates(Sample sample, Template template, Header header) {
   }
 
   /// Whether a column's value is determined by the channel (the name of the row's measurement), as
-  /// a measurement's code is.
+  /// a measurement's code is. It is if each channel always appears with the same value, so that
+  /// there are as many distinct (channel, value) pairs as there are channels.
   private boolean followsChannel(int column) {
     return !header.isWide()
         && sample.rows().stream()
@@ -175,11 +186,12 @@ record PersonColumnCandidates(Sample sample, Template template, Header header) {
             == sample.distinctCount(header.channel());
   }
 
-  /// Whether a column looks like names or IDs. Waveform samples are long numbers too, but few of
-  /// them recur.
+  /// Whether a column looks like names or IDs. It does in any of these cases:
   ///
-  /// For example, a column of words such as `Smith` qualifies, and so does a column in which a few
-  /// long numbers such as `104233` recur.
+  /// - Its heading ends like an ID, as `patient_nr` does.
+  /// - It holds words such as `Smith` rather than numbers.
+  /// - It holds long numbers such as `104233`, with at most 20 distinct values, or one for every 20
+  ///   rows if that is more. Waveform samples are long numbers too, but have far more values.
   private boolean looksLikeName(int column) {
     return ID_NAME.matcher(sample.heading(column).name()).matches()
         || !sample.mostCellsMatch(column, Numbers::isNumber)
@@ -203,6 +215,8 @@ record PersonColumnCandidates(Sample sample, Template template, Header header) {
     if (header.isWide() && changes >= sample.distinctCount(column) && changes * 4 < cells.size()) {
       return false;
     }
+    // In a wide table, the vital signs are the numeric columns that the template knows. Otherwise
+    // they all share the one value column.
     List<Integer> vitalSignColumns =
         header.isWide()
             ? header.unassignedColumns().stream()
@@ -223,8 +237,9 @@ record PersonColumnCandidates(Sample sample, Template template, Header header) {
   /// For example, a heart rate of 60, 61, 60 under the label `A`, followed by 95, 96, 95 under `B`,
   /// changes by 1 within a label and by 35 between them, which is more than three times as much.
   private boolean jumps(int column, double[] values) {
-    // A *series* is the rows with the same person, key and channel, and only its rows are compared
-    // with each other. The maps hold the latest row of each series, and of each label in a series.
+    // Only rows of the same time *series* are compared, such as all heart rate rows of a table that
+    // has a channel column. The maps hold the index of the latest row of each series, and of each
+    // label within a series.
     Map<List<String>, Integer> lastOfSeries = new HashMap<>();
     Map<List<Object>, Integer> lastOfLabel = new HashMap<>();
     List<Double> between = new ArrayList<>();
@@ -237,6 +252,7 @@ record PersonColumnCandidates(Sample sample, Template template, Header header) {
       Integer before = lastOfSeries.put(header.seriesKey(row), i);
       Integer previousWithSameLabel =
           lastOfLabel.put(List.of(header.seriesKey(row), row.get(column)), i);
+      // If the series' previous row isn't also this label's previous row, the label has changed.
       if (before != null && !before.equals(previousWithSameLabel)) {
         between.add(Math.abs(values[i] - values[before]));
       }
@@ -262,6 +278,7 @@ record PersonColumnCandidates(Sample sample, Template template, Header header) {
           .findFirst()
           .orElse(Double.NaN);
     }
+    // Try a time of day, which is -1 if the text isn't one, and then a plain number.
     long ofDay = DateText.timeOfDay(text);
     return ofDay >= 0 ? (double) ofDay : 1e6 * Numbers.parse(text.replace(',', '.'), '.');
   }

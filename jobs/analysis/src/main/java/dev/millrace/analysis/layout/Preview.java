@@ -12,13 +12,16 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Shows how the first rows of a table are interpreted, so that the user can check the
-/// interpretation before running an analysis.
+/// Shows how the first rows of a table of vital signs are interpreted, so that the user can check
+/// the interpretation before running an analysis.
 ///
-/// @param times the times of the first rows, formatted as in the results; empty while the clock is
-///   ambiguous
-/// @param entries the first columns and, in a table with one row per measurement, the first items
-///   (kinds of measurement, such as heart rate)
+/// A table either has one column per vital sign (it is *wide*), or one row per measurement. In the
+/// second form, one column (the *channel*) names what was measured, such as the heart rate. Each
+/// such kind of measurement is an *item*.
+///
+/// @param times the times of the first rows, formatted as in the results; empty while it is unclear
+///   how to read the table's times
+/// @param entries the first columns, followed by the first items if the table has any
 /// @param moreEntries the number of columns and items omitted from `entries`
 /// @param failure the reason that the analysis will fail, if the first rows already show one
 public record Preview(
@@ -34,7 +37,9 @@ public record Preview(
   /// The preview of one column or item.
   ///
   /// @param cells the first non-empty cells
-  /// @param rules empty for a column that holds the time, the person or the name of the measurement
+  /// @param meaning what the column or item is taken to be, such as `time` or a vital sign's name
+  /// @param rules its unit, valid range and limits. Empty for a column that isn't analysed itself,
+  ///   such as the time, the person or the name of the measurement
   public record Entry(String name, List<String> cells, String meaning, Optional<Column> rules) {}
 
   static Preview of(Layout layout) {
@@ -71,11 +76,12 @@ public record Preview(
         failure(layout, times));
   }
 
-  /// Returns the reason that the analysis will fail, if that is already certain. An open question
-  /// for the user isn't a failure. The columns are checked only in a table with one column per
-  /// vital sign, because in any other, a measurement may first appear in a later row.
+  /// Returns the reason that the analysis will fail, if that is already certain. Nothing is
+  /// reported while the user still has to answer a question about the table's format.
   private static Optional<String> failure(Layout layout, List<String> times) {
     try {
+      // Only a wide table shows all its vital signs in the header. In the other form, a sign may
+      // first appear in a later row, so it is too early to check them.
       if (layout.questions().isEmpty() && layout.header().isWide()) {
         layout.requireAnalysable();
       }
@@ -90,17 +96,26 @@ public record Preview(
             + ": none of its first rows has a valid time: choose the time column, or check the file");
   }
 
+  /// Formats the first valid times. A table without dates has times in seconds, which get the
+  /// suffix `s`.
   private static List<String> times(Sample sample, Header header, Timing timing) {
     var parser = new TimeParser(timing.clock());
     var reader = new TimeReader(sample.file(), timing.clock());
     return sample.rows().stream()
-        .map(row -> reader.read(parser.parse(timing.columns().text(row)), header.seriesKey(row), 0))
+        .map(row ->
+            reader.read(
+                parser.parse(timing.columns().text(row)), header.seriesKey(row), /* line= */ 0))
         .filter(micros -> micros != DateText.NONE)
         .limit(ROWS)
         .map(micros -> reader.writer().write(micros) + (reader.writer().hasCalendar() ? "" : " s"))
         .toList();
   }
 
+  /// Builds the preview of one column or item.
+  ///
+  /// @param fieldIndexes the *fields* (series of values to analyse) that are read from it, as
+  ///   indexes into the layout's list of fields
+  /// @param role the meaning to show if it has no fields
   private static Entry entry(
       Layout layout, String name, Stream<String> cells, List<Integer> fieldIndexes, String role) {
     List<Field> fields = fieldIndexes.stream().map(layout.fields().all()::get).toList();
@@ -117,6 +132,8 @@ public record Preview(
         fields.stream().map(Field::column).findFirst());
   }
 
+  /// Describes a column that has no fields. The last possibility is a column that only tells
+  /// measurements apart, which is shown as `device`.
   private static String role(Header header, int column) {
     if (header.time().columns().contains(column)) {
       return "time";
@@ -129,6 +146,8 @@ public record Preview(
         : column == header.value() ? "value" : column == header.unit() ? "unit" : "device";
   }
 
+  /// Describes a field. An ordinary field is shown by name only if it has rules: a valid range,
+  /// limits, or a part in an early warning score.
   private static String meaning(Field field) {
     return switch (field.use()) {
       case VALUES, YES_OR_NO, FIRST_NUMBER ->

@@ -30,6 +30,7 @@ record Sample(String file, List<Heading> headings, List<List<String>> rows, List
     try (Table.Cursor cursor = table.open(checkCancelled)) {
       int maxRows = Math.min(MAX_ROWS, MAX_CELLS / headings.size());
       long chars = 0;
+      // Read until the sample has enough rows or enough text, or the table ends.
       for (Table.Row row;
           sample.rows.size() < maxRows && chars < MAX_CHARS && (row = cursor.next()) != null; ) {
         List<String> cells = row.cells();
@@ -91,20 +92,23 @@ record Sample(String file, List<Heading> headings, List<List<String>> rows, List
     return distinctCount(column) * 2 <= rows.size() && cells(column).noneMatch(String::isEmpty);
   }
 
-  /// Whether this column tells apart rows that would otherwise look like the same measurement,
-  /// because they have the same time and belong to the same time series (the same person, vital
-  /// sign and any other identifying columns in `header`). Without the column, the distinct
-  /// combinations of time and series must number at most 80% of the distinct rows. With it, they
-  /// must number at least 95%.
+  /// Whether this column tells apart rows that would otherwise look like the same measurement. For
+  /// example, if 100 rows hold two beds' readings at the same 50 times, the `bed` column does.
   ///
-  /// For example, 100 rows hold two beds' readings at the same 50 times. The time alone gives 50
-  /// combinations (50%), and the time with the `bed` column gives 100 (100%), so `bed` qualifies.
+  /// A row's *key* is its time and its time series (its person, vital sign and other identifying
+  /// columns). The column qualifies if keys collide without it, but are nearly unique with it:
+  ///
+  /// - Without the column, the distinct keys number at most 80% of the distinct rows (50% above).
+  /// - With the column added to the key, they number at least 95% (100% above).
+  ///
+  /// @param header the column roles that have been determined so far
   boolean distinguishesSimultaneousRows(Header header, int column) {
     long distinctRows = rows.stream().distinct().count();
     return countDistinctKeys(header, _ -> "") * 10 <= distinctRows * 8
         && countDistinctKeys(header, row -> row.get(column)) * 20 >= distinctRows * 19;
   }
 
+  /// Counts the distinct combinations of a row's time, its series, and the cell that `label` picks.
   private long countDistinctKeys(Header header, Function<List<String>, String> label) {
     return rows.stream()
         .map(row -> List.of(header.time().text(row), header.seriesKey(row), label.apply(row)))
@@ -112,12 +116,14 @@ record Sample(String file, List<Heading> headings, List<List<String>> rows, List
         .count();
   }
 
-  /// The numbers of a column, with NaN for each cell that is not a number.
+  /// The numbers of a column, with NaN for each cell that is not a number. Both a comma and a point
+  /// are accepted as the decimal mark.
   double[] numbers(int column) {
     return cells(column).mapToDouble(cell -> Numbers.parse(cell.replace(',', '.'), '.')).toArray();
   }
 
-  /// Returns the fraction of rows whose difference from the previous row satisfies `test`.
+  /// Returns the fraction of a column's *steps* that satisfy `test`. A step is a row's number minus
+  /// the previous row's.
   double shareOfSteps(int column, DoublePredicate test) {
     double[] numbers = numbers(column);
     return IntStream.range(1, numbers.length)

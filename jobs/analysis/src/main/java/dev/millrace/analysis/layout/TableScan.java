@@ -18,11 +18,11 @@ import java.util.regex.Pattern;
 ///
 /// @param template the analysis settings, which list the known vital signs
 /// @param title the metadata in the lines above the header, such as a sampling rate
+/// @param sample the column headings and the first rows
 /// @param header says which columns hold the time and the person
 /// @param scanner holds statistics about the cells of each remaining column
 /// @param measurementColumns the columns that hold measurements, if the table is *wide* (it has one
-///   column per vital sign). These are the columns that have no role such as time or person, and
-///   are not IDs or additional times
+///   column per vital sign). Empty if the table instead has one row per measurement
 record TableScan(
     Table table,
     Template template,
@@ -31,13 +31,19 @@ record TableScan(
     Header header,
     TableScanner scanner,
     List<Integer> measurementColumns) {
+  /// [#fileNameHint] applies only to tables with fewer measurement columns than this.
   private static final int MAX_COLUMNS_WITH_HINT = 20;
+
+  /// The number of lines that are always scanned, even if the columns' meanings are clear sooner.
   private static final int MIN_LINES = 2000;
 
   /// Maps an abbreviation to the names of other columns that change its meaning. See `isHomonym`.
   private static final Map<String, Pattern> HOMONYMS =
       Map.of("hf", Pattern.compile("lf"), "pr", Pattern.compile("qrs.*|qtc?"));
 
+  /// Samples and scans a table.
+  ///
+  /// @param depth how far to keep reading while the meaning of a column is still undetermined
   static TableScan of(
       Table table, Title title, Template template, Layout.Depth depth, Runnable cancellationCheck)
       throws IOException {
@@ -46,9 +52,10 @@ record TableScan(
     var scanner = new TableScanner(table, header, template);
     scanner.read(table.start().lastLine() + MIN_LINES, depth, cancellationCheck);
     List<Integer> unassignedColumns = header.unassignedColumns();
-    // The last argument selects the measurement columns. A column that counts elapsed time is never
-    // one. Any other column is one unless `isAuxiliary` rejects it. That test is skipped if the
-    // column is the only candidate, or if the template lists it as a numeric column.
+    // The measurement columns are chosen from the unassigned columns, which have no role such as
+    // time or person. Columns that count elapsed time are always left out. Auxiliary columns, such
+    // as IDs, are left out too, with two exceptions: the table's only unassigned column, and a
+    // column that the template lists as numeric.
     return new TableScan(
         table,
         template,
@@ -69,13 +76,14 @@ record TableScan(
             .toList());
   }
 
-  /// Whether a column is not a measurement: it is an ID, an additional time column, or a
-  /// generically named column that looks like a row number or a timestamp.
-  ///
-  /// For example, a generically named column is auxiliary if it comes first and holds 1, 2, 3, or
-  /// if it starts above a million and rises, as Unix timestamps do.
+  /// Whether a column holds bookkeeping data rather than measurements. That is the case for:
+  /// - an ID column;
+  /// - a column whose name mentions a time or date, and whose values rise;
+  /// - a column with a generic name, such as `value` or `ch1`, that either comes first and counts
+  ///   1, 2, 3, or starts above a million and rises, as Unix timestamps do.
   private static boolean isAuxiliary(Sample sample, int column) {
     Heading heading = sample.heading(column);
+    // A column "rises" if over 95% of its values are at least as large as the previous one.
     boolean rises = sample.shareOfSteps(column, step -> step >= 0) > 0.95;
     return ColumnRoles.isIdentifier(heading)
         || (rises && heading.words().has(NameWords.Term.TIME, NameWords.Term.DATE))
@@ -109,8 +117,9 @@ record TableScan(
     return fileNameHint(column).orElse(sample.heading(column).name());
   }
 
-  /// Whether neighbouring columns show that an abbreviation does not mean the vital sign that it
-  /// usually does. `HF` next to `LF` is a frequency band, and `PR` next to `QRS` is a duration.
+  /// Whether the table's other columns show that an abbreviation does not mean the vital sign that
+  /// it usually does. `HF` and `PR` usually mean the heart or pulse rate. However, `HF` in a table
+  /// with `LF` is a frequency band, and `PR` in a table with `QRS` or `QT` is an ECG interval.
   boolean isHomonym(int column) {
     Pattern neighbour = HOMONYMS.get(Column.normalizeName(sample.heading(column).written()));
     return neighbour != null && !sample.columnsNamed(neighbour).isEmpty();
@@ -146,6 +155,9 @@ record TableScan(
         .toList();
   }
 
+  /// Whether a column's name says that it holds RR intervals. The template's names and aliases for
+  /// such a column are tried first. Otherwise the words of the [#fileNameHint] decide, if there is
+  /// one, or else the words of the heading.
   boolean isNamedAsRrIntervals(int column) {
     Heading heading = sample.heading(column);
     if (template
@@ -155,7 +167,6 @@ record TableScan(
         .isPresent()) {
       return true;
     }
-    // In a file name, any one matching word is enough.
     return fileNameHint(column)
         .map(name -> NameWords.of(name).has(NameWords.Term.RR, NameWords.Term.BEAT_INTERVAL))
         .orElseGet(() -> heading.words().mayMeanRrIntervals());

@@ -18,9 +18,13 @@ import java.util.regex.Pattern;
 import java.util.stream.DoubleStream;
 import java.util.stream.Stream;
 
-/// The columns that together give the time of a row. There may be no time column, a single one, a
-/// date column and a time column, or one column for each component from the year (or a day count)
-/// down to the second.
+/// The columns that together give the time of a row in a table of measurements. `find` detects them
+/// from a `Sample`, which holds the table's headings and first rows. The result is one of these:
+///
+/// - No column.
+/// - A single column.
+/// - A date column and a time column.
+/// - One column for each component, from the year (or a day count) down to at most the second.
 ///
 /// @param columns the column indexes, largest component first
 /// @param suffixes the text appended after each cell when the cells are joined. For example, a date
@@ -45,7 +49,10 @@ public record TimeColumns(List<Integer> columns, List<String> suffixes) {
               "sec(?:onds?)?|sekunde")
           .map(Pattern::compile)
           .toList();
+
+  /// A name such as `observationoffset` or `devicetimestamp`.
   private static final Pattern ENDS_IN_TIME = Pattern.compile(".{4,}(?:offset|timestamp)");
+
   private static final Pattern SHORT_UNIT = Pattern.compile("h|hrs?|mins?|s");
 
   /// A time of day such as `0800` or `080015`.
@@ -63,7 +70,10 @@ public record TimeColumns(List<Integer> columns, List<String> suffixes) {
   /// added up rather than joined, in the unit of the last column: day 2, hour 5 gives `53` hours.
   private static final String DAYS = "d";
 
+  /// The position of the hour in `COMPONENT_NAMES`, after the year, month and day.
   private static final int HOUR_COMPONENT_INDEX = 3;
+
+  /// The fewest rows from which to judge whether a column's values rise or stay constant.
   private static final int MIN_RISING_ROWS = 5;
 
   static TimeColumns of(int column) {
@@ -92,7 +102,7 @@ public record TimeColumns(List<Integer> columns, List<String> suffixes) {
       if (cell.isEmpty()) {
         return "";
       }
-      // A column of years may leave out the century.
+      // Only a year is followed by `-`. If it has two digits, add the century.
       text.append(i == 0 && cell.length() == 2 && suffixes.getFirst().equals("-") ? "20" : "")
           .append(cell)
           .append(suffixes.get(i));
@@ -172,9 +182,9 @@ public record TimeColumns(List<Integer> columns, List<String> suffixes) {
                 parts, parts.columns().size() > 2 || !parts.suffixes().contains(DAYS) ? 10 : 7));
     long maxDistinctTimes =
         scores.keySet().stream().mapToLong(time -> time.distinctTimeCount(sample)).max().orElse(0);
-    // Prefer a candidate that has many distinct times over a coarser one. It gains 6 if it has more
-    // than half as many as the finest candidate, and loses 3 if its time never changes. A coarser
-    // candidate that includes the date can still win, because its score is already high.
+    // Prefer candidates that tell the rows apart. A candidate gains 6 if it has more than half of
+    // `maxDistinctTimes`. Otherwise it gains nothing, and even loses 3 if its time never changes.
+    // A coarser candidate that includes the date can still win, because its score is already high.
     scores.replaceAll((time, score) ->
         score
             + (time.distinctTimeCount(sample) * 2 > maxDistinctTimes
@@ -186,8 +196,9 @@ public record TimeColumns(List<Integer> columns, List<String> suffixes) {
         .orElseGet(() -> risesLikeBeats(sample) ? of(0) : NONE);
   }
 
-  /// Whether the table's only column increases in steps the length of a heartbeat, in seconds or
-  /// milliseconds.
+  /// Whether the table's only column lists the times of heartbeats. That is assumed if it rises in
+  /// steps of 0.2 to 4 seconds, given in either seconds or milliseconds. Here and below,
+  /// `shareOfSteps` is the fraction of the differences between successive rows that pass a test.
   ///
   /// For example, a column may begin with 0.81, 1.65, 2.44 or with 810, 1650, 2440. The values 1,
   /// 2, 3 are taken as a row counter instead.
@@ -248,9 +259,12 @@ public record TimeColumns(List<Integer> columns, List<String> suffixes) {
     boolean namesSomethingElse =
         NameWords.of(heading.withUnitFromName().name()).has(NameWords.Term.OTHER)
             || words.mayMeanRrIntervals();
-    // The name scores 4 if it clearly means the time, and 0 if it suggests something else, such as
-    // `admission time`. Otherwise it scores 3 if it contains a word for a time or date, and 2 for
-    // weaker evidence.
+    // The first case that applies gives the name's score:
+    // 4 if it clearly means the time, or the values show that the column counts time.
+    // 0 if it suggests something else, such as `admission time` or the intervals between beats.
+    // 3 if it contains a word for a time or date.
+    // 2 if it ends in `offset` or `timestamp`, or the values look like Unix timestamps.
+    // 0 otherwise.
     int nameScore =
         hasPlainName(heading)
                 || countsElapsedTime(sample, column)
@@ -267,7 +281,8 @@ public record TimeColumns(List<Integer> columns, List<String> suffixes) {
               column, cell -> Stream.ofNullable(DateText.parse(cell)).anyMatch(DateText::timed));
       boolean dateOnly =
           !timed && sample.mostCellsMatch(column, cell -> DateText.parse(cell) != null);
-      // A date with a time of day (`timed`) adds 8, a date alone 3, and any other time 7.
+      // A date with a time of day (`timed`) adds 8, a date alone 3, and any other time 7. Under a
+      // name that suggests something else, a time is only a last resort, and a date is ruled out.
       return namesSomethingElse ? (dateOnly ? 0 : 1) : nameScore + (timed ? 8 : dateOnly ? 3 : 7);
     }
     if (!hasPlainName(heading)
@@ -284,7 +299,8 @@ public record TimeColumns(List<Integer> columns, List<String> suffixes) {
       boolean numbers = sample.mostCellsMatch(column, cell -> Quantity.of(cell).isPresent());
       boolean mayBeTimeInUnknownFormat =
           hasPlainName(heading) || sample.mostCellsMatch(column, cell -> cell.matches(".*\\d.*"));
-      // A column named `T` whose values go both up and down is taken for a temperature.
+      // A column named `T` whose values go both up and down is taken for a temperature. Otherwise
+      // numbers support the name, and other text is only a last resort.
       return heading.hasName("t") && risesAndFalls
           ? 0
           : numbers ? nameScore + 1 : mayBeTimeInUnknownFormat ? 1 : 0;
@@ -294,7 +310,8 @@ public record TimeColumns(List<Integer> columns, List<String> suffixes) {
             && sample.headings().size() > 1
             && sample.rows().size() >= MIN_RISING_ROWS
             && sample.shareOfSteps(column, step -> step > 0) > 0.95;
-    // Values such as 1, 2, 3 are row numbers, unless they are large enough to be Unix timestamps.
+    // A rising first column scores 1, unless its name suggests other content or it numbers the rows
+    // 1, 2, 3. Consecutive values above 1e9 aren't row numbers, but Unix timestamps.
     return rises
             && !namesSomethingElse
             && words.vitalSign().isEmpty()
@@ -312,6 +329,7 @@ public record TimeColumns(List<Integer> columns, List<String> suffixes) {
       double before = Numbers.parse(sample.rows().get(i - 1).get(day), '.');
       double now = Numbers.parse(sample.rows().get(i).get(day), '.');
       double hourBefore = Numbers.parse(sample.rows().get(i - 1).get(hour), '.');
+      // It isn't a day count if the hours run past 24, or if the day drops to 1 at a month's end.
       if (hourBefore > 24 || (before >= 28 && before <= 31 && now == 1)) {
         return false;
       }
@@ -336,6 +354,8 @@ public record TimeColumns(List<Integer> columns, List<String> suffixes) {
                     .findFirst()
                     .orElse(-1))
             .toList();
+    // Start with the date: the year, month and day columns if all three exist (`calendar`), and
+    // otherwise the date column, if there is one.
     boolean calendar = !parts.subList(0, HOUR_COMPONENT_INDEX).contains(-1);
     List<Integer> columns =
         new ArrayList<>(
@@ -361,6 +381,7 @@ public record TimeColumns(List<Integer> columns, List<String> suffixes) {
       columns.add(time.get(i));
       suffixes.add(i + 1 < time.size() ? ":" : ":00".repeat(2 - i));
     }
+    // The year, month and day may instead be followed by one column of times such as `08:15`.
     if (calendar && time.isEmpty()) {
       sample
           .columns()

@@ -29,10 +29,14 @@ import java.util.stream.Stream;
 /// Determines how a table's rows are timed: by a time column, by a sampling rate, or by adding up
 /// the intervals between heartbeats. It also holds the resulting times of the first rows.
 ///
+/// The decision is based on a `TableScan`, which gives access to the table's first rows, to the
+/// *title* lines above its header, and to the *template* (the settings that describe how to read
+/// the file, such as `clock.rate`).
+///
 /// @param clock describes how to compute each row's time
 /// @param columns the columns from which the time is read
 /// @param sampling the sampling rate, as stated or as estimated from the first rows
-/// @param micros the time of each of the first rows, or [DateText#NONE]
+/// @param micros the time of each of the first rows, or [DateText#NONE] for an invalid time
 public record Timing(RowClock clock, TimeColumns columns, SampleClock sampling, List<Long> micros) {
   private static final Pattern WAVEFORM_NAME = Pattern.compile(".*(?:ppg|pleth|volt|wave).*");
 
@@ -42,6 +46,7 @@ public record Timing(RowClock clock, TimeColumns columns, SampleClock sampling, 
   static Timing of(TableScan scan, Consumer<String> warnings) {
     Optional<Template.Timing> stated = scan.template().clock();
     OptionalDouble rateInTitle = scan.title().perSecond();
+    // The template's sampling rate takes precedence over the one in the title.
     OptionalDouble rate =
         stated
             .map(Template.Timing::perSecond)
@@ -68,8 +73,8 @@ public record Timing(RowClock clock, TimeColumns columns, SampleClock sampling, 
           scan,
           RowClock.Basis.INTERVALS,
           TimeColumns.of(intervals.get()),
-          scan.intervalUnit(intervals.get()).orElseThrow().word(),
-          0);
+          /* format= */ scan.intervalUnit(intervals.get()).orElseThrow().word(),
+          /* rate= */ 0);
     }
     String format = hasNoTimeColumn ? TimeFormat.SAMPLES.word() : format(scan, rate, warnings);
     // In the format `SAMPLES`, a row has only a sample number, so the sampling rate must be known.
@@ -96,7 +101,8 @@ public record Timing(RowClock clock, TimeColumns columns, SampleClock sampling, 
   private static String format(TableScan scan, OptionalDouble rate, Consumer<String> warnings) {
     TimeFormatDetector times = scan.scanner().clock();
     Heading heading = scan.sample().heading(scan.header().time().columns().getLast());
-    // If the heading has no unit, use what is left of its name: `elapsedtimems` gives `ms`.
+    // If the heading has no unit, strip a leading `elapsed`, `time` or `timestamp` from its name,
+    // and use the rest. For example, `elapsedtimems` gives `ms`.
     String unit =
         heading
             .withUnitFromName()
@@ -136,10 +142,11 @@ public record Timing(RowClock clock, TimeColumns columns, SampleClock sampling, 
                         || scan.sample().heading(i).matches(WAVEFORM_NAME)));
   }
 
-  /// Builds the question that asks the user for the sampling rate. Slow rates are suggested unless
-  /// the table holds a waveform. Fast rates are suggested if it holds one, or if the template knows
-  /// none of its numeric columns.
+  /// Builds the question that asks the user for the sampling rate. A waveform gets fast rates as
+  /// suggestions, and any other table gets slow ones. The latter also gets the fast rates if the
+  /// template knows none of its numeric columns.
   private static FormatQuestion rateQuestion(TableScan scan) {
+    // A *wide* table has one column for each vital sign, so it must have a numeric column.
     if (scan.header().isWide() && scan.numericColumns().isEmpty()) {
       throw new UnreadableTableException(
           scan.file(),
@@ -179,6 +186,7 @@ public record Timing(RowClock clock, TimeColumns columns, SampleClock sampling, 
   private static Timing timeSampleRows(
       TableScan scan, RowClock.Basis basis, TimeColumns time, String format, double rate) {
     Sample sample = scan.sample();
+    // The times are in UTC if a time column has a name such as `time_utc` or `GMT timestamp`.
     boolean utc =
         time.columns().stream()
             .anyMatch(i ->
@@ -203,6 +211,8 @@ public record Timing(RowClock clock, TimeColumns columns, SampleClock sampling, 
                 .orElse(1.0));
     var parser = new TimeParser(clock);
     var reader = new TimeReader(scan.file(), clock);
+    // A table may mix several time series, such as those of different people or channels. Group the
+    // rows that have a valid time by series. `micros.size()` is the index of the current row.
     Map<List<String>, List<SampleClock.Sample>> series = new LinkedHashMap<>();
     List<Long> micros = new ArrayList<>();
     for (List<String> row : sample.rows()) {
@@ -219,7 +229,11 @@ public record Timing(RowClock clock, TimeColumns columns, SampleClock sampling, 
     }
     SampleClock sampling =
         format.equals(TimeFormat.SAMPLES.word())
-            ? new SampleClock(rate, Math.round(1e6 / rate), 0, 0)
+            ? new SampleClock(
+                rate,
+                /* stepMicros= */ Math.round(1e6 / rate),
+                /* shared= */ 0,
+                /* jitterMicros= */ 0)
             : SampleClock.of(
                 series.values().stream()
                     .max(Comparator.comparingInt(List::size))

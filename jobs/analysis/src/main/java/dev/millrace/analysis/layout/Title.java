@@ -27,11 +27,16 @@ import java.util.stream.Stream;
 record Title(
     int rows, OptionalDouble perSecond, Optional<String> start, List<String> names, String unit) {
   private static final int MAX_LINE_CHARS = 4000;
+
+  /// Captures a number with a decimal point or comma, which must not be the tail of a longer one.
   private static final String NUMBER = "(?<![\\d.])(\\d{1,9}(?:[.,]\\d{1,20})?)";
+
+  /// Matches what comes between a label and its value, in plain text, CSV or JSON.
   private static final String KEY_VALUE_SEPARATOR = "\"?\\s*[:=,;\\t][\\s:=\\[\"]*";
 
   /// Matches a labelled sampling rate, as in `Sampling rate: 250` or `fs = 1 kHz`. A number
-  /// followed by a unit of time, as in `Sample rate: 4 ms`, is left to `INTERVAL`.
+  /// followed by a unit of time, as in `Sample rate: 4 ms`, is left to `INTERVAL`. This pattern and
+  /// the following ones also accept German labels, such as `Abtastrate`.
   private static final Pattern RATE =
       Pattern.compile(
           "(?i)(?:sampl(?:e|ing)[ _]?(?:rate|freq[a-z]*)|\\bfs\\b|\\bsrate|abtast[a-z]+)(?:[\\W_]|hz|in){1,12}?"
@@ -53,11 +58,14 @@ record Title(
               + NUMBER
               + " ?(ms|msec|s|sec|seconds?|min|minutes?)\\b");
 
+  /// Matches the start time, as in `Start time: 2027-03-15 22:00:00`.
   private static final Pattern START =
       Pattern.compile(
           "(?i)^\\W*(?:start|record|begin|aufzeichnung)[a-z _]*"
               + KEY_VALUE_SEPARATOR
               + "([^\"]*\\w)");
+
+  /// Matches a list of column names, as in `Channels: I, II` or `"labels": ["I", "II"]`.
   private static final Pattern NAMES =
       Pattern.compile(
           "(?i)(?:^\\W*|\")(?:labels|columns?|channels?|signals?|leads?|ableitung)"
@@ -68,8 +76,11 @@ record Title(
   private static final Pattern LISTED_NAME =
       Pattern.compile("(?i)^[\\s-]+(?:name|label): ?[\"']?([^\"']*[^\"'\\s])");
 
+  /// Matches a JSON list of sensors, as in `"sensor": ["ECG", "EDA"]`.
   private static final Pattern SENSORS =
       Pattern.compile("(?i)\"sensors?" + KEY_VALUE_SEPARATOR + "([^]]*)");
+
+  /// Matches a unit, as in `Unit: mV`.
   private static final Pattern UNIT =
       Pattern.compile("(?i)^\\W*(?:units?|einheit)" + KEY_VALUE_SEPARATOR + "([^\\s,;\"]+)");
 
@@ -114,7 +125,7 @@ record Title(
       names.set(names.size() - i, sensors.get(sensors.size() - i));
     }
     return new Title(
-        0,
+        /* rows= */ 0,
         rate,
         find(lines, START).map(match -> match.group(1)).filter(Title::isUnambiguousDateTime),
         names,
@@ -146,19 +157,25 @@ record Title(
     }
     return Optional.of(
         Set.copyOf(first).size() == 1
-            ? new Title(2, OptionalDouble.of(next), Optional.of(start), List.of(), "")
+            ? new Title(
+                /* rows= */ 2,
+                OptionalDouble.of(next),
+                Optional.of(start),
+                /* names= */ List.of(),
+                /* unit= */ "")
             : new Title(
-                1,
+                /* rows= */ 1,
                 OptionalDouble.empty(),
                 Optional.of(start),
                 Stream.concat(Stream.of("Time [s]"), first.stream().skip(1)).toList(),
-                ""));
+                /* unit= */ ""));
   }
 
   private static boolean isRate(double perSecond) {
     return perSecond >= 1e-6 && perSecond <= 1e6;
   }
 
+  /// Whether the text is a date with a time of day, in which day and month can't be confused.
   private static boolean isUnambiguousDateTime(String text) {
     DateText date = DateText.parse(text);
     return date != null && date.timed() && date.fixedOrder().isPresent();
@@ -184,6 +201,7 @@ record Title(
   /// `column 3`.
   List<Heading> headings(Table table) {
     int width = table.names().size();
+    // Use the title's names if the table has no header, and there is one name for each column.
     List<String> written =
         table.start().names().isEmpty() && names.size() == width ? names : table.names();
     List<String> units = width == 1 && !unit.isEmpty() ? List.of(unit) : table.start().units();

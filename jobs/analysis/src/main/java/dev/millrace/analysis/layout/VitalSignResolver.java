@@ -22,6 +22,11 @@ import java.util.stream.Stream;
 /// per measurement, it does the same for each item (measurement name). A name that is only partly
 /// recognized is accepted only if the values are plausible for that vital sign.
 ///
+/// The file's column is described by a [Heading] (its name and unit) and a [ColumnProfile]
+/// (statistics about its first cells). A [Column] is the template's rules for one vital sign, and
+/// its `news2()` says which standard sign of the NEWS2 early warning score it is, if any. The
+/// result is a [Field], which combines those rules with any conversion that the values need.
+///
 /// @param template the analysis settings, which list the known vital signs with their units and
 ///   ranges
 /// @param warnings receives any assumptions that were made
@@ -32,9 +37,15 @@ record VitalSignResolver(Template template, Consumer<Warning> warnings) {
       Pattern.compile("(?i)(?<![a-z])(?:ring|watch|band|patch|strap|case)");
 
   private static final List<String> PRESSURE_PARTS = List.of("Sys", "Dias", "Mean");
+
+  /// Matches headings that suggest a yes-or-no answer, such as `On oxygen` or `Supplemental O2`.
   private static final Pattern YES_OR_NO_HEADING = Pattern.compile("(?i).*(?:^on|supp|\\?|y/n).*");
+
+  /// The conversions to try for values that were stored in tenths, hundredths or thousandths. Each
+  /// scale is a factor and an offset.
   private static final List<Field.Scale> SCALES =
       DoubleStream.of(0.1, 0.01, 0.001).mapToObj(factor -> new Field.Scale(factor, 0)).toList();
+
   private static final Field.Scale FROM_FRACTION = new Field.Scale(100, 0);
   private static final Field.Scale FROM_KELVIN = new Field.Scale(1, -273.15);
 
@@ -58,13 +69,14 @@ record VitalSignResolver(Template template, Consumer<Warning> warnings) {
                     .findByNameOrAlias(withoutUnit(heading).name())
                     .filter(
                         column -> !words.has(NameWords.Term.OTHER) || !hasBuiltInRange(column)));
-    // Split a blood pressure that is written as `120/80` or, in the second test, as `120;80`.
+    // Split a blood pressure that is written as `120/80`, if its name or its values fit.
     if (profile.pressureParts() > 0
         && listed.isEmpty()
         && !words.has(NameWords.Term.OTHER)
         && (words.mentionsBloodPressure() || profile.mostlyBetween(40, 300))) {
       return pressures(heading, words.pressurePrefix(), profile.pressureParts());
     }
+    // Two numbers such as `120;80` are split only if the name says that they are a blood pressure.
     if (profile.mostlyHasTwoNumbers()
         && listed.isEmpty()
         && words.mentionsBloodPressure()
@@ -82,6 +94,7 @@ record VitalSignResolver(Template template, Consumer<Warning> warnings) {
           && !words.has(NameWords.Term.SUPPLY)) {
         return List.of(plain(heading, profile));
       }
+      // It is supplied oxygen if the name says so, or if the values don't look like a saturation.
       if (words.has(NameWords.Term.SUPPLY)
           || !profile.numeric()
           || !profile.mostlyBetween(80, 100)) {
@@ -95,6 +108,7 @@ record VitalSignResolver(Template template, Consumer<Warning> warnings) {
       listed = Optional.empty();
       nameIsCertain = false;
     }
+    // Give up if no vital sign matches, or if an unlisted column has no numbers for a numeric sign.
     if (found.isEmpty()
         || (listed.isEmpty()
             && found.get().numeric()
@@ -105,8 +119,8 @@ record VitalSignResolver(Template template, Consumer<Warning> warnings) {
     Optional<Field> field = inUnit(heading, found.get(), profile, listed.isPresent());
     boolean ambiguous =
         listed.isEmpty() && words.has(NameWords.Term.RR) && profile.values().count() > 0;
-    // If the name is in doubt, the values decide. They must be typical of the vital sign or, except
-    // for the ambiguous name `RR`, at least plausible for a critically ill person.
+    // If the name is in doubt, the values decide. For the ambiguous name `RR`, they must be typical
+    // of the vital sign. For other names, values plausible for a critically ill person also do.
     if (field.isEmpty()
         || ((!nameIsCertain || ambiguous)
             && !isTypical(field.get(), profile)
@@ -162,6 +176,8 @@ record VitalSignResolver(Template template, Consumer<Warning> warnings) {
         heading, profile.numeric() ? Column.Type.NUMBER : Column.Type.TEXT, Field.Use.VALUES);
   }
 
+  /// Returns the systolic and diastolic fields of a blood pressure, and the mean if `parts` is 3.
+  /// Their rules are looked up in the template under `prefix` plus `Sys`, `Dias` or `Mean`.
   private List<Field> pressures(Heading heading, String prefix, int parts) {
     return PRESSURE_PARTS.stream()
         .limit(parts)
@@ -174,7 +190,7 @@ record VitalSignResolver(Template template, Consumer<Warning> warnings) {
                         () -> Column.plain(prefix + part, heading.unit(), Column.Type.NUMBER)),
                 Field.Use.VALUES,
                 Field.Scale.NONE,
-                false))
+                /* listed= */ false))
         .toList();
   }
 
@@ -203,7 +219,8 @@ record VitalSignResolver(Template template, Consumer<Warning> warnings) {
     if (rules.numeric()
         && rules.unit().equals(Optional.of("%"))
         && profile.mostlyBetween(15, 100)) {
-      // Among percentages, 1 is a status code and not the fraction for pure oxygen.
+      // In a column of percentages, a value of 1 is a status code, not the fraction that stands for
+      // pure oxygen. Treat it as "no signal".
       rules = rules.withNoSignal(1);
     }
     return new Field(
@@ -217,10 +234,13 @@ record VitalSignResolver(Template template, Consumer<Warning> warnings) {
   /// Returns the field for a vital sign, with any unit conversion that it needs. Returns empty if
   /// the column's unit or values don't fit that sign.
   ///
+  /// Some signs have known alternative units (`OptionalSigns.inOtherUnit`). For those, the limits
+  /// are converted to the file's unit, and the values are kept.
+  ///
   /// A temperature is judged by its values as well as its stated unit. In °F, the limits are
-  /// converted and the values are kept. In kelvins, the values are converted to °C. If most values
-  /// of a vital sign are impossible, a scale factor is tried, so that a saturation of 0.97 becomes
-  /// 97%.
+  /// converted (and rounded to two decimals), and the values are kept. In kelvins, the values are
+  /// converted to °C. If most values of a vital sign are impossible, a scale factor is tried, so
+  /// that a saturation of 0.97 becomes 97%.
   ///
   /// @param listed whether the template lists the column under the name that the file uses
   private Optional<Field> inUnit(
@@ -230,8 +250,8 @@ record VitalSignResolver(Template template, Consumer<Warning> warnings) {
         vitalSign.withNameAndUnit(
             vitalSign.name(), vitalSign.unit().or(heading::unit), limit -> limit);
     String expected = column.unit().flatMap(Units::canonical).orElse("");
-    // Assume the expected unit if the heading has no known one. Seconds count only for a listed
-    // column.
+    // Assume the unit that the template expects if the heading has no known one. A unit of `s`
+    // (seconds) is ignored unless the column is listed.
     String unit =
         written
             .flatMap(Units::canonical)
@@ -303,9 +323,9 @@ record VitalSignResolver(Template template, Consumer<Warning> warnings) {
     return Optional.of(new Field(heading.written(), column, Field.Use.VALUES, scale, listed));
   }
 
-  /// Chooses the scale for a column in which most values are impossible for the vital sign. It
-  /// returns empty if the column must hold something else. A column with at most three distinct
-  /// impossible values is left unscaled.
+  /// Chooses the scale for a column in which most values are impossible for the vital sign. If no
+  /// scale makes them fit, a column with at most three distinct impossible values is kept unscaled.
+  /// With more, the column must hold something else, and the result is empty.
   private Optional<Field.Scale> inferredScale(
       Heading heading, Column vitalSign, Column column, ColumnProfile profile) {
     Optional<Field.Scale> fitting =
@@ -343,8 +363,8 @@ record VitalSignResolver(Template template, Consumer<Warning> warnings) {
                 usual -> usual.min().equals(column.min()) && usual.max().equals(column.max()));
   }
 
-  /// Finds a conversion that brings most values into the expected range. Only saturations and
-  /// temperatures have a range narrow enough for this.
+  /// Finds a conversion that brings most values into the expected range: 40 to 100% for a
+  /// saturation, or 28 to 43 °C for a temperature. No other sign's range is narrow enough for this.
   private static Optional<Field.Scale> scale(String unit, ColumnProfile profile) {
     boolean percent = unit.equals("%");
     if (!percent && !unit.equals("°c")) {
@@ -371,6 +391,8 @@ record VitalSignResolver(Template template, Consumer<Warning> warnings) {
         && (profile.mostlyBetween(10, 34) || profile.mostlyBetween(50, 93));
   }
 
+  /// Whether most of a column's values are typical of its vital sign. A column whose values are
+  /// converted by a scale always counts as typical.
   private static boolean isTypical(Field field, ColumnProfile profile) {
     return !field.scale().equals(Field.Scale.NONE)
         || profile.mostValuesMatch(value -> isTypical(field.column(), value));

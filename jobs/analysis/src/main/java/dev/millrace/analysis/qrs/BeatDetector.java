@@ -7,22 +7,28 @@ import java.util.List;
 /// Decides which of the candidate waves in one ECG lead are heartbeats. It works on one block (a
 /// section of up to five minutes) at a time.
 ///
+/// A heartbeat appears as a sharp spike (the QRS complex). The blunter *P wave* before it and *T
+/// wave* after it can be mistaken for beats, and so can noise.
+///
 /// Each candidate has a score, which is positive if it looks like a beat. Each interval between two
 /// chosen candidates has a cost. Dynamic programming finds the sequence with the best total. It
-/// runs twice. The first pass knows only the strengths. The second also knows the strength, the
-/// shapes and the rhythm of the beats that the first pass found nearby. So a weak wave is accepted
-/// where a beat is due, and a strong wave of an unknown shape is rejected where none is due.
+/// runs twice. The first pass scores each candidate by its own strength. The second also compares
+/// it with the strength, shape and rhythm of the nearby beats from the first pass. So a weak wave
+/// is accepted where a beat is due, and a strong wave of a new shape is rejected where none is due.
 ///
 /// A [Candidate]'s *strength* measures how steep its slopes are. Its *sharpness* is its curvature
 /// divided by its strength, and is low for P and T waves. The *level* is the typical strength of
-/// the largest waves nearby, and the *background* is the same measure taken between the waves.
+/// the largest waves nearby, and the *background* is the strength of the signal between the waves.
+///
+/// Each `..._WEIGHT` constant multiplies the bonus or penalty that is described just above it.
 final class BeatDetector {
   /// The refractory period, which is the minimum time between two beats.
   static final double REFRACTORY_SECONDS = 0.2;
 
   /// A candidate's score is the logarithm of its strength divided by a threshold, capped at
-  /// `HIGHEST_SCORE`. The threshold is a fraction of the local level (one for each pass) plus a
-  /// fraction of the background.
+  /// `HIGHEST_SCORE`. In the first pass, the threshold is `FIRST_THRESHOLD * level +
+  /// BACKGROUND_SHARE * background`. The second pass uses `SECOND_THRESHOLD` instead, and takes the
+  /// level from the beats that the first pass found.
   private static final double FIRST_THRESHOLD = 0.3;
 
   private static final double SECOND_THRESHOLD = 0.3;
@@ -49,6 +55,8 @@ final class BeatDetector {
 
   private static final double LONG_INTERVAL_RATIO = 1.3;
   private static final double SHORT_WEIGHT = 0.5;
+
+  /// The highest cost of a long interval, reached at twice the typical interval.
   private static final double PAUSE_COST = 1.5;
 
   /// The signal counts as noisy above this ratio of background to level. An extra wave is then more
@@ -63,8 +71,9 @@ final class BeatDetector {
 
   private static final double MINOR_WEIGHT = 2;
 
-  /// A wave may be the T wave of a sharper wave that precedes it by less than `AFTER_SECONDS` and
-  /// has at least `AFTER_STRENGTH` times its strength.
+  /// A candidate may be a T wave if a sharper wave precedes it by less than `SHARPER_WAVE_SECONDS`.
+  /// The sharper wave only counts if it has more than `SHARPER_WAVE_STRENGTH_RATIO` times the
+  /// candidate's strength.
   private static final double SHARPER_WAVE_SECONDS = 0.3;
 
   private static final double SHARPER_WAVE_STRENGTH_RATIO = 0.6;
@@ -79,7 +88,10 @@ final class BeatDetector {
   /// Intervals of this length or more all cost the same, which bounds the search.
   private static final double LONGEST_SECONDS = 3;
 
+  /// A T wave is expected up to `T_WAVE_SECONDS` after its beat, and is still possible up to
+  /// `T_WAVE_END_SECONDS`. A P wave precedes its beat by less than `P_WAVE_SECONDS`.
   private static final double T_WAVE_SECONDS = 0.36;
+
   private static final double T_WAVE_END_SECONDS = 0.5;
   private static final double P_WAVE_SECONDS = 0.3;
 
@@ -88,7 +100,11 @@ final class BeatDetector {
 
   private final List<Candidate> candidates;
   private final LeadSamples samples;
+
+  /// Removes the P and T waves that remain in a chosen sequence.
   private final PtWaveFilter waveFilter;
+
+  /// Each candidate's score in the current pass.
   private final double[] scores;
 
   /// The typical interval between beats around each candidate, or 0 during the first pass.
@@ -108,9 +124,9 @@ final class BeatDetector {
     return new BeatDetector(candidates, samples, waveFilter).detect();
   }
 
-  /// Given the times of at least three beats, returns the typical interval around each. This is a
-  /// moving median of the means of two successive intervals, so an early beat and the pause after
-  /// it do not change it.
+  /// Given the times of at least three beats, returns the typical interval around each. It first
+  /// averages the intervals before and after each beat, so that an early beat and the pause after
+  /// it cancel out. It then takes a moving median of these averages.
   static double[] typicalIntervals(double[] seconds) {
     double[] means = new double[seconds.length];
     for (int i = 0; i < means.length; i++) {
@@ -148,12 +164,15 @@ final class BeatDetector {
     int near = 0;
     for (int i = 0; i < scores.length; i++) {
       Candidate candidate = candidates.get(i);
-      // Advance `near` to the beat that is closest to the candidate.
+      // Advance `near` to the beat that is closest to the candidate. The next beat is closer if the
+      // candidate lies past the midpoint between the two beats.
       while (near + 1 < beats.size()
           && beats.get(near).seconds() + beats.get(near + 1).seconds() < 2 * candidate.seconds()) {
         near++;
       }
       double likeness = Math.max(MIN_LIKENESS, similarity(candidate, beats, near));
+      // Start from the score for strength, add a bonus or penalty for the shape, and subtract a
+      // penalty if the wave is much blunter than the nearby beats.
       scores[i] =
           score(candidate, SECOND_THRESHOLD * levels[near])
               + LIKENESS_WEIGHT * (likeness - NEUTRAL_LIKENESS)
@@ -172,6 +191,7 @@ final class BeatDetector {
     for (int i = Math.max(0, near - 2 * NEARBY_BEATS);
         i <= near + 2 * NEARBY_BEATS && i < beats.size();
         i++) {
+      // Skip a beat that is so close that it may be the candidate itself.
       if (Math.abs(beats.get(i).seconds() - candidate.seconds()) >= REFRACTORY_SECONDS) {
         double correlation = candidate.shape().correlation(beats.get(i).shape());
         if (correlation > second) {
@@ -193,8 +213,12 @@ final class BeatDetector {
     int count = scores.length;
     double[] totals = new double[count];
     int[] previous = new int[count];
+    // Candidates from index `oldest` on are *recent*: less than `LONGEST_SECONDS` before `i`.
+    // Earlier ones are *distant*.
     int oldest = 0;
     int bestDistantPredecessor = -1;
+    // The last beat and the total of the best complete sequence so far. At first this is the empty
+    // sequence, which costs one full pause.
     int last = -1;
     double bestTotal = -PAUSE_COST;
     for (int i = 0; i < count; i++) {
@@ -214,6 +238,7 @@ final class BeatDetector {
         previous[i] = bestDistantPredecessor;
       }
       for (int j = i - 1; j >= oldest; j--) {
+        // Costs are never negative, so `j` can only win if its own total is already higher.
         if (totals[j] > total && seconds - candidates.get(j).seconds() >= REFRACTORY_SECONDS) {
           double totalViaJ = totals[j] - cost(j, i);
           if (totalViaJ > total) {
@@ -245,14 +270,15 @@ final class BeatDetector {
     Candidate second = candidates.get(to);
     double seconds = second.seconds() - first.seconds();
     double cost = pauseCost(seconds, to);
+    // In the second pass, penalize an interval that is too short, and more so in a noisy signal.
     if (intervals[to] > 0) {
       double noise = Math.max(0, second.background() / second.level() - QUIET_BACKGROUND_RATIO);
       cost +=
           (SHORT_WEIGHT + NOISY_SHORT_WEIGHT * noise)
               * logAboveOne(SHORT_INTERVAL_RATIO * intervals[to] / seconds);
     }
-    // `second` may be the T wave of `first`. The penalty applies in full up to `T_WAVE_SECONDS`,
-    // and fades to zero at `T_WAVE_END_SECONDS`.
+    // `second` may be the T wave of `first`, unless its shape shows that it is a real early beat.
+    // The penalty applies in full up to `T_WAVE_SECONDS`, and fades to 0 at `T_WAVE_END_SECONDS`.
     if (seconds < T_WAVE_END_SECONDS && !waveFilter.isBeatAfter(second, first)) {
       double weight = (T_WAVE_END_SECONDS - seconds) / (T_WAVE_END_SECONDS - T_WAVE_SECONDS);
       cost += MINOR_WEIGHT * Math.min(1, weight) * minorWavePenalty(second, first);
@@ -264,8 +290,9 @@ final class BeatDetector {
     return cost;
   }
 
-  /// The cost of a period without a beat. It increases until the period reaches twice the usual
-  /// interval.
+  /// Returns the cost of `seconds` without a beat near the candidate at index `at`. It rises
+  /// linearly from 0 at `LONG_INTERVAL_RATIO` times the typical interval to `PAUSE_COST` at twice
+  /// the typical interval. It is 0 in the first pass, when the rhythm isn't known yet.
   private double pauseCost(double seconds, int at) {
     if (intervals[at] == 0) {
       return 0;
@@ -278,6 +305,8 @@ final class BeatDetector {
   /// Returns a penalty for treating `wave` as a beat. It grows the weaker and blunter `wave` is
   /// than the adjacent `beat`, because `wave` is then probably that beat's P or T wave.
   private static double minorWavePenalty(Candidate wave, Candidate beat) {
+    // Curvature is strength times sharpness, so this compares the curvatures of the two waves. The
+    // beat's strength is capped at the typical strength of the largest waves nearby.
     double strengthRatio = Math.min(beat.strength(), beat.level()) / wave.strength();
     return logAboveOne(MINOR_WAVE_RATIO * strengthRatio * beat.sharpness() / wave.sharpness());
   }
@@ -308,6 +337,7 @@ final class BeatDetector {
   private static List<Candidate> withoutNoise(List<Candidate> beats) {
     double[] contrasts = new double[beats.size()];
     Arrays.setAll(contrasts, i -> beats.get(i).strength() / beats.get(i).background());
+    // How closely each beat resembles either of the two beats before it.
     double[] likenesses = new double[beats.size()];
     for (int i = 1; i < likenesses.length; i++) {
       Shape shape = beats.get(i).shape();
@@ -319,6 +349,7 @@ final class BeatDetector {
     double[] medianContrasts = Medians.movingMedian(contrasts, 2 * NEARBY_BEATS);
     List<Candidate> kept = new ArrayList<>();
     for (int i = 0; i < likenesses.length; i++) {
+      // Both tests use the median over this beat and `2 * NEARBY_BEATS` beats on each side.
       if (medianContrasts[i] >= NOISE_CONTRAST
           || Medians.of(likenesses, i - 2 * NEARBY_BEATS, 4 * NEARBY_BEATS + 1) >= NOISE_LIKENESS) {
         kept.add(beats.get(i));

@@ -8,7 +8,7 @@ import java.util.stream.IntStream;
 ///
 /// In an ECG, a small P wave precedes each beat, and a broad T wave follows it. A wave's *strength*
 /// measures how steep its slopes are. Its *frequency* is `Shape.equivalentHertz`, which is higher
-/// for narrower waves.
+/// for narrower waves. A [Candidate] is a wave that may be a beat.
 final class BeatModel {
   /// Correlation thresholds. Waves are considered to be of one kind if their correlation with their
   /// median shape reaches `SAME_KIND_CORRELATION`. A wave has the same form as the reference beats
@@ -18,22 +18,22 @@ final class BeatModel {
   private static final double SAME_FORM_CORRELATION = 0.98;
 
   /// The reference beats are trusted not to be artefacts if most of them reach this correlation
-  /// with two other beats.
+  /// with at least two of the beats around them (`BeatDetector.similarity`).
   private static final double MIN_TRUSTED_CORRELATION = 0.93;
 
   /// A wave is treated as a P wave only if its [Shape#distance] from the P waves of the reference
   /// beats is below this limit.
   private static final double MAX_P_WAVE_DISTANCE = 0.6;
 
-  /// A wave that doesn't match the reference P waves is always kept if it is stronger than this
-  /// fraction of a beat. Weaker waves are judged by their common shape if there are at least
-  /// `MIN_FAINT_WAVES` in a row.
+  /// A wave is *faint* if it has at most this fraction of a beat's strength. A stronger wave is
+  /// always kept, unless it matches the reference P waves.
   private static final double FAINT_STRENGTH_RATIO = 0.3;
 
+  /// Faint waves are judged by their common shape if there are at least this many in a row.
   private static final int MIN_FAINT_WAVES = 8;
 
-  /// Isolated waves weaker than this fraction of a beat are noise, and must not split a pause in
-  /// two.
+  /// Isolated waves weaker than this fraction of a beat are *stray* noise, unless they resemble a
+  /// beat. Counting one as a beat would split a long pause between beats into two short ones.
   private static final double STRAY_STRENGTH_RATIO = 0.06;
 
   /// Below this fraction of a beat, noise may resemble a beat by chance, so a wave must have
@@ -81,13 +81,14 @@ final class BeatModel {
   BeatModel(List<Candidate> beats, LeadSamples samples) {
     this.strength = Medians.of(beats.stream().mapToDouble(Candidate::strength).toArray());
     this.medianBeatShape = median(beats);
-    this.unfiltered = median(beats, samples, 0, P_WIDTH_SECONDS);
+    this.unfiltered = median(beats, samples, /* afterSeconds= */ 0, P_WIDTH_SECONDS);
     this.trusted =
         Medians.of(
                 IntStream.range(0, beats.size())
                     .mapToDouble(i -> BeatDetector.similarity(beats.get(i), beats, i))
                     .toArray())
             >= MIN_TRUSTED_CORRELATION;
+    // Steps 20 to 68, of 5 ms each, cover 100 to 340 ms before the beats.
     this.pWaveShapes =
         IntStream.rangeClosed(20, 68)
             .mapToObj(step -> median(beats, samples, -0.005 * step, P_WIDTH_SECONDS))
@@ -101,6 +102,7 @@ final class BeatModel {
     int count = Math.min(NEARBY_WAVES, weak.size());
     return IntStream.range(0, weak.size())
         .filter(i -> {
+          // Take `count` waves centred on this one, shifted inwards at either end of the run.
           int from = Math.clamp(i - count / 2, 0, weak.size() - count);
           return !trusted || isBeat(weak.get(i), weak.subList(from, from + count), samples);
         })
@@ -131,7 +133,10 @@ final class BeatModel {
         && areOfOneKind(nearby, shape)) {
       return true;
     }
-    Shape raw = median(nearby, samples, 0, P_WIDTH_SECONDS);
+    // The median shape of the nearby waves in the unfiltered signal.
+    Shape raw = median(nearby, samples, /* afterSeconds= */ 0, P_WIDTH_SECONDS);
+    // The better of two correlations with the reference beats: that of the nearby waves' median,
+    // and that of the wave itself.
     double likeBeat =
         Math.max(shape.correlation(medianBeatShape), wave.shape().correlation(medianBeatShape));
     // Rule 2: the waves are close to a reference P wave, and resemble it more than they do a beat.
@@ -141,8 +146,7 @@ final class BeatModel {
                 && p.correlation(raw) > unfiltered.correlation(raw))) {
       return false;
     }
-    // Rules 3 and 4. `likeBeat` is the better of two correlations with the reference beats: that of
-    // the wave itself, and that of the nearby waves' median.
+    // Rules 3 and 4.
     if (likeBeat >= SAME_FORM_CORRELATION || wave.strength() > FAINT_STRENGTH_RATIO * strength) {
       return true;
     }
@@ -176,6 +180,7 @@ final class BeatModel {
             .toList());
   }
 
+  /// Whether the waves are alike, meaning that most of them correlate well with their median shape.
   private static boolean areOfOneKind(List<Candidate> waves, Shape median) {
     return Medians.of(
             waves.stream().mapToDouble(wave -> wave.shape().correlation(median)).toArray())

@@ -12,14 +12,16 @@ import java.util.stream.IntStream;
 ///
 /// A normal beat starts in the atria, so it follows a small P wave and is usually narrow. A
 /// ventricular beat is wide and has no P wave. A bundle branch block (a conduction delay) also
-/// widens the beats, but they keep their P waves.
+/// widens the beats, but they keep their P waves. Each beat is followed by a broad T wave, which at
+/// fast rates can be mistaken for the next beat's P wave.
 ///
 /// @param shape the median shape of the beats
 /// @param before the median shape just before the beats, where a P wave would be
 /// @param scatter the median difference (`Shape.distance`) between the beats and `shape`
 /// @param intervalSeconds the median time between successive beats (the RR interval), or NaN
-/// @param hasP whether the beats are fast and clearly follow a P wave
-/// @param hasSharpP whether that wave is too narrow to be the T wave of the previous beat
+/// @param hasP whether the beats clearly follow a P wave. This is examined only above 100 beats per
+///   minute, and is false for slower beats
+/// @param hasSharpP whether that wave is also too narrow to be the T wave of the previous beat
 record BeatTemplate(
     Shape shape,
     Shape before,
@@ -46,10 +48,10 @@ record BeatTemplate(
   /// Beats above this frequency are narrow, even if earlier ones were narrower still.
   static final double NARROW_HERTZ = 9;
 
-  /// Up to 120 beats per minute, sinus rhythm with a bundle branch block is common, so only very
-  /// wide beats without a P wave are suspicious by themselves.
+  /// The interval at 120 beats per minute.
   private static final double VERY_FAST_SECONDS = 0.5;
 
+  /// A beat is very wide if its [Shape#equivalentHertz] is lower than this.
   private static final double VERY_WIDE_HERTZ = 6.5;
 
   /// The peak of a P wave must be higher than the signal `P_HALF_SECONDS` before and after it.
@@ -61,9 +63,10 @@ record BeatTemplate(
   /// Above 140 beats per minute, a P wave can't be told from the end of the T wave.
   private static final double FASTEST_WITH_P_SECONDS = 60.0 / 140;
 
-  /// Separates narrow P waves from broad waves. The signal's drop from the peak is measured at
-  /// `P_HALF_SECONDS` and at half that distance. A broad wave has dropped about four times as far
-  /// at the greater distance. A P wave has mostly ended by then, so its ratio is below this limit.
+  /// Separates narrow P waves from broad waves. The ratio is the signal's fall at `P_HALF_SECONDS`
+  /// from the peak, divided by its fall at half that distance. The top of a broad wave resembles a
+  /// parabola, so its ratio is about 4. A P wave has levelled off by the greater distance, so its
+  /// ratio is below this limit.
   private static final double MAX_P_FALL_RATIO = 3;
 
   /// Builds the template of a group of beats.
@@ -86,6 +89,7 @@ record BeatTemplate(
   /// Whether the most prominent wave 110 to 220 ms before the beats is narrow enough to be a P
   /// wave.
   private static boolean hasSharpP(LeadSamples samples, double[] times) {
+    // Try the offsets in steps of 10 ms, and take the one at which the wave stands out most.
     double offsetSeconds =
         IntStream.rangeClosed(11, 22)
             .mapToObj(step -> step / 100.0)
@@ -113,6 +117,8 @@ record BeatTemplate(
 
   /// Looks for a narrow, upright wave 110 to 220 ms before most beats.
   private static boolean hasP(LeadSamples samples, double[] times) {
+    // Try the offsets in steps of 10 ms. At each, compare the wave's height with the beat's own
+    // amplitude, which is measured within 100 ms of the beat.
     return IntStream.rangeClosed(11, 22)
         .anyMatch(step ->
             Medians.of(
@@ -149,12 +155,14 @@ record BeatTemplate(
     return scatter < MAX_SAME_KIND_DISTANCE && shape.size() > 0;
   }
 
+  /// Whether the beats are uniform, faster than 100 per minute (tachycardia), and not narrow.
   boolean mayBeWideTachycardia() {
     return isUniform() && intervalSeconds < FAST_SECONDS && shape.equivalentHertz() < NARROW_HERTZ;
   }
 
   /// Whether most groups of beats with this shape follow a P wave. Such beats are conducted from
-  /// the atria, as in a bundle branch block, and so aren't ventricular.
+  /// the atria, as in a bundle branch block, and so aren't ventricular. This is always false from
+  /// 140 beats per minute on, because P waves can't be recognized then.
   ///
   /// @param groups the templates of all groups of beats in the block of samples being analysed
   boolean isConducted(List<BeatTemplate> groups) {
@@ -164,7 +172,9 @@ record BeatTemplate(
   }
 
   /// Whether the rate and the width alone suggest ventricular tachycardia, without a comparison
-  /// with normal beats.
+  /// with normal beats. Above 120 beats per minute, wide beats are enough. Between 100 and 120, a
+  /// normal rhythm with a bundle branch block is common, so the beats must be very wide and have no
+  /// P wave.
   boolean isWideTachycardia() {
     return mayBeWideTachycardia()
         && (intervalSeconds < VERY_FAST_SECONDS

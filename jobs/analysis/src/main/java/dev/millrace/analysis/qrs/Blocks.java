@@ -10,11 +10,11 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /// Splits each gap-free run of ECG samples into overlapping five-minute blocks, and finds the
-/// heartbeats in each block.
+/// heartbeats in each block. An ECG has one or more *leads* (channels), which are sampled together.
 ///
 /// The block boundaries depend only on where a run begins. Signals with a high sampling rate are
-/// first downsampled by averaging, to between 180 and 360 samples per second, because the filters
-/// pass nothing near those frequencies.
+/// first downsampled to between 180 and 360 samples per second, by adding up consecutive samples.
+/// That loses nothing that beat detection needs, because its filters pass only lower frequencies.
 final class Blocks {
   private static final double WORKING_HERTZ = 180;
   private static final double BLOCK_SECONDS = 300;
@@ -33,13 +33,18 @@ final class Blocks {
   /// `downsamplingFactor` input samples.
   private final double[][] block;
 
+  /// One filter per lead, which removes the false beats found while the heart isn't beating.
   private final List<AsystoleFilter> asystoleFilters;
 
   /// The most recent shape of a normal beat in each lead, carried over from block to block.
   private final Map<Integer, BeatTemplate> lastNormalTemplates = new HashMap<>();
 
   private final int marginSamples;
+
+  /// The number of complete downsampled samples in `block`.
   private int samplesInBlock;
+
+  /// How many input samples have been added up so far for the next downsampled sample.
   private int samplesInCurrentSum;
 
   /// The number of the first sample in the block, counted before downsampling.
@@ -57,6 +62,7 @@ final class Blocks {
     this.marginSamples = (int) (MARGIN_SECONDS * hertz / downsamplingFactor);
   }
 
+  /// Adds one input sample for each lead.
   void add(double[] values) {
     for (int lead = 0; lead < block.length; lead++) {
       block[lead][samplesInBlock] =
@@ -73,6 +79,7 @@ final class Blocks {
   /// Adds a range of the samples of each lead.
   void addAll(double[][] leads, int from, int to) {
     for (int at = from; at < to; ) {
+      // Take as many input samples as still fit in the block.
       int length =
           Math.min(
               to - at,
@@ -89,6 +96,8 @@ final class Blocks {
     }
   }
 
+  /// Downsamples `length` input samples of one lead into `sums`, continuing any incomplete sum. The
+  /// caller advances the position in the block, once it has done this for every lead.
   private void sum(double[] samples, int from, int length, double[] sums) {
     int index = samplesInBlock;
     int phase = samplesInCurrentSum;
@@ -126,7 +135,8 @@ final class Blocks {
   }
 
   /// Finds the block's beats, and passes those before `untilSeconds` to the listener in time order.
-  /// Periods in which the signal only oscillates are reported between them, as gaps.
+  /// Periods in which the signal resembles a sine wave and has no separate beats are reported as
+  /// gaps, in the same time order.
   private void detect(double untilSeconds) {
     List<Lead> leads = new ArrayList<>();
     for (double[] samples : block) {
@@ -145,18 +155,21 @@ final class Blocks {
       }
       if (beat.seconds() >= reportedUntilSeconds && beat.seconds() < untilSeconds) {
         listener.beat(beat);
+        // The wave after this beat was taken for its T wave, but may really be an early beat.
         if (leads
             .get(beat.lead())
             .waveFilter
             .precedesPossibleEarlyBeat(beat.seconds() - startSeconds)) {
           listener.possibleEarlyBeat();
         }
-        // Skip a little past the beat, so that the next block doesn't report it a second time.
+        // Skip a little past the beat, so that the next block doesn't report it a second time. The
+        // skip is shorter than the refractory period, which is the minimum time between two beats.
         reportedUntilSeconds = beat.seconds() + BeatDetector.REFRACTORY_SECONDS * 0.75;
       }
     }
     spans.forEach(span -> reportOscillation(span, untilSeconds));
-    // Leave an overlap, because two blocks may place a beat at their boundary slightly differently.
+    // Let the next block report from slightly before `untilSeconds`. Otherwise a beat would be lost
+    // if this block placed it just after that time, and the next block just before.
     reportedUntilSeconds =
         Math.max(reportedUntilSeconds, untilSeconds - BeatDetector.REFRACTORY_SECONDS);
   }

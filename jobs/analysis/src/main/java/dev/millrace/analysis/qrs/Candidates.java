@@ -13,18 +13,19 @@ import java.util.List;
 /// unless it is tiny compared with the local *level*, which is the typical height of the largest
 /// peaks nearby.
 final class Candidates {
-  /// The band in which a QRS complex stands out.
+  /// The frequency band in which a QRS complex (the sharp spike of a heartbeat) stands out.
   private static final double LOW_HERTZ = 5;
 
   private static final double HIGH_HERTZ = 20;
 
+  /// The width of the moving window over which the envelope sums the squared slope.
   private static final double ENVELOPE_SECONDS = 0.1;
 
   /// How far from the envelope's peak to search for the largest deflection.
   private static final double SEARCH_SECONDS = 0.08;
 
-  /// A deflection against the lead's dominant polarity is chosen only if it is larger by this
-  /// factor.
+  /// A lead's *polarity* is the direction, up or down, in which its beats usually point. A
+  /// deflection in the opposite direction is chosen only if it is larger by this factor.
   private static final double OPPOSITE_POLARITY_FACTOR = 1.3;
 
   /// The minimum local level, as a fraction of the whole block's level. It keeps the level from
@@ -34,8 +35,13 @@ final class Candidates {
   /// A window of this length contains a beat at any heart rate of 30 per minute or more.
   private static final double WINDOW_SECONDS = 2;
 
+  /// The number of windows whose maxima go into each median from which a level is taken.
   private static final int LEVEL_WINDOWS = 5;
+
+  /// A peak must be the envelope's highest point within this time on either side.
   private static final double PEAK_SECONDS = 0.08;
+
+  /// A peak must exceed this fraction of the local level to be a candidate.
   private static final double SMALLEST_SHARE_OF_LEVEL = 0.06;
 
   /// A peak rises above the envelope nearby by this factor. Steady hum has no such peak.
@@ -74,7 +80,8 @@ final class Candidates {
     double[] backgrounds = new double[windows];
     measureWindows(maxima, backgrounds);
     int polarity = polarity(maxima);
-    // A window without any signal gets the block's median peak, so that it doesn't lower the level.
+    // The level of the whole block is the median of the windows' maxima. A window without any
+    // signal is given that value as its maximum, so that it doesn't lower the local levels.
     double medianPeak = Medians.of(Arrays.stream(maxima).filter(peak -> peak > 0).toArray());
     Arrays.setAll(maxima, i -> maxima[i] > 0 ? maxima[i] : medianPeak);
     double[] levels = Medians.lowerOfMediansBeforeAndAfter(maxima, LEVEL_WINDOWS);
@@ -89,8 +96,8 @@ final class Candidates {
           found.add(
               new Candidate(
                   seconds,
-                  envelope[i],
-                  curvature(i) / envelope[i],
+                  /* strength= */ envelope[i],
+                  /* sharpness= */ curvature(i) / envelope[i],
                   level,
                   backgrounds[window],
                   shape));
@@ -101,9 +108,12 @@ final class Candidates {
     return found;
   }
 
-  /// The root mean square of the slope in a moving window.
+  /// Overwrites `filtered` with its envelope, and returns it. Each value is the square root of the
+  /// sum of the squared slopes within `ENVELOPE_SECONDS / 2` on either side.
   private double[] envelopeOf(double[] filtered) {
     int count = filtered.length;
+    // `sums[i]` is the sum of the squared slopes before sample `i`, so the sum over any range is
+    // the difference of two entries.
     double[] sums = new double[count + 1];
     for (int i = 0; i < count; i++) {
       double slope = filtered[Math.min(i + 1, count - 1)] - filtered[Math.max(i - 1, 0)];
@@ -116,7 +126,8 @@ final class Candidates {
     return filtered;
   }
 
-  /// Takes the maximum and the lower quartile of the envelope in each window.
+  /// Fills `maxima` with the envelope's maximum in each window, and `backgrounds` with its value
+  /// between the beats. That value is the lower quartile of 32 evenly spaced points in the window.
   private void measureWindows(double[] maxima, double[] backgrounds) {
     double[] points = new double[32];
     for (int window = 0; window < maxima.length; window++) {
@@ -139,11 +150,14 @@ final class Candidates {
   private int polarity(double[] maxima) {
     double votes = 0;
     for (int window = 0; window < maxima.length; window++) {
+      // Find the sample at which the envelope reaches this window's maximum.
       int peak = window * windowSamples;
       while (envelope[peak] < maxima[window]) {
         peak++;
       }
-      // A window votes for the sign of its larger deflection. One without a signal doesn't vote.
+      // The highest and the lowest sample near the peak add up to a positive number if the upward
+      // deflection is the larger one, which is a vote of +1. A window without a signal has a
+      // maximum of 0, so its vote is 0.
       votes +=
           Math.signum(maxima[window])
               * Math.signum(wave[extreme(peak, 1)] + wave[extreme(peak, -1)]);
@@ -151,8 +165,10 @@ final class Candidates {
     return votes >= 0 ? 1 : -1;
   }
 
-  /// Whether the envelope has its maximum within `PEAK_SECONDS` at this index (the first index, in
-  /// a tie), and is lower by the factor `PROMINENCE` somewhere within three times that distance.
+  /// Whether the envelope has a peak at this index. Two conditions must hold:
+  ///
+  /// - No value within `PEAK_SECONDS` on either side is higher. In a tie, the earliest index wins.
+  /// - Some value within three times that distance is lower by more than the factor `PROMINENCE`.
   private boolean isPeak(int index) {
     double value = envelope[index];
     int last = envelope.length - 1;
@@ -182,12 +198,15 @@ final class Candidates {
     if (index == 0 || index == wave.length - 1) {
       return index / hertz;
     }
+    // Fit a parabola through this sample and its two neighbours. `shift` is the distance from this
+    // sample to the parabola's vertex, in samples.
     double curve = wave[index - 1] - 2 * wave[index] + wave[index + 1];
     double shift = curve == 0 ? 0 : (wave[index - 1] - wave[index + 1]) / (2 * curve);
     return (index + Math.clamp(shift, -0.5, 0.5)) / hertz;
   }
 
-  /// The root mean square of the second derivative around a peak.
+  /// Measures how sharply the wave bends around a peak: the square root of the sum of its squared
+  /// second derivatives.
   private double curvature(int peak) {
     int reach = toSampleCount(ENVELOPE_SECONDS / 2);
     double sum = 0;

@@ -19,6 +19,7 @@ final class Lead {
   /// Half the width of a beat. The slopes within this distance of a beat don't count as noise.
   private static final double BEAT_SECONDS = 0.13;
 
+  /// The number of beats on each side of a beat that count towards its entry in `strengths`.
   private static final int NEARBY_BEATS = 16;
 
   /// A beat is clear if its correlation with other beats reaches `MIN_CLEAR_SIMILARITY`, and its
@@ -56,10 +57,11 @@ final class Lead {
   /// For each beat, the median strength (steepness of the slopes) of the beats around it.
   private final double[] strengths;
 
-  /// The noise in each second of the block.
+  /// The noise in each second of the block, from 0 to `WORST_NOISE`. See [#noise(double)].
   private final double[] noise;
 
-  /// For each beat, the typical interval between the beats around it.
+  /// For each beat, the typical interval between the beats around it. All entries are 0 if the lead
+  /// has fewer than three beats.
   private final double[] usualIntervals;
 
   /// The samples between the beats that have steep slopes.
@@ -71,6 +73,9 @@ final class Lead {
   /// For each second of the block, the number of spikes within `SPIKE_RADIUS_SECONDS` of it.
   private final int[] spikesNear;
 
+  /// Detects the beats, and measures their quality. Two filters remove false beats: `waveFilter`
+  /// removes the P and T waves that precede and follow a real beat, and `asystoleFilter` removes
+  /// the weak waves that are mistaken for beats while the heart has stopped.
   Lead(LeadSamples samples, AsystoleFilter asystoleFilter) {
     Candidates candidates = new Candidates(samples);
     this.samples = samples;
@@ -94,9 +99,12 @@ final class Lead {
   /// than confirm them. A lead confirms a detection if it has a beat at the same time, and refutes
   /// it if `contradicts` returns true. Otherwise, that lead is undecided.
   ///
-  /// A second pass checks each mark against the detections within `SPIKE_RADIUS_SECONDS` of it. The
-  /// mark is kept only if the marked detections outnumber those on which all other leads are
-  /// undecided. If they don't, the other leads are probably too poor there to be trusted.
+  /// A second pass removes unreliable marks. Within `SPIKE_RADIUS_SECONDS` of a mark, it counts the
+  /// marked detections, and the detections on which all other leads are undecided. The mark is kept
+  /// only if the first count is higher. For example, 2 marked and 20 undecided detections suggest
+  /// that the other leads are too poor there to be trusted, so the mark is removed.
+  ///
+  /// @param leads all leads of the block, including this one
   void markSpikes(List<Lead> leads) {
     int[] refutedMinusUndecided = new int[noise.length];
     for (int beat = 0; beat < times.length; beat++) {
@@ -140,11 +148,14 @@ final class Lead {
   /// that this lead does not show.
   private boolean contradicts(Lead other, double seconds) {
     int near = nearestBeat(seconds);
+    // This lead can't refute anything if it has no beats, or isn't quiet at that time. Quiet means
+    // low average noise in that second, and no steep slope at that very sample.
     if (near < 0
         || noise(seconds) > QUIET_SLOPE_RATIO / 2
         || steepSamples.get(samples.index(seconds))) {
       return false;
     }
+    // The index of this lead's last beat before the detection, or -1 if there is none.
     int before = times[near] < seconds ? near : near - 1;
     // Before this lead's first beat or after its last one, there is a beat on only one side. The
     // detection is refuted if that beat is clear, and too close for the next one to be due.
@@ -152,7 +163,8 @@ final class Lead {
       return isClear(near)
           && MAX_INTERVAL_RATIO * Math.abs(seconds - times[near]) < usualIntervals[near];
     }
-    // Check for bigeminy. `due` is where the detection would recur in a neighbouring cycle.
+    // Check for bigeminy. If the detection is 0.4 s after beat `before`, look for another one in
+    // `other` 0.4 s after the previous beat or the next beat. `due` is that time.
     for (int cycle = Math.max(0, before - 1); cycle <= before + 1; cycle++) {
       double due = times[cycle] + seconds - times[before];
       if (cycle != before
@@ -214,6 +226,7 @@ final class Lead {
 
   /// The beat that is nearest to a time, or -1 if the lead has none.
   int nearestBeat(double seconds) {
+    // `next` is the first beat at or after the time. Choose the closer of it and its predecessor.
     int found = Arrays.binarySearch(times, seconds);
     int next = found < 0 ? -found - 1 : found;
     return next == times.length || (next > 0 && seconds - times[next - 1] < times[next] - seconds)
@@ -243,6 +256,9 @@ final class Lead {
           steepSamples.set(i);
         }
       }
+      // The noise is the root mean square of the remaining slopes, relative to a typical beat's
+      // strength. It is the worst possible if the lead has no beats, or no signal for part of the
+      // second.
       noiseBySecond[second] =
           times.length == 0 || !samples.absent.get(from, to).isEmpty()
               ? WORST_NOISE

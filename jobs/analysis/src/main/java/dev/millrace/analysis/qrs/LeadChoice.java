@@ -16,6 +16,7 @@ final class LeadChoice {
   /// Noise below this level does no harm, so it is no reason to leave a lead.
   private static final double HARMLESS_NOISE = 0.08;
 
+  // The weights of the terms in `costs`, and the cost of switching to another lead.
   private static final double NOISE_WEIGHT = 4;
   private static final double DISSIMILARITY_WEIGHT = 3;
   private static final double MAX_DISSIMILARITY = 0.3;
@@ -23,15 +24,17 @@ final class LeadChoice {
   private static final double SPIKE_COST = 0.1;
   private static final double SWITCH_COST = 0.7;
 
-  /// This cost makes the first of equally good leads win.
+  /// A small extra cost for every lead but the first, so that the first one wins a tie.
   private static final double LATER_LEAD_COST = 0.05;
 
   /// The maximum noise at which a lead can be used to correct another.
   private static final double MAX_CORRECTING_LEAD_NOISE = 0.2;
 
+  /// Above this noise, an unclear beat that the rhythm doesn't need is dropped as an artefact.
   private static final double ARTEFACT_NOISE = 0.15;
 
-  /// A wave that is further than this from every beat can't be a beat's P or T wave.
+  /// A wave that is further than this from every beat must be a separate beat. A closer one may be
+  /// a P or T wave, which are the smaller waves just before and after a beat.
   private static final double MIN_SEPARATE_BEAT_SECONDS = 0.36;
 
   /// Multiples of the typical interval between beats. An interval below
@@ -74,6 +77,8 @@ final class LeadChoice {
       costs[(int) lead.seconds(beat)] +=
           DISSIMILARITY_WEIGHT * Math.min(MAX_DISSIMILARITY, 1 - lead.similarity(beat));
     }
+    // Charge for each clear beat of another lead that has no beat nearby in this one. `nearest` is
+    // negative if this lead has no beats. A beat that all other leads show costs `MISSED_COST`.
     for (Lead other : leads) {
       for (int beat = 0; beat < other.beatCount(); beat++) {
         double seconds = other.seconds(beat);
@@ -127,6 +132,7 @@ final class LeadChoice {
     for (int lead = 0; lead < leads.size(); lead++) {
       for (int beat = 0; beat < leads.get(lead).beatCount(); beat++) {
         double seconds = leads.get(lead).seconds(beat);
+        // Take the beat if its lead is chosen at that time, or will be a moment later.
         int soon = Math.min((int) (seconds + Lead.SAME_BEAT_SECONDS), leadPerSecond.length - 1);
         if ((leadPerSecond[(int) seconds] == lead || leadPerSecond[soon] == lead)
             && !leads.get(lead).isSpike(beat)) {
@@ -135,6 +141,7 @@ final class LeadChoice {
       }
     }
     all.sort(Comparator.comparingDouble(Chosen::seconds));
+    // Drop duplicates: the heart can't beat twice within the refractory period.
     List<Chosen> beats = new ArrayList<>();
     for (Chosen one : all) {
       if (beats.isEmpty()
@@ -153,6 +160,7 @@ final class LeadChoice {
     for (int i = 1; i < beats.size(); i++) {
       Chosen beat = beats.get(i);
       double before = kept.getLast().seconds;
+      // The beat is extra if its two neighbours are only about one typical interval apart.
       boolean extra =
           i + 1 < beats.size()
               && beats.get(i + 1).seconds - before
@@ -188,7 +196,8 @@ final class LeadChoice {
   ///
   /// - The rhythm is complete without the beat.
   /// - The beat is weak, or its shape doesn't recur (`Lead.isClear` is false).
-  /// - The beat lies in noise, or most of the other low-noise leads don't show it.
+  /// - The beat lies in noise, or most of the other usable leads don't show it. For this vote, a
+  ///   lead is usable up to twice `MAX_CORRECTING_LEAD_NOISE`.
   ///
   /// @param extra whether the rhythm is complete without the beat
   private boolean isArtefact(Chosen beat, boolean extra) {
@@ -196,7 +205,7 @@ final class LeadChoice {
     if (!extra || own.isClear(beat.beat)) {
       return false;
     }
-    // Each other low-noise lead votes +1 if it lacks the beat, and -1 if it shows it.
+    // Each other usable lead votes +1 if it lacks the beat, and -1 if it shows it.
     int votes = 0;
     for (int index = 0; index < leads.size(); index++) {
       Lead other = leads.get(index);

@@ -15,12 +15,14 @@ import org.jspecify.annotations.Nullable;
 /// Measures how much the shape of each heartbeat in a block of ECG samples deviates from the usual
 /// shape nearby. The beats are processed in groups of `GROUP_BEATS`. A group's usual shape (a
 /// [BeatTemplate]) is the median of a few *model* beats, which are chosen because they arrive on
-/// time. All leads contribute, with less weight where they are noisy.
+/// time. All leads (ECG channels) contribute, with less weight where they are noisy.
 ///
-/// During a long ventricular tachycardia, the abnormal beats become the usual shape, so they
-/// wouldn't deviate from it. They are therefore compared with normal beats from elsewhere in the
-/// block or from an earlier block. If no normal beats are available, the group is classified by its
-/// rate and width alone. See `docs/decisions/0226-detection-of-sustained-arrhythmias.md`.
+/// A normal beat is usually narrow, and follows a small *P wave* from the atria. A *ventricular*
+/// beat is wide and has no P wave. During a long ventricular tachycardia (a fast run of such
+/// beats), the abnormal beats become the usual shape, so they wouldn't deviate from it. They are
+/// therefore compared with normal beats from elsewhere in the block or from an earlier block. If no
+/// normal beats are available, the group is classified by its rate and width alone. See
+/// `docs/decisions/0226-detection-of-sustained-arrhythmias.md`.
 final class Morphology {
   /// This many successive beats are compared with the same usual shape.
   private static final int GROUP_BEATS = 32;
@@ -34,16 +36,19 @@ final class Morphology {
   /// The number of consecutive beats over which the heart rate is averaged.
   private static final int MEAN_BEATS = 6;
 
-  /// A beat is not a model if the next interval is longer by this factor.
+  /// A beat is not a model if the interval after it exceeds the one before it by this factor. Such
+  /// a pause is typical after a premature beat.
   private static final double PAUSE_RATIO = 1.2;
 
   /// A beat has an unusual shape if its distance from the template exceeds three limits:
-  /// `OTHER_DISTANCE`, `TIMES_SCATTER` times the scatter of the model beats, and `TIMES_NOISE`
-  /// times the lead's noise.
+  /// `UNUSUAL_DISTANCE`, `TIMES_SCATTER` times the scatter, and `TIMES_NOISE` times the lead's
+  /// noise. The *scatter* is the median distance of the model beats themselves from the template.
   private static final double UNUSUAL_DISTANCE = BeatTemplate.MAX_SAME_KIND_DISTANCE;
 
   private static final double TIMES_SCATTER = 2.5;
   private static final double TIMES_NOISE = 2.5;
+
+  // Terms of a lead's uncertainty, which determines its weight in `compare`.
   private static final double MIN_SCATTER = 0.1;
   private static final double UNCERTAINTY_PER_ARTEFACT = 0.1;
 
@@ -54,11 +59,11 @@ final class Morphology {
   /// share.
   private static final double MAX_STEADY_VARIATION = 0.08;
 
-  /// A beat may have been located at a different one of its peaks, so it is also compared at shifts
-  /// of up to this length.
+  /// A beat has several peaks, and the detector may have picked a different one than in the model
+  /// beats. The beat is therefore also compared at time shifts of up to this length.
   private static final double SHIFT_SECONDS = 0.06;
 
-  /// The share of the leads that must show the spike of a pacemaker.
+  /// A beat counts as paced if at least this share of the leads shows a pacemaker's spike.
   private static final double MIN_PACED_LEAD_SHARE = 0.25;
 
   /// A beat is poor if its correlation with similar beats is below `MIN_SIMILARITY`, or if the
@@ -71,7 +76,8 @@ final class Morphology {
   /// The number of beats on each side that count as being around a beat.
   private static final int NOISE_REACH = 3;
 
-  /// If beats are this similar, the activity between them is tall P or T waves instead of noise.
+  /// A beat with this correlation isn't poor even above `MAX_NOISE`. If beats are so alike, the
+  /// apparent noise is really the heart's own tall waves before and after them (P and T waves).
   private static final double CLEAN_SIMILARITY = 0.97;
 
   private final List<Lead> leads;
@@ -94,6 +100,7 @@ final class Morphology {
   /// For each beat, the best correlation in any lead between its P wave region and the template's.
   private final double[] pWaveCorrelation;
 
+  /// The indexes of the beats in or next to a group that was judged to be fast and ventricular.
   private final BitSet inWideTachycardia = new BitSet();
 
   private Morphology(List<Lead> leads, List<Chosen> beats) {
@@ -121,6 +128,7 @@ final class Morphology {
     return morphology.results(startSeconds);
   }
 
+  /// Returns the seconds since the previous beat, timing both beats in the same lead if possible.
   private double interval(int index) {
     if (index == 0) {
       return Double.NaN;
@@ -129,8 +137,9 @@ final class Morphology {
     return beat.seconds() - secondsIn(leads.get(beat.lead()), beats.get(index - 1));
   }
 
-  /// Returns running means of the intervals, in which early beats and their pauses cancel out, even
-  /// when they come in twos or threes.
+  /// Returns, for each beat, the mean of the last `MEAN_BEATS` intervals (NaN for the first beat).
+  /// An early beat and the pause after it cancel out in the mean, even if two or three early beats
+  /// come in a row.
   private double[] meanIntervals() {
     double[] means = new double[beats.size()];
     for (int i = 0; i < means.length; i++) {
@@ -154,8 +163,8 @@ final class Morphology {
   ///
   /// - If the group is faster and wider than a normal template and has a different shape, it is
   ///   compared with that normal template instead. The whole block's template is tried first. If
-  ///   the group may be a wide tachycardia, the latest normal template and the block's slowest
-  ///   beats are tried next.
+  ///   the group may be a *wide tachycardia* (its beats are fast and not narrow), the latest normal
+  ///   template and the block's slowest beats are tried next.
   /// - If no such template is found, the group may still be judged ventricular by its rate and
   ///   width (`byWidth`). It must then be regular, must not resemble the normal beats, and must not
   ///   follow P waves.
@@ -164,6 +173,7 @@ final class Morphology {
   private @Nullable BeatTemplate compareIn(Lead lead, @Nullable BeatTemplate earlier) {
     double[] times = beats.stream().mapToDouble(beat -> secondsIn(lead, beat)).toArray();
     BeatTemplate blockTemplate = template(lead, times, models(0, times.length, 0));
+    // Each group's template takes its model beats from that group and its two neighbours.
     List<BeatTemplate> groups =
         IntStream.iterate(0, start -> start < times.length, start -> start + GROUP_BEATS)
             .mapToObj(start ->
@@ -181,13 +191,14 @@ final class Morphology {
               ? Stream.concat(Stream.ofNullable(latest), slowest.stream()).toList()
               : List.of();
       // If the same shape also occurs at a normal rate, its width indicates a bundle branch block
-      // instead of a ventricular rhythm.
+      // (a conduction delay) instead of a ventricular rhythm.
       boolean matchesNormalShape = normalTemplates.stream().anyMatch(groupTemplate::resembles);
       Optional<BeatTemplate> normal =
           Stream.concat(Stream.of(blockTemplate), normalTemplates.stream())
               .filter(groupTemplate::isVentricularComparedTo)
               .findFirst();
       int end = Math.min(start + GROUP_BEATS, times.length);
+      // `isConducted` means that beats of this shape follow P waves, and so aren't ventricular.
       boolean byWidth =
           normal.isEmpty()
               && !matchesNormalShape
@@ -235,6 +246,8 @@ final class Morphology {
     double distance = distance(lead.samples, seconds, template.shape());
     weights[beat] += weight;
     if (byWidth) {
+      // The template is the abnormal shape. A beat that matches it is abnormal too, unless some
+      // lead shows it as narrow.
       deviations[beat] +=
           distance < limit && !isNarrowInAnyLead(beats.get(beat)) ? weight * ASSUMED_DEVIATION : 0;
     } else {
@@ -246,6 +259,8 @@ final class Morphology {
     }
   }
 
+  /// Whether some lead shows the beat clearly and as narrow. Width is measured as a frequency
+  /// (`equivalentHertz`): the higher the frequency, the narrower the beat.
   private boolean isNarrowInAnyLead(Chosen beat) {
     return leads.stream()
         .anyMatch(lead -> {
@@ -290,8 +305,9 @@ final class Morphology {
     return Medians.of(IntStream.of(beatIndexes).mapToDouble(beat -> intervals[beat]).toArray());
   }
 
-  /// Selects the model beats of a range from those that are on time. If there are none, returns the
-  /// beat at `start`.
+  /// Returns the indexes of up to `MAX_MODEL_BEATS` model beats, spread evenly over the on-time
+  /// beats from index `from` up to `to`. The range may extend beyond the block. If no beat in it is
+  /// on time, the beat at `start` is the only model.
   private int[] models(int from, int to, int start) {
     int[] onTime = new int[to - from];
     int count = 0;
@@ -322,11 +338,13 @@ final class Morphology {
   private List<Qrs> results(double startSeconds) {
     double[] poor = new double[beats.size()];
     Arrays.setAll(poor, i -> isPoor(beats.get(i)) ? 1 : 0);
+    // The median of these zeros and ones is a majority vote among the neighbouring beats.
     double[] noisy = Medians.movingMedian(poor, NOISE_REACH);
     List<Qrs> results = new ArrayList<>();
     for (int i = 0; i < beats.size(); i++) {
       Chosen beat = beats.get(i);
       Qrs.Pacing pacing = pacing(beat);
+      // The interval test is written as `!(a > b)` so that the first beat's NaN passes it.
       results.add(
           new Qrs(
               startSeconds + beat.seconds(),
@@ -350,6 +368,8 @@ final class Morphology {
             && lead.similarity(beat.beat()) < CLEAN_SIMILARITY);
   }
 
+  /// Returns the evidence that a pacemaker triggered the beat: `SPIKE` if enough leads show its
+  /// spike, or else `WIDE` if the beat is merely as wide as a paced one.
   private Qrs.Pacing pacing(Chosen beat) {
     int spikes = 0;
     for (Lead lead : leads) {

@@ -32,14 +32,14 @@ final class PtWaveFilter {
   /// The time after a wave's peak at which `lacksTWave` stops looking for its T wave.
   private static final double T_TO_SECONDS = 0.32;
 
-  /// The start of the period after a ventricular beat in which its T wave must point in the
-  /// opposite direction to the beat. The period ends at `OPPOSITE_TO_SECONDS`.
+  /// A *ventricular* beat is an abnormal, wide beat, and its T wave points in the opposite
+  /// direction to it. This is the start of the period after its peak in which that is checked.
   private static final double OPPOSITE_FROM_SECONDS = 0.2;
 
   private static final double OPPOSITE_TO_SECONDS = 0.29;
 
-  /// A wave that resembles a known companion within this time is removed too, even if it has no
-  /// beat beside it.
+  /// A wave is also removed if it resembles a known companion that is at most this far away, even
+  /// if the wave has no beat beside it.
   private static final double ALONE_SECONDS = 3;
 
   /// `isComplexAfter` considers only waves that come at least `AFTER_T_SECONDS` after a beat, which
@@ -66,6 +66,7 @@ final class PtWaveFilter {
   /// A T wave must be taller than this fraction of its beat's height.
   private static final double MIN_T_HEIGHT_RATIO = 0.15;
 
+  /// A wave counts as about as tall as a beat if it exceeds this fraction of the beat's height.
   private static final double SIMILAR_HEIGHT_RATIO = 0.7;
 
   /// The tolerance within which two time offsets count as equal. It also sets the step size for
@@ -97,6 +98,7 @@ final class PtWaveFilter {
   /// waves nearby are paired in the same way.
   private static final double MIN_SHARE = 0.7;
 
+  /// How many nearby beats must have the same companion, including the beat in question.
   private static final int MIN_BEATS = 3;
 
   /// A companion that follows its beat by more than `NEAR_SECONDS` may be an early beat if its
@@ -112,6 +114,7 @@ final class PtWaveFilter {
   private final NavigableMap<Double, Pair> companionsByTime = new TreeMap<>();
   private List<Candidate> waves = List.of();
 
+  /// The shapes of a companion and of the beat that it accompanies.
   private record Pair(Shape companion, Shape beat) {}
 
   PtWaveFilter(LeadSamples samples) {
@@ -123,6 +126,7 @@ final class PtWaveFilter {
   List<Candidate> removeFrom(List<Candidate> chosen) {
     waves = chosen;
     for (int i = 0; i < waves.size(); i++) {
+      // Try the wave as the T wave of the previous one, and as the P wave of the next one.
       for (int neighbour = i - 1; neighbour <= i + 1; neighbour += 2) {
         if (accompanies(i, neighbour)) {
           companionsByTime.put(
@@ -221,8 +225,8 @@ final class PtWaveFilter {
   }
 
   /// Whether the trace overshoots to the opposite side soon after a wave's peak, and then returns.
-  /// It must pass both `baseline`, which was measured before the preceding beat, and `level`, the
-  /// value at which it settles after the wave.
+  /// The overshoot must go beyond two reference values: `baseline`, which was measured before the
+  /// preceding beat, and `level`, at which the trace settles after the wave.
   private boolean swingsBack(Candidate wave, double baseline) {
     double level =
         samples.smoothedAt(wave.seconds() + OPPOSITE_FROM_SECONDS - SAME_DISTANCE_SECONDS);
@@ -237,9 +241,10 @@ final class PtWaveFilter {
     return false;
   }
 
-  /// Whether the signal departs by more than `minBulge` from the straight line joining its values
-  /// at `from` and `to`. The foot of a broad wave also lies below that line, so the signal must
-  /// depart as far from its starting level too.
+  /// Whether the signal has a bump or dip between the times `from` and `to`. Some point must lie
+  /// more than `minBulge` from the straight line between the two ends. That alone isn't enough,
+  /// because a flat stretch followed by a rise also sags below the line. So the point must also
+  /// differ from the value at `from` by more than `minBulge`, in the same direction.
   private boolean bulges(double from, double to, double minBulge) {
     double first = samples.smoothedAt(from);
     double slope = (samples.smoothedAt(to) - first) / (to - from);
@@ -269,16 +274,19 @@ final class PtWaveFilter {
     boolean close =
         Math.abs(distance) <= NEAR_SECONDS
             || (Math.abs(distance) <= FAR_SECONDS && lacksTWave(wave));
+    // The pairing must recur in both directions: most similar beats have this companion, and most
+    // similar waves have this beat beside them.
     return close
         && !(distance > 0 && (isBeatAfter(wave, beat) || isComplexAfter(wave, beat)))
         && wave.shape().distance(beat.shape()) > MIN_OTHER_SHAPE_DISTANCE
         && isBlunter(wave, beat)
         && recurs(neighbour, wave, MIN_BEATS)
-        && recurs(index, beat, 1);
+        && recurs(index, beat, /* minPairs= */ 1);
   }
 
-  /// Whether a wave is blunter and less prominent than a beat. Prominence weights sharpness more
-  /// than strength, because a T wave can be taller than its beat.
+  /// Whether a wave is no more than slightly sharper than a beat, and is less prominent.
+  /// *Prominence* is sharpness cubed times strength. It weights sharpness more than strength,
+  /// because a T wave can be taller than its beat.
   private static boolean isBlunter(Candidate wave, Candidate beat) {
     double sharpness = wave.sharpness() / beat.sharpness();
     return sharpness < MAX_SHARPNESS_RATIO
@@ -301,6 +309,7 @@ final class PtWaveFilter {
   private boolean recurs(int index, Candidate partner, int minPairs) {
     Candidate wave = waves.get(index);
     double distance = partner.seconds() - wave.seconds();
+    // Two shapes count as the same if their shape distance is below this.
     double same =
         Math.min(
             MAX_SAME_SHAPE_DISTANCE,

@@ -4,7 +4,8 @@ import java.util.Arrays;
 
 /// Finds the heartbeats (QRS complexes) in a stream of ECG samples, and reports them to a
 /// `Listener`. It splits the samples into continuous runs, which end where all leads are missing or
-/// flat, and passes each run to `Blocks` for beat detection. Not thread-safe.
+/// flat, and passes each run to `Blocks` for beat detection. A *lead* is one channel of the ECG.
+/// Not thread-safe.
 public final class QrsFinder {
   /// The gap reason for a stretch in which the leads show only a fast, regular oscillation.
   public static final String OSCILLATION = "oscillation";
@@ -62,10 +63,11 @@ public final class QrsFinder {
 
   /// Adds `count` samples of each lead. None may be missing or beyond the range of `float`.
   public void addAll(double[][] leads, int count) {
-    // Split the samples into parts no longer than the shortest flat line. Any flat line must then
-    // touch an end of a part, so only the equal samples at each end go through `add`, which holds
-    // them back. The samples between them, from `first` to `last`, are passed on in bulk. Checking
-    // lead 0 is enough, because a gap requires all leads to be flat.
+    // Only samples that go through `add` are checked for flat lines, but passing them on in bulk is
+    // faster. So split the samples into parts of `FLAT_SECONDS`. A flat line is too long to lie
+    // strictly inside a part, so only the equal samples at a part's start and end need `add`. In
+    // the part `5 5 7 8 9 9`, those are `5 5` and `9 9`, and `7 8` (from `first` to `last`) is
+    // passed on in bulk. Checking lead 0 is enough, because a gap requires all leads to be flat.
     int part = (int) (FLAT_SECONDS * hertz);
     for (int from = 0; from < count; from += part) {
       int to = Math.min(count, from + part);
@@ -110,6 +112,8 @@ public final class QrsFinder {
     return position / hertz;
   }
 
+  /// Sets a lead's held value. If it differs from the previous one, the repetition has ended, and
+  /// the held samples are flushed first. Comparing the bits makes NaN equal to NaN.
   private void hold(int lead, double value) {
     if (Double.doubleToRawLongBits(value) != Double.doubleToRawLongBits(held[lead])) {
       flushHeldSamples();
@@ -117,6 +121,8 @@ public final class QrsFinder {
     }
   }
 
+  /// Reports the held samples as a gap if they were missing or flat for long enough. Otherwise,
+  /// passes them on as ordinary samples.
   private void flushHeldSamples() {
     long end = position + heldCount;
     boolean missing =

@@ -9,7 +9,8 @@ final class Shape {
   private static final int POINTS = 21;
   private static final double STEP_SECONDS = 0.01;
 
-  /// A P wave lies between 270 and 70 ms before its beat.
+  /// How long before a beat the region of its P wave starts. The P wave is the small wave that
+  /// precedes a normal beat, and lies between 270 and 70 ms before it.
   private static final double P_WAVE_SECONDS = 0.27;
 
   /// The points have the mean 0, and their squares add up to 1.
@@ -43,8 +44,8 @@ final class Shape {
         samples.points(seconds - (POINTS - 1) * STEP_SECONDS / 2, STEP_SECONDS, POINTS));
   }
 
-  /// The region where a beat's P wave would be. Its linear slope is removed, because the filter
-  /// introduces one before every beat.
+  /// Returns the shape of the region where the P wave of the beat at `seconds` would be. Its linear
+  /// slope is removed, because filtering the signal introduces a slope before every beat.
   static Shape ofPWaveRegion(LeadSamples samples, double seconds) {
     return withoutSlope(samples.points(seconds - P_WAVE_SECONDS, STEP_SECONDS, POINTS));
   }
@@ -53,6 +54,7 @@ final class Shape {
   /// removed. Unlike a filtered shape, it isn't distorted by a nearby beat.
   static Shape unfiltered(LeadSamples samples, double seconds, double widthSeconds) {
     double[] points = new double[POINTS];
+    // Spread the points evenly, from half the width before `seconds` to half the width after.
     Arrays.setAll(
         points, i -> samples.smoothedAt(seconds + widthSeconds * (i / (POINTS - 1.0) - 0.5)));
     return withoutSlope(points);
@@ -113,6 +115,7 @@ final class Shape {
   /// within `reachSeconds` of `seconds`.
   double distanceNear(LeadSamples samples, double seconds, double reachSeconds) {
     double least = Double.POSITIVE_INFINITY;
+    // Try centres that are half a step (5 ms) apart.
     int shifts = (int) Math.round(2 * reachSeconds / STEP_SECONDS);
     for (int shift = -shifts; shift <= shifts; shift++) {
       least = Math.min(least, distance(at(samples, seconds + shift * STEP_SECONDS / 2)));
@@ -120,8 +123,11 @@ final class Shape {
     return least;
   }
 
-  /// The frequency of a sine wave with equally steep slopes. It is low for a wide wave.
+  /// Measures how narrow the wave is, as the frequency of a sine wave that is equally steep on
+  /// average. It is low for a wide wave.
   double equivalentHertz() {
+    // The root mean square of a sine wave's slope is 2π times its frequency times that of its
+    // values. The points are normalized, so only the slope needs to be computed.
     double squares = 0;
     for (int i = 1; i < POINTS; i++) {
       squares += (points[i] - points[i - 1]) * (points[i] - points[i - 1]);

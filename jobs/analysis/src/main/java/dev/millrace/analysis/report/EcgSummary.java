@@ -9,6 +9,7 @@ import java.util.Optional;
 ///
 /// @param lead the lead from which most beats were taken
 /// @param samplesPerSecond 0 for a list of intervals
+/// @param earlyBeats the number of premature beats
 /// @param meanRate beats per minute, computed from the mean RR interval
 /// @param noSignalStretches the number of stretches without a signal
 /// @param noSignal the first [#LISTED_STRETCHES] of those stretches
@@ -17,7 +18,8 @@ import java.util.Optional;
 /// @param rate the heart rate of each second, as a vital sign; absent up to release 0.4.0
 /// @param atrialFibrillation absent up to release 0.4.0
 /// @param longestOscillation the longest period in which the ECG resembles a fast sine wave, as in
-///   ventricular fibrillation. It lasts until ordinary beats return
+///   ventricular fibrillation. Despite the name, a long chaotic stretch without such a wave can
+///   count too. The period lasts until ordinary beats return
 public record EcgSummary(
     String lead,
     double samplesPerSecond,
@@ -49,10 +51,11 @@ public record EcgSummary(
   /// @param sdnnMillis their standard deviation
   /// @param rmssdMillis the root mean square of the differences between successive intervals
   /// @param pnn50 the percentage of the intervals that differ from the previous one by over 50 ms
-  /// @param lf the power from 0.04 to 0.15 Hz, in ms²
-  /// @param hf the power from 0.15 to 0.4 Hz, in ms²
-  /// @param sd1Millis the width of the Poincaré plot
-  /// @param sd2Millis its length
+  /// @param lf the low-frequency power of the intervals' spectrum, from 0.04 to 0.15 Hz, in ms²
+  /// @param hf the high-frequency power, from 0.15 to 0.4 Hz, in ms²
+  /// @param lfHf the ratio of `lf` to `hf`
+  /// @param sd1Millis the width of the Poincaré plot, which shows each interval against the next
+  /// @param sd2Millis the length of that plot
   public record Variability(
       long nnIntervals,
       Optional<Double> sdnnMillis,
@@ -84,15 +87,16 @@ public record EcgSummary(
       Map<String, Double> leads) {}
 
   /// The events that the report of a Holter monitor (a long-term ECG) lists. Rates are in beats per
-  /// minute, and are timed at the middle of their window.
+  /// minute. A `Report.Point` is a value with a time, which for a rate is the middle of the window
+  /// over which it was measured.
   ///
   /// @param pauses the number of periods of 3 s or more between two beats, excluding those with
   ///   missing samples
   /// @param longestPause the longest such period in seconds, timed at its start
   /// @param lowestRate the lowest rate over 10 s, or over the whole of a shorter ECG
   /// @param lowestMinute the lowest rate over a whole minute
-  /// @param longestRun the longest run of three or more fast beats. A sustained run takes
-  ///   precedence over a longer one
+  /// @param longestRun the longest run of three or more fast beats. A run that is sustained
+  ///   ([Run#isSustained]) takes precedence over a longer one that isn't
   /// @param longestVentricularRun the longest run of three or more beats labelled `V` (ventricular)
   public record Events(
       long ventricularBeats,

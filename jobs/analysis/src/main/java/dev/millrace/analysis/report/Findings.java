@@ -10,21 +10,27 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// Collects the results while one recording is being analysed: row counts, warnings, channel
-/// statistics, persons and charts. At the end, `report` turns them into a `Report`. Not
-/// thread-safe.
+/// Collects the results while one medical recording is being analysed: row counts, warnings,
+/// persons, charts, and statistics for each *channel* (vital sign or ECG lead). At the end,
+/// `report` turns them into a `Report`. Not thread-safe.
+///
+/// Every input row is counted once: as kept, as a duplicate, or as rejected.
 public final class Findings {
   private static final int MAX_WARNINGS = 100;
   private static final int MAX_WARNING_CHARS = 1000;
 
   private final Set<String> warnings = new LinkedHashSet<>();
+
+  /// The same warnings as in `warnings`, with their codes and details.
   private final List<Warning> warningInfo = new ArrayList<>();
+
   private final Map<String, ChannelCounter> channels = new LinkedHashMap<>();
   private final List<Report.Person> persons = new ArrayList<>();
   private final List<Report.Chart> charts = new ArrayList<>();
   private final Map<String, Report.Sign> derivedVitalSigns = new LinkedHashMap<>();
 
-  /// Records rejected rows that have abnormal values, and so might have changed the outcome.
+  /// The rejected rows that have abnormal values. Had they been kept, they might have shown that
+  /// the recording needs review.
   private final List<Report.SetAside> abnormalRejectedRows = new ArrayList<>();
 
   private Template.Setting setting = Template.Setting.WARD;
@@ -86,6 +92,7 @@ public final class Findings {
     return channels.computeIfAbsent(name, _ -> new ChannelCounter(unit));
   }
 
+  /// Sets the date and time of second 0 in the charts.
   public void start(String dateAndTime) {
     start = Optional.of(dateAndTime);
   }
@@ -104,6 +111,8 @@ public final class Findings {
     abnormalRejectedRows.add(rows);
   }
 
+  /// Records where the *template* (the analysis settings) assumes that the recording was made: on a
+  /// ward, during sleep or in daily life.
   public void setting(Template.Setting ofTemplate) {
     setting = ofTemplate;
   }
@@ -147,6 +156,9 @@ public final class Findings {
   /// rows whose person isn't in the report are listed without a name. Another template is suggested
   /// if the data look as if they came from a different setting (a ward, sleep or daily life) than
   /// the current template assumes.
+  ///
+  /// @param questions the questions about the file's format that the user must answer before it can
+  ///   be analysed, if any
   public Report report(
       String file, String template, Optional<String> failure, List<FormatQuestion> questions) {
     boolean succeeded = failure.isEmpty();
@@ -160,7 +172,7 @@ public final class Findings {
                     .withAddedSigns(derivedVitalSigns));
     Set<String> reportedPersons = Set.copyOf(personNames());
     return new Report(
-        1,
+        /* version= */ 1,
         file,
         template,
         failure,
@@ -183,10 +195,11 @@ public final class Findings {
             .map(rows ->
                 reportedPersons.contains(rows.person())
                     ? rows
-                    : new Report.SetAside("", rows.rows(), rows.line(), rows.values()))
+                    : new Report.SetAside(
+                        /* person= */ "", rows.rows(), rows.line(), rows.values()))
             .toList(),
         Optional.of(setting),
-        succeeded && proposesTemplate
+        /* proposedTemplate= */ succeeded && proposesTemplate
             ? LikelySetting.of(allPersons, ecg, start)
                 .filter(likely -> likely != setting)
                 .map(Template.Setting::template)

@@ -13,11 +13,8 @@ import java.util.Optional;
 /// The result of analysing one medical recording, stored as `report.json`. The row counts always
 /// satisfy `rowsIn = kept + duplicates + rejected`.
 ///
-/// In the nested records, a *sign* is a vital sign, such as the heart rate. A *spot check* is an
-/// isolated measurement, which doesn't show how long its value lasted. NEWS2 is the National Early
-/// Warning Score, which adds up points for seven clinical parameters. An *episode* is a run of
-/// values beyond a limit of the normal range. The *outcome* says whether a recording needs review.
-/// It isn't stored here, but is derived from the report.
+/// Whether a recording needs review (its *outcome*) isn't stored here, but is derived from the
+/// report. In the nested records, a *sign* is a vital sign, such as the heart rate.
 ///
 /// @param version the version of the report format
 /// @param file the name of the recording's main file
@@ -29,8 +26,10 @@ import java.util.Optional;
 ///   user must answer them first
 /// @param conflicts the number of rejected rows that have the same key as a kept row but a
 ///   different value
+/// @param channels the statistics of each vital sign or ECG lead, by name
 /// @param start the date and time of second 0 in the charts, if the recording has calendar dates
 /// @param persons sorted by name; a single unnamed person if no column identifies persons
+/// @param notice the disclaimer [#NOTICE]
 /// @param checks the value of `CHECKS_VERSION` when the report was written; absent up to release
 ///   0.3.0
 /// @param script the results of the lab's own script, if the template names one
@@ -105,8 +104,9 @@ public record Report(
 
   /// The vital signs of one person.
   ///
-  /// @param news2 the NEWS2 early warning scores; absent if the template asks for no score
-  /// @param from the time of the first row, formatted as in the CSV files
+  /// @param news2 the National Early Warning Scores (NEWS2), which add up points for seven clinical
+  ///   parameters; absent if the template asks for no score
+  /// @param from the time of the first row, formatted as in the analysis's CSV result files
   /// @param seconds the time from the first row until the last value is no longer considered
   ///   current
   /// @param frozen the longest period in which no vital sign changes, if that suggests a device
@@ -169,20 +169,24 @@ public record Report(
 
     /// The circumstances in which a vital sign reads 0. They are ordered by how strongly they
     /// suggest a real event rather than a loose sensor, weakest first.
-    ///
-    /// `TOO_LONG` means that the zeros last too long to be attributed to a loose sensor. The `IN_`
-    /// constants mean that the zeros are next to abnormal values of the same vital sign, and the
-    /// `BESIDE_` constants that another vital sign is abnormal or critical meanwhile.
-    /// `ONLY_SIGN_STOPS` means that the pulse reads 0 and no other sensor shows a sign of life.
     public enum Context {
+      /// Nothing suggests a real event.
       LOOSE_SENSOR,
+      /// The zeros last too long to be attributed to a loose sensor.
       TOO_LONG,
+      /// The zeros are next to abnormal values of the same vital sign.
       IN_EPISODE,
+      /// Another vital sign is abnormal meanwhile.
       BESIDE_ABNORMAL_SIGN,
+      /// The pulse reads 0, and no other sensor shows that the patient is alive.
       ONLY_SIGN_STOPS,
+      /// Like `IN_EPISODE`, and counting the zeros would make the episode severe.
       IN_SEVERE_EPISODE,
+      /// Another vital sign is critical meanwhile.
       BESIDE_FAILING_SIGN,
+      /// Breathing or blood pressure stops at about the same time.
       OTHER_SIGNS_STOP,
+      /// This or another vital sign is failing just before or during the zeros.
       PATIENT_WORSENS
     }
   }
@@ -194,6 +198,7 @@ public record Report(
   /// The statistics and events of one vital sign over time. To limit the size of a report, only the
   /// first 256 vital signs of a recording, counted over all persons, are reported in full detail.
   ///
+  /// @param episodes the number of runs of values beyond a limit of the normal range
   /// @param below the number of values below the lower limit
   /// @param above the number of values above the upper limit
   /// @param trendPerHour the slope of the least-squares line
@@ -201,8 +206,9 @@ public record Report(
   ///   vital sign is not among the first 256
   /// @param offScale the number of cells without a usable number that indicate an off-scale
   ///   reading, such as `LO`, or an alarm, such as `ASYSTOLE`
-  /// @param oximetry present only for SpO2
-  /// @param spotChecks true if most values are too far apart to tell how long they lasted
+  /// @param oximetry present only for SpO2 (oxygen saturation)
+  /// @param spotChecks true if the values are mostly *spot checks*: isolated measurements, which
+  ///   are too far apart to tell how long they lasted
   /// @param sparkline present only if the vital sign has limits and is among the first 256
   public record Sign(
       Channel values,
@@ -236,8 +242,8 @@ public record Report(
           : (double) (low ? below : above) / (double) values.count();
     }
 
-    /// Whether every episode beyond a limit is mild, but their total duration makes them a moderate
-    /// finding.
+    /// Whether the episodes below the lower limit (if `low`) or above the upper limit are all mild,
+    /// but together last long enough to count as moderate.
     public boolean mildEpisodesAddUpToModerate(boolean low) {
       return worstEpisodes.stream()
               .noneMatch(one -> one.low == low && one.severity != Severity.MILD)
@@ -277,6 +283,7 @@ public record Report(
   /// A period within a recording.
   ///
   /// @param from the start of the period; its `value` is always 0
+  /// @param untilEnd whether the period lasts until the end of the recording
   public record Stretch(Point from, double seconds, boolean untilEnd) {}
 
   /// Text quoted from the recording, with the number of cells that it stands for.
@@ -296,7 +303,9 @@ public record Report(
   /// @param low whether the values are below the limit, as opposed to above it
   /// @param fromSeconds the time of the first value on the charts' axis
   /// @param seconds how long the values lasted. A spot check adds no time
-  /// @param area the area beyond the limit, in the sign's unit times minutes
+  /// @param area the distance beyond the limit integrated over time, in the sign's unit times
+  ///   minutes. For example, a pulse 10 above its limit for 3 minutes gives 30
+  /// @param worst the value that is furthest beyond the limit
   public record Episode(
       Severity severity,
       boolean low,
@@ -305,7 +314,8 @@ public record Report(
       double seconds,
       double area,
       Point worst) {
-    /// Orders episodes by severity, and then by the area and the depth relative to the limit.
+    /// Orders episodes by severity, then by area, and then by how far the worst value is from the
+    /// limit. The last two are relative to the limit, so that different signs can be compared.
     public static final Comparator<Episode> WORST_FIRST =
         Comparator.comparing(Episode::severity)
             .thenComparingDouble(episode -> episode.area / Math.max(1, Math.abs(episode.limit)))
@@ -360,8 +370,8 @@ public record Report(
   /// @param highestAtLeast the highest score when incomplete scores are included. The missing
   ///   parameters could only have raised it
   /// @param peak the first round that reaches `highestAtLeast`
-  /// @param red for each parameter that scores the maximum of three points in a charted round, the
-  ///   first such value
+  /// @param red for each parameter, its first value that scores the maximum of three points (a "red
+  ///   score"). Only rounds that a nurse entered count, except for the level of consciousness
   public record Scores(
       long complete,
       long incomplete,

@@ -25,11 +25,15 @@ import java.util.stream.Stream;
 
 /// Starts, lists and deletes analyses of medical recordings through the client API, with the
 /// permissions of one caller. Thread-safe.
+///
+/// An analysis is a job that reads a recording's files, and writes a report and other result files
+/// to a folder. A [Template] holds the settings for reading and analysing the recording.
 public final class Analyses {
   private final Millrace millrace;
   private final VolunteerUse volunteers;
 
-  /// Creates a view whose new analyses use volunteer PCs as specified by `volunteers`.
+  /// @param volunteers whether the analyses that [#start] begins may run on *volunteers*, which are
+  ///   PCs that contribute spare CPU time
   public Analyses(Millrace millrace, VolunteerUse volunteers) {
     this.millrace = millrace;
     this.volunteers = volunteers;
@@ -52,8 +56,9 @@ public final class Analyses {
             Optional.of(volunteers).filter(VolunteerUse::wanted)));
   }
 
-  /// Returns the job that analyses a recording. If no bucket and path are given, its files are kept
-  /// with other job results.
+  /// Returns the request for a job that analyses a recording, without submitting it. `bucket` and
+  /// `path` give the result folder. Without them, the result is kept temporarily in the system
+  /// bucket for job results.
   public static Jobs.JobRequest job(
       List<AnalysisOperations.Input> inputs,
       Template template,
@@ -70,6 +75,8 @@ public final class Analyses {
       Optional<BucketName> bucket,
       Optional<ObjectKey> path,
       JobOptions options) {
+    // The second list gives the name under which the analysis sees each input. The default is the
+    // part of the input's key after the last `/`.
     return new Jobs.JobRequest(
         AnalyseInstruction.program(TemplateJson.toJobArgument(template)),
         inputs.stream()
@@ -82,19 +89,20 @@ public final class Analyses {
         path,
         options,
         Jobs.JobRequest.Reuse.ALLOWED,
-        List.of());
+        /* prefixes= */ List.of());
   }
 
   /// Lists the analyses whose result folder, written as `BUCKET/PATH`, begins with `under`. They
   /// are sorted by that folder name.
   public List<Analysis> list(String under) {
-    return select(Optional.of(under).filter(text -> !text.isEmpty()), Optional.empty());
+    return select(
+        Optional.of(under).filter(text -> !text.isEmpty()), /* input= */ Optional.empty());
   }
 
   /// Lists the analyses that have read a file or, if the key ends with `/`, any file in that
   /// folder.
   public List<Analysis> dependingOn(BucketName bucket, String keyOrFolder) {
-    return select(Optional.empty(), Optional.of(bucket + "/" + keyOrFolder));
+    return select(/* under= */ Optional.empty(), Optional.of(bucket + "/" + keyOrFolder));
   }
 
   private List<Analysis> select(Optional<String> under, Optional<String> input) {
@@ -131,8 +139,9 @@ public final class Analyses {
     return RecordJson.read(file.bytes(0, Report.MAX_BYTES), Report.class);
   }
 
-  /// Whether the lab's script that ran for a report, or its software environment, has since been
-  /// replaced or deleted.
+  /// Whether a report is outdated because of its script. An analysis can run a user-supplied script
+  /// in a software environment, and both are stored files. Returns true if either has since been
+  /// replaced or deleted, or can't be read by the caller.
   public static boolean hasScriptChanged(Files files, Report report) {
     return report.script().stream()
         .flatMap(script -> Stream.concat(Stream.of(script.file()), script.environment().stream()))

@@ -37,10 +37,11 @@ import java.util.regex.Pattern;
 /// waveform) record, and any secondary files that the main file refers to. Add files or folders,
 /// then call `list`. Not thread-safe.
 ///
-/// Each file has two paths. `fullPath`, also called `place`, is unique. `path` is relative to the
-/// folder that the user selected.
+/// Each file has two paths. `fullPath`, such as `lab/ward/bed1/ecg.csv`, is unique. `path` is
+/// relative to the folder that the user selected, such as `bed1/ecg.csv`, and may not be unique.
 public final class Recordings {
-  /// Matches an extension and an optional compression suffix, such as `.csv` or `.csv.gz`.
+  /// Matches an extension and an optional compression suffix, such as `.csv` or `.csv.gz`. The
+  /// lookbehind prevents a name such as `.env` from being matched as a whole.
   private static final Pattern FILE_EXTENSION =
       Pattern.compile("(?i)(?<=[^./])(?:\\.[a-z]{2,4})?(?:\\.gz|\\.zst)?$");
 
@@ -51,6 +52,8 @@ public final class Recordings {
   /// full paths.
   private final Map<String, Other> others = new TreeMap<>();
 
+  /// The files that were added as main files, keyed by their full paths. `list` omits any that turn
+  /// out to be a secondary file of another recording.
   private final Map<String, Candidate> candidates = new LinkedHashMap<>();
 
   /// A recording with all its files, the main file first.
@@ -58,28 +61,31 @@ public final class Recordings {
   /// @param name the name of the folder for its result
   /// @param place the full path of the main file
   public record Found(String name, String place, List<Source> files) {
-    /// Returns `given` with its per-file settings for this recording applied.
+    /// Returns the template (the settings for reading and checking a recording) to use for this
+    /// recording: `given`, with any settings that it has for this particular file applied.
     public Template template(Template given) {
       return given.forFile(place);
     }
 
     /// Proposes a complete template for this recording, by inferring the settings that `given`
     /// leaves open. This reads the first rows of a table, and reads further only while the table's
-    /// layout is undetermined. A WFDB or EDF recording keeps `given` unchanged.
+    /// layout is undetermined. A signal recording (WFDB or EDF) keeps `given` unchanged.
     ///
+    /// @param depth how far to read a table whose layout is still undetermined
     /// @throws UnreadableTableException if the recording can't be analysed
     public TemplateProposal propose(Template given, Layout.Depth depth) {
       try {
         return Signals.isMainFile(files.getFirst().name())
-            ? new TemplateProposal(given, List.of(), Optional.empty())
+            ? new TemplateProposal(
+                given, /* questions= */ List.of(), /* preview= */ Optional.empty())
             : TemplateProposal.of(files.getFirst(), template(given), depth);
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       }
     }
 
-    /// Returns the questions that must be answered before the analysis. An unreadable file has
-    /// none, because its analysis will simply fail.
+    /// Returns the questions about the file's format that the user must answer before the analysis.
+    /// An unreadable file has none, because its analysis will simply fail.
     public List<FormatQuestion> questions(Template given) {
       try {
         return propose(given, Layout.Depth.QUESTIONS).questions();
@@ -93,7 +99,8 @@ public final class Recordings {
 
   private record Candidate(String fullPath, String path, List<Source> files) {}
 
-  /// Whether a file in a folder is taken for the main file of a recording.
+  /// Whether a file's name is that of a main file: a table, a WFDB header, or an EDF or BDF file.
+  /// Hidden files and Microsoft Office lock files (`~$...`) are excluded.
   public static boolean isMainFile(String fileName) {
     return !fileName.startsWith(".")
         && !fileName.startsWith("~$")
@@ -122,6 +129,8 @@ public final class Recordings {
   ///
   /// @param all the paths of all files that are being considered
   private static boolean isAnalysisOutput(String path, Set<String> all) {
+    // Strip the file name. A chart is stored as `charts/N.levels` in the result folder, so strip
+    // `charts/` too in that case.
     String folder = path.replaceFirst("(?:charts/\\d+\\.levels|[^/]*)$", "");
     return all.contains(folder + Report.FILE)
         && (all.contains(folder + "rejects.csv")
@@ -146,12 +155,14 @@ public final class Recordings {
     others.put(fullPath, new Other(path, file));
   }
 
-  /// The paths of the files that belong to no recording, each with the reason.
+  /// Returns the files that belong to no recording, each with the reason. The key is the file's
+  /// relative path, or its full path if an earlier file has the same relative path.
   public Map<String, String> leftOut() {
     Set<String> secondaryPaths = secondaryFiles();
     Map<String, String> reasons = new LinkedHashMap<>();
     others.forEach((fullPath, other) -> {
       if (!candidates.containsKey(fullPath) && !secondaryPaths.contains(fullPath)) {
+        // If the extension suggests a known but unsupported format, open the file to identify it.
         Optional<String> format =
             reasons.size() < MAX_OPENED && OtherFormats.hasUnsupportedExtension(fullPath)
                 ? OtherFormats.detect(other.file().get())
@@ -182,6 +193,7 @@ public final class Recordings {
           new Recording(header.get(), recording.siblings()));
       return;
     }
+    // A signal recording may have secondary files in the same folder. Collect those that exist.
     List<Source> files = new ArrayList<>(List.of(recording.main()));
     try {
       if (Signals.isMainFile(name)) {
@@ -262,6 +274,7 @@ public final class Recordings {
             .map(Candidate::fullPath)
             .toList();
     int end = one.fullPath().lastIndexOf('/') + 1;
+    // Start with the folder of `one`, and go up one level at a time until it contains every path.
     for (String fullPath : fullPaths) {
       while (!fullPath.regionMatches(0, one.fullPath(), 0, end)) {
         end = one.fullPath().lastIndexOf('/', end - 2) + 1;

@@ -41,10 +41,12 @@ record ScriptOutput(List<Figure> figures, List<Finding> findings, List<String> p
   private static final int NAME_CHARACTERS = 60;
   private static final int MAX_PIXELS = 8192;
 
-  /// The signature of a PNG file, and the start of its first chunk. Width and height follow.
+  /// The first 16 bytes of every PNG file, in hexadecimal: the signature and the start of the first
+  /// chunk. The width and height follow, as two 32-bit integers.
   private static final String PNG_START = "89504e470d0a1a0a0000000d49484452";
 
-  /// Thrown when the files do not have the format that the manual describes.
+  /// Thrown when the script's files don't have the required format. In the message, "it" is the
+  /// script.
   static final class Invalid extends Exception {
     private static final long serialVersionUID = 1;
 
@@ -84,6 +86,7 @@ record ScriptOutput(List<Figure> figures, List<Finding> findings, List<String> p
     return Text.printable(picture.substring(0, picture.length() - PNG.length()));
   }
 
+  /// Whether the bytes begin like a PNG file whose width and height are from 1 to `MAX_PIXELS`.
   private static boolean isPng(byte[] bytes) {
     int start = PNG_START.length() / 2;
     return bytes.length > start + 2 * Integer.BYTES
@@ -108,6 +111,8 @@ record ScriptOutput(List<Figure> figures, List<Finding> findings, List<String> p
     return figures;
   }
 
+  /// Parses the value of the figure `name`, such as `-1.5` or `2e-3`. Returns empty if the cell is
+  /// blank, `NA` or `NaN`.
   private static Optional<Double> value(String name, String cell) throws Invalid {
     if (cell.matches("(?i)|NA|NaN")) {
       return Optional.empty();
@@ -136,7 +141,8 @@ record ScriptOutput(List<Figure> figures, List<Finding> findings, List<String> p
   }
 
   /// Reads a CSV file, and returns each row's cells for the named columns. Other columns are
-  /// ignored, such as the row names that R and pandas add.
+  /// ignored, such as the row names that R and pandas add. A leading byte order mark is dropped,
+  /// and a missing file has no rows.
   private static List<List<String>> rows(
       Map<String, Bytes> files, String file, List<String> columns) throws Invalid {
     byte[] bytes = files.getOrDefault(file, Bytes.EMPTY).toArray();
@@ -152,7 +158,7 @@ record ScriptOutput(List<Figure> figures, List<Finding> findings, List<String> p
       return rows;
     }
     List<String> header = rows.getFirst();
-    // R and pandas write one empty name for a table without columns.
+    // Also accept a file with just one empty cell, which is how R and pandas write an empty table.
     require(
         header.containsAll(columns) || rows.equals(List.of(List.of(""))),
         file + " does not begin with the line " + String.join(",", columns));

@@ -22,7 +22,10 @@ import org.jspecify.annotations.Nullable;
 /// and such a cell is neither counted nor charted.
 final class ChannelProcessor {
   final Channel channel;
+
+  /// The number of decimal places to which samples are rounded.
   final int decimals;
+
   private final boolean isVitalSign;
   private final Column.Outside outOfRangeAction;
   private final double min;
@@ -37,7 +40,8 @@ final class ChannelProcessor {
   /// @param isVitalSign whether the channel is a vital sign, such as a heart rate, rather than a
   ///   waveform. No chart is written for a vital sign, because the table analysis has already
   ///   written one
-  /// @param vitalSigns the statistics of all vital signs
+  /// @param vitalSigns the statistics of all vital signs, by name
+  /// @param template the analysis settings, with each channel's valid range and "no signal" codes
   ChannelProcessor(
       Channel channel,
       boolean isVitalSign,
@@ -49,14 +53,15 @@ final class ChannelProcessor {
     this.isVitalSign = isVitalSign;
     this.decimals = NumberRows.decimalsForResolution(channel.resolution());
     String unit = channel.unit();
-    // Find the template's rules for this channel. A waveform uses them only if its unit matches.
-    // A vital sign always does, but ignores their range if its values seem to be in another unit.
+    // Find the template's rules for this channel. For a waveform, they apply only if the units
+    // match. For a vital sign, they always apply.
     Optional<Column> column =
         template
             .column(channel.name())
             .filter(one -> isVitalSign || one.unit().orElse(unit).equalsIgnoreCase(unit));
+    // Ignore the rules' range if a vital sign's values seem to be in another unit.
     Optional<Column> range = column.filter(one -> !isVitalSign || !hasOtherUnit(one, vitalSigns));
-    // Widen the range by the samples' rounding error, which is half the channel's resolution.
+    // Widen the range by the samples' rounding error (`halfStep`, half the channel's resolution).
     this.min = range.flatMap(Column::min).orElse(Double.NEGATIVE_INFINITY) - channel.halfStep();
     this.max = range.flatMap(Column::max).orElse(Double.POSITIVE_INFINITY) + channel.halfStep();
     this.outOfRangeAction = column.flatMap(Column::outside).orElse(Column.Outside.DROP);
@@ -96,9 +101,12 @@ final class ChannelProcessor {
 
   /// Counts and charts this channel's cells in a batch of rows. Each cell is replaced in place by
   /// its cleaned value, or by NaN if it is dropped.
+  ///
+  /// @param seconds the time of each row
   void add(double[] seconds, double[] cells, int rows) throws IOException {
     // Fast path for a waveform: if every cell is in range, `roundAll` rounds them all and returns
-    // true, and they can be counted and charted in bulk.
+    // true, and they can be counted and charted in bulk. This test uses the template's own range,
+    // without the widening, so borderline samples take the slow path.
     lastBatchAllValid =
         rows > 0
             && !isVitalSign
@@ -114,11 +122,14 @@ final class ChannelProcessor {
     }
   }
 
-  /// Whether every row of the last batch had a valid, in-range sample for this channel.
+  /// Whether the last batch took the fast path, which means that every row had a valid, in-range
+  /// sample for this channel. Always false for a vital sign or a channel with "no signal" codes.
   boolean lastBatchWasAllValid() {
     return lastBatchAllValid;
   }
 
+  /// Rounds, counts and cleans the cells one by one. A vital sign's sample is first converted to
+  /// the simplest number within its rounding error (`displayedValue`).
   private void clean(double[] cells, int rows) {
     for (int row = 0; row < rows; row++) {
       if (cells[row] != FrameRows.NO_SAMPLE) {
@@ -138,6 +149,7 @@ final class ChannelProcessor {
     }
   }
 
+  /// Marks the start of a gap in the recording, by adding a missing value to the chart.
   void beginGap(double seconds) throws IOException {
     if (chart != null) {
       chart.add(seconds, Double.NaN);
@@ -151,6 +163,8 @@ final class ChannelProcessor {
     }
   }
 
+  /// Counts a value and returns it, or returns NaN if it is dropped. A "no signal" code is always
+  /// dropped. An out-of-range value is dropped unless the template says to keep and flag it.
   private double cleanAndCount(double value) {
     if (Double.isNaN(value)) {
       counter.countMissing(1);

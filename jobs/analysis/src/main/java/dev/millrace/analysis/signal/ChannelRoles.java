@@ -17,22 +17,27 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /// Classifies each channel of a WFDB or EDF recording as an ECG lead, a vital sign or another
-/// waveform, based on its name, unit, sampling rate and values.
+/// waveform, based on its name, unit, sampling rate and values. A *lead* is a channel in which
+/// heartbeats are detected. A *vital sign*, such as the heart rate, changes slowly. The *template*
+/// holds the user's analysis settings, which can name a lead and list the vital signs.
 final class ChannelRoles {
   /// The highest sampling rate of a *slow* channel, also called a trend. If all channels of a
   /// recording are slow, even those that the template doesn't list are treated as vital signs
   /// rather than waveforms.
   static final double FASTEST_TREND_HERTZ = 10;
 
+  /// Matches generic names that say nothing about the signal, such as `ch1` or `signal2`.
   private static final Pattern UNNAMED = Pattern.compile("(?:.*signal|sig|channel|ch|col)?\\d*");
 
-  /// Channels with these names often pick up the heart, but are not an ECG.
+  /// Matches channels that record the brain, muscles, eyes (EEG, EMG, EOG) or the optical pulse.
+  /// They often pick up the heart, but are not an ECG.
   private static final Pattern OTHER_ORGAN = Pattern.compile(".*(?:e[emo]g|chin|leg|pleth|ppg).*");
 
   /// A vital sign varies by less than this fraction of its value within `BREATH_SECONDS`. A
   /// waveform varies more.
   private static final double STEADY_SHARE = 0.15;
 
+  /// About the length of a breath, so that even a breathing waveform varies within this time.
   private static final double BREATH_SECONDS = 3;
 
   private final SignalReader reader;
@@ -54,11 +59,13 @@ final class ChannelRoles {
     this.reader = reader;
     this.channels = channels;
     this.template = template;
+    // Look for leads unless the template asks for vital signs only.
     boolean detectsBeats = template.method().filter(Template.Method.VITALS::equals).isEmpty();
     List<Integer> found = detectsBeats ? findLeads(warnings) : List.of();
     if (detectsBeats && found.isEmpty()) {
       reportNoLead(file, warnings);
     }
+    // Use only the leads that have the same sampling rate as the first.
     this.leads = found.stream().filter(i -> hertz(i) == hertz(found.getFirst())).toList();
     this.signs = findVitalSigns(found);
   }
@@ -110,6 +117,7 @@ final class ChannelRoles {
     IntPredicate possible =
         fast.and(i ->
             channels.get(i).mayBeVoltage() && !OTHER_ORGAN.matcher(normalizedName(i)).matches());
+    // For rule 2, read 30 seconds of each channel that could be an ECG.
     Preview preview = new Preview(reader, where(possible));
     List<Integer> ecgShapedChannels =
         where(possible.and(i -> EcgProbe.looksLikeEcg(preview.samples(i), hertz(i))));
@@ -126,8 +134,8 @@ final class ChannelRoles {
   }
 
   /// Handles a recording in which no lead was found. That is an error if the template explicitly
-  /// asks for a lead or a method. Otherwise it only warns, and only if the recording has a fast
-  /// channel, and a channel whose unit or name would suit an ECG.
+  /// asks for a lead or for ECG analysis. Otherwise, it warns if the recording might still have an
+  /// ECG: some channel isn't slow, and some channel has a unit or name that would suit one.
   private void reportNoLead(String file, Consumer<String> warnings) {
     if (template.lead().isPresent() || template.method().isPresent()) {
       throw new UnreadableTableException(
@@ -145,10 +153,12 @@ final class ChannelRoles {
     }
   }
 
-  /// Returns the indexes of the channels that are vital signs. A matching name in the template is
-  /// not enough, so the values are checked too: a waveform often has the same name as the vital
-  /// sign that is derived from it, such as RESP. A channel that the template doesn't list is a
-  /// vital sign only if all channels are slow.
+  /// Returns the indexes of the channels that are vital signs. A lead never is one.
+  ///
+  /// - A channel that the template lists must also have steady values, and no raw sensor unit such
+  ///   as volts. The name isn't enough, because a waveform often has the same name as the vital
+  ///   sign that is derived from it, such as RESP.
+  /// - Any other channel is a vital sign only if all channels are slow.
   private List<Integer> findVitalSigns(List<Integer> allLeads) throws IOException {
     IntPredicate inTemplate = i -> template.column(channels.get(i).name()).isPresent();
     // Channels of 1 Hz or less aren't read. Their empty previews count as steady.
@@ -159,8 +169,8 @@ final class ChannelRoles {
     return where(i -> !allLeads.contains(i) && (inTemplate.test(i) ? steady.test(i) : slow));
   }
 
-  /// Whether the samples look like a vital sign instead of a waveform: in most three-second
-  /// windows, they either take only a few distinct values or vary little.
+  /// Whether the samples look like a vital sign instead of a waveform: in at least half of the
+  /// three-second windows, they either take only a few distinct values or vary little.
   private static boolean isSteady(double[] samples, double hertz) {
     int length = (int) Math.ceil(BREATH_SECONDS * hertz);
     int votes = 0;
@@ -192,6 +202,7 @@ final class ChannelRoles {
     return indexes.stream().map(i -> channels.get(i).name()).collect(Collectors.joining(", "));
   }
 
+  /// Returns the indexes of the channels that pass a test.
   private List<Integer> where(IntPredicate test) {
     return IntStream.range(0, channels.size()).filter(test).boxed().toList();
   }

@@ -44,8 +44,12 @@ record EdfHeader(
     Optional<LocalDateTime> start,
     List<Signal> signals) {
   private static final int PART_BYTES = 256;
+
+  /// Matches the adjacent start date and start time fields: `dd.mm.yy` and then `hh.mm.ss`.
   private static final Pattern START =
       Pattern.compile("(\\d\\d)\\D(\\d\\d)\\D(\\d\\d)(\\d\\d)\\D(\\d\\d)\\D(\\d\\d)");
+
+  /// Matches the beginning of an EDF+ recording field, such as `Startdate 02-MAR-2027`.
   private static final Pattern YEAR = Pattern.compile("Startdate \\d\\d-\\w{3}-(\\d{4})");
 
   /// The header of one signal. Samples are stored as integers in the digital range, which maps
@@ -60,6 +64,7 @@ record EdfHeader(
       double digitalMin,
       double digitalMax,
       int samples) {
+    /// Whether this signal holds text annotations, such as events, instead of samples.
     boolean isAnnotations() {
       return label.equals("EDF Annotations") || label.equals("BDF Annotations");
     }
@@ -74,6 +79,7 @@ record EdfHeader(
     }
   }
 
+  /// The length of the header, which is also the offset of the first data record.
   long bytes() {
     return PART_BYTES * (signals.size() + 1L);
   }
@@ -86,6 +92,7 @@ record EdfHeader(
   static EdfHeader read(Source source) {
     String file = source.name();
     String fixed = new String(source.bytes(0, PART_BYTES), ISO_8859_1);
+    // The version field is `0` in EDF. In BDF, it is the byte 255 followed by `BIOSEMI`.
     boolean bdf = fixed.startsWith("BIOSEMI", 1);
     if (fixed.length() < PART_BYTES || !(bdf || text(fixed, 0, 8).equals("0"))) {
       throw new UnreadableTableException(
@@ -98,6 +105,7 @@ record EdfHeader(
     long records =
         parseInteger(file, "number of records", text(fixed, 236, 8), -1, Integer.MAX_VALUE);
     long length = PART_BYTES * (count + 1L);
+    // This call only checks that the header states the expected length.
     parseInteger(file, "length of the header", text(fixed, 184, 8), length, length);
     String fields = new String(source.bytes(PART_BYTES, PART_BYTES * count), ISO_8859_1);
     if (fields.length() < PART_BYTES * count) {
@@ -122,12 +130,14 @@ record EdfHeader(
                   parseInteger(
                       file, "number of samples", samples, 0, SignalReader.MAX_FRAME_SAMPLES)));
     }
+    // The reserved field at offset 192 says `EDF+D` or `BDF+D` if the file is discontinuous, so
+    // the test for it skips the first letter.
     EdfHeader header =
         new EdfHeader(
-            bdf ? 3 : 2,
+            /* sampleBytes= */ bdf ? 3 : 2,
             records,
-            number(text(fixed, 244, 8)),
-            fixed.startsWith("DF+D", 193),
+            /* recordSeconds= */ number(text(fixed, 244, 8)),
+            /* discontinuous= */ fixed.startsWith("DF+D", 193),
             start(fixed),
             signals);
     if (header.recordBytes() / header.sampleBytes() > SignalReader.MAX_FRAME_SAMPLES) {
@@ -147,6 +157,7 @@ record EdfHeader(
     if (!start.matches() || fixed.startsWith("Startdate X", 88)) {
       return Optional.empty();
     }
+    // The day, month, two-digit year, hour, minute and second.
     int[] parts = new int[6];
     for (int i = 0; i < parts.length; i++) {
       parts[i] = Integer.parseInt(start.group(i + 1));
@@ -167,6 +178,7 @@ record EdfHeader(
     return header.substring(offset, offset + length).trim();
   }
 
+  /// Parses a number with a decimal point or comma. Returns NaN if it is invalid or absurdly large.
   private static double number(String text) {
     try {
       double value = Double.parseDouble(text.replace(',', '.'));

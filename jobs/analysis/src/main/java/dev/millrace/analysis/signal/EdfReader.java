@@ -12,6 +12,10 @@ import java.util.function.Consumer;
 /// Reads recordings in the European Data Format (EDF and EDF+) and its 24-bit variant (BDF and
 /// BDF+). Each data record in the file becomes one *frame*, which holds the samples of all channels
 /// for a fixed period.
+///
+/// Each usable *signal* of the file becomes a channel. EDF+ also has annotation signals, which hold
+/// text instead of samples, including each data record's start time (its *onset*). In a
+/// discontinuous file (EDF+D), there can be gaps between the records.
 final class EdfReader implements SignalReader {
   private static final int BUFFER_BYTES = 1 << 20;
 
@@ -42,13 +46,14 @@ final class EdfReader implements SignalReader {
       }
     }
     // A continuous file takes its start time from its first record only. In a discontinuous file,
-    // skip any records that state no time.
+    // skip any records that state no time, for which `onset` returns NaN.
     long recordsToSearch =
         Math.min(annotations.records(), header.discontinuous() ? Long.MAX_VALUE : 1);
     for (long record = 0; record < recordsToSearch && Double.isNaN(firstOnset); record++) {
       firstOnset = annotations.onset(record);
     }
     firstOnset = Double.isNaN(firstOnset) ? 0 : firstOnset;
+    // A file that has only annotations is accepted without channels.
     if (!header.signals().stream().allMatch(Signal::isAnnotations)) {
       checkSignals();
     }
@@ -60,6 +65,8 @@ final class EdfReader implements SignalReader {
           "it has no signal with samples and a range", "give the file with the signals");
     }
     double seconds = header.recordSeconds();
+    // A record must last at least a microsecond, and the whole recording at most `MAX_SECONDS`. The
+    // negated form also rejects NaN.
     if (!(seconds >= 1e-6 && seconds * Math.max(1, storedRecords()) <= MAX_SECONDS)) {
       throw badRecording(
           "the duration of its data records is not valid", "export the recording again");
@@ -108,9 +115,10 @@ final class EdfReader implements SignalReader {
     int maxSamplesPerFrame =
         channels.stream().mapToInt(Channel::samplesPerFrame).max().orElseThrow();
     double tolerance = header.recordSeconds() / maxSamplesPerFrame / 2;
-    // A *run* is a series of records without a gap. In a discontinuous file (EDF+D), each record
-    // states its own time. If that is within half a sample of the end of the previous record, the
-    // run continues. A later time starts a new run, and an earlier one is rejected.
+    // A *run* is a series of records without a gap. In a discontinuous file, each record states its
+    // own time. The run continues if that time is within `tolerance` (half a sample of the fastest
+    // channel) of the previous record's end. A later time starts a new run, and an earlier one is
+    // rejected. `record` counts from 1 for the messages, whereas `onset` counts from 0.
     double runStartSeconds = 0;
     long runRecords = 0;
     for (long record = 1; record <= count && frames.wantsMore(); record++) {
@@ -119,7 +127,7 @@ final class EdfReader implements SignalReader {
       double seconds =
           header.discontinuous() ? annotations.onset(record - 1) - firstOnset : expectedSeconds;
       if (Double.isNaN(seconds)) {
-        frames.reject(1, "the data record has no time", "data record " + record);
+        frames.reject(/* count= */ 1, "the data record has no time", "data record " + record);
       } else if (seconds < expectedSeconds - tolerance) {
         frames.reject(
             1, "the data record begins before the last one ends", "data record " + record);
@@ -144,6 +152,8 @@ final class EdfReader implements SignalReader {
     }
   }
 
+  /// Reads one data record into `frame`, skipping the unused signals. The stored integers are
+  /// converted linearly to physical units, in which `step` is the size of one integer step.
   private void readRecord(ByteInput input, double[] frame) {
     int at = 0;
     for (Signal signal : header.signals()) {
@@ -158,6 +168,7 @@ final class EdfReader implements SignalReader {
     }
   }
 
+  /// The number of complete data records in the file, whatever its header declares.
   private long storedRecords() {
     return (source.sizeBytes() - header.bytes()) / header.recordBytes();
   }

@@ -18,6 +18,8 @@ final class FlacDecoder {
   private static final int MAGIC = 0x664c6143;
 
   private static final int STREAM_INFO_BYTES = 34;
+
+  /// The 15 bits with which every frame starts.
   private static final int SYNC = 0x7ffc;
 
   // Channel assignment codes for a stereo pair in which one channel (the "side") is stored as the
@@ -26,7 +28,9 @@ final class FlacDecoder {
   private static final int SIDE_RIGHT = 9;
   private static final int MID_SIDE = 10;
 
-  // Types of subframes. The order of a predictor is added to its type.
+  // Subframe types. `CONSTANT` stores one value for all samples, and `VERBATIM` stores each sample.
+  // Type `FIXED + n` uses `FIXED_PREDICTORS[n]`. Type `LINEAR + n`, for n from 1 to 32, uses a
+  // predictor whose n weights are stored in the subframe.
   private static final int CONSTANT = 0;
   private static final int VERBATIM = 1;
   private static final int FIXED = 8;
@@ -41,7 +45,11 @@ final class FlacDecoder {
   private static final int SAMPLES_PER_BUFFER_BYTE = 8;
 
   private final FlacBits in;
+
+  /// The number of bits per sample.
   private final int bits;
+
+  /// The samples of the current block, indexed by channel and then by position.
   private final int[][] block;
 
   /// The number of samples per channel in the current block.
@@ -54,6 +62,8 @@ final class FlacDecoder {
     this.in = new FlacBits(new ByteInput(source, 0, bufferBytes));
     try {
       require(in.unsigned(32) == MAGIC);
+      // Each metadata block starts with a "last block" flag (1 bit), a type (7 bits) and a length
+      // (24 bits). The first must be STREAMINFO, whose type is 0, so the 31 bits equal its length.
       boolean last = in.unsigned(1) == 1;
       require(in.unsigned(31) == STREAM_INFO_BYTES);
       in.skipBytes(2); // Skip the minimum block size.
@@ -105,7 +115,8 @@ final class FlacDecoder {
     }
     try {
       int assignment = readHeader();
-      // The index of the channel that holds a difference, which needs one extra bit, or -1.
+      // The index of the side (difference) channel, or -1 if the channels are independent. Its
+      // samples need one extra bit.
       int side = assignment < LEFT_SIDE ? -1 : assignment == SIDE_RIGHT ? 0 : 1;
       for (int channel = 0; channel < block.length; channel++) {
         readSubframe(block[channel], channel == side ? bits + 1 : bits);
@@ -129,8 +140,11 @@ final class FlacDecoder {
     int rateCode = in.unsigned(4);
     int assignment = in.unsigned(4);
     in.unsigned(4); // Skip the sample size, which is known from the stream header.
-    // Skip the frame number, which has a variable-length encoding like that of UTF-8.
+    // Skip the frame number, which has a variable-length encoding like that of UTF-8. If its first
+    // byte starts with n one bits, n - 1 more bytes follow. For n = 0, nothing more is skipped.
     in.skipBytes(Integer.numberOfLeadingZeros(~(in.unsigned(8) << 24)) - 1);
+    // Decode the block size as the RFC defines it. Code 0 is reserved, and is rejected below. For
+    // codes 6 and 7, the size minus one follows in the header.
     length =
         switch (lengthCode) {
           case 0 -> 0;
@@ -149,6 +163,10 @@ final class FlacDecoder {
     return assignment;
   }
 
+  /// Decodes one channel of the current block into `samples`. A subframe with a predictor of order
+  /// n stores its first n samples as plain numbers, and the rest as residuals.
+  ///
+  /// @param fullBits the number of bits per sample in this channel
   private void readSubframe(int[] samples, int fullBits) throws DataFormatException {
     int type = in.unsigned(7);
     // "Wasted" bits are low bits that are zero in every sample, and so aren't stored.
@@ -161,11 +179,12 @@ final class FlacDecoder {
       readPlain(samples, 0, length, width);
     } else if (type >= FIXED && type < FIXED + FIXED_PREDICTORS.length) {
       readPlain(samples, 0, type - FIXED, width);
-      readPredicted(samples, FIXED_PREDICTORS[type - FIXED], 0);
+      readPredicted(samples, FIXED_PREDICTORS[type - FIXED], /* shift= */ 0);
     } else {
       require(type > LINEAR && type < 64);
       int[] predictor = new int[type - LINEAR];
       readPlain(samples, 0, predictor.length, width);
+      // The weights are fixed-point numbers of `precision` bits, with `shift` fractional bits.
       int precision = in.unsigned(4) + 1;
       int shift = in.unsigned(5);
       readPlain(predictor, 0, predictor.length, precision);
@@ -176,6 +195,7 @@ final class FlacDecoder {
     }
   }
 
+  /// Reads signed numbers of `width` bits into `values`, from index `from` up to `to` (exclusive).
   private void readPlain(int[] values, int from, int to, int width) throws DataFormatException {
     require(to <= length);
     for (int i = from; i < to; i++) {
@@ -183,6 +203,7 @@ final class FlacDecoder {
     }
   }
 
+  /// Reads the residuals into `samples`, and then adds the predictor's estimate to each one.
   private void readPredicted(int[] samples, int[] predictor, int shift) throws DataFormatException {
     readResidual(samples, predictor.length);
     for (int i = predictor.length; i < length; i++) {
@@ -194,9 +215,12 @@ final class FlacDecoder {
     }
   }
 
-  /// Reads the predictor's residuals. They are stored in partitions, each either Rice-coded or as
-  /// plain numbers. A partition starts with its Rice parameter, in which all ones means plain
-  /// numbers. The first `order` samples have no residuals, because they are stored as they are.
+  /// Reads the predictor's residuals into `samples`. The first `order` samples have no residuals,
+  /// because they are stored as they are.
+  ///
+  /// The block is divided into equal partitions, each of which starts with a Rice parameter k. A
+  /// residual is stored as its high bits in unary, followed by its k low bits. If all bits of the
+  /// parameter are ones, the partition instead holds a 5-bit width followed by plain numbers.
   private void readResidual(int[] samples, int order) throws DataFormatException {
     int parameterBits = 4 + in.unsigned(2);
     int partitions = 1 << in.unsigned(4);
@@ -211,6 +235,7 @@ final class FlacDecoder {
       }
       for (int i = from; i < end; i++) {
         int zigzag = (in.unary() << parameter) | in.unsigned(parameter);
+        // Restore the sign: 0, 1, 2, 3, 4 stand for 0, -1, 1, -2, 2.
         samples[i] = (zigzag >>> 1) ^ -(zigzag & 1);
       }
     }
@@ -221,8 +246,11 @@ final class FlacDecoder {
   private void restorePair(int assignment, int[] first, int[] second) {
     for (int i = 0; i < length; i++) {
       if (assignment == SIDE_RIGHT) {
+        // left = side + right
         first[i] += second[i];
       } else {
+        // `second` is the side channel. `first` is either already left, or is mid, in which case
+        // left = mid + side / 2, rounded up. Then right = left - side.
         first[i] += assignment == MID_SIDE ? (second[i] + 1) >> 1 : 0;
         second[i] = first[i] - second[i];
       }

@@ -53,7 +53,8 @@ final class NumberRows {
   private final byte[] buffer = new byte[1 << 16];
   private int length;
 
-  // An ADC produces few distinct values, so the text of recent ones is cached, in 8 bytes each.
+  // A recorder's analog-to-digital converter produces few distinct sample values, so the text of
+  // recent ones is cached. Each text is packed into the eight bytes of a `long`.
   private final long[] cachedKeys = new long[CACHE_SLOTS];
   private final long[] cachedTexts = new long[CACHE_SLOTS];
   private final byte[] cachedLengths = new byte[CACHE_SLOTS];
@@ -71,8 +72,9 @@ final class NumberRows {
   }
 
   /// Returns the number of decimal places needed to show a tenth of `resolution`, so that distinct
-  /// values stay distinct.
+  /// values stay distinct. For example, a resolution of 0.01 gives 3.
   static int decimalsForResolution(double resolution) {
+    // Subtracting 1e-9 keeps a rounding error from adding a place for an exact power of ten.
     return (int) Math.max(0, Math.ceil(-StrictMath.log10(resolution) - 1e-9) + 1);
   }
 
@@ -84,8 +86,8 @@ final class NumberRows {
         : value;
   }
 
-  /// If every value is a number between `min` and `max`, rounds them all in place and returns true.
-  /// Otherwise, or if a scaled value would exceed 1e14, returns false and changes nothing.
+  /// Rounds the first `count` values in place, and returns true. If any of them is NaN, lies
+  /// outside `min` to `max`, or would exceed 1e14 when scaled, returns false and changes nothing.
   static boolean roundAll(double[] values, int count, int decimals, double min, double max) {
     if (decimals > MAX_DECIMALS) {
       return false;
@@ -158,13 +160,12 @@ final class NumberRows {
     cachedLengths[slot] = (byte) (length - start <= Long.BYTES ? length - start : 0);
   }
 
-  /// Writes a number that is too large for the cache, which is typically a time. If only its last
-  /// three digits differ from `headFrom`, the remembered head is copied and those digits are looked
-  /// up. Otherwise it is formatted in full, and its head is remembered if the text ends in three
-  /// decimals (no zeros were trimmed) and the head fits in eight bytes.
+  /// Writes a number that is too large for the cache, which is typically a time.
   private void writeLargeNumber(long scaled, int decimals) {
     long tail = scaled - headFrom;
     int start = length;
+    // If only the last three digits differ from `headFrom`, copy the remembered head and look those
+    // digits up. The top byte of `rest` says how many of them to keep.
     if (decimals == headDecimals && tail > 0 && tail < 1000) {
       WORDS.set(buffer, start, headText);
       int rest = LAST_THREE_DIGITS[(int) tail];
@@ -173,6 +174,8 @@ final class NumberRows {
       return;
     }
     digits(scaled, decimals);
+    // Remember this number's head if it fits in eight bytes, and the text really ends in the last
+    // three decimals. It doesn't if `digits` has trimmed trailing zeros.
     if (decimals >= 3 && scaled % 10 > 0 && length - start - 3 <= Long.BYTES) {
       headFrom = scaled - scaled % 1000;
       headDecimals = decimals;
@@ -188,6 +191,7 @@ final class NumberRows {
       buffer[length++] = '-';
     }
     long rest = Math.abs(scaled);
+    // Count the digits. There is always at least one before the point.
     int count = decimals + 1;
     while (count < POWERS.length && rest >= POWERS[count]) {
       count++;

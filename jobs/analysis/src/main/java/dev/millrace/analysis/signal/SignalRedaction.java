@@ -15,6 +15,10 @@ import java.util.stream.LongStream;
 /// Blanks the parts of WFDB records and EDF files that identify the patient, so that a recording
 /// can be analysed on a PC outside the cluster. The analysis does not use those parts, and file
 /// sizes are unchanged.
+///
+/// Both are formats for physiological signals such as an ECG. A WFDB record is a text header with
+/// separate data files. An EDF file is a header followed by *data records*, each of which holds the
+/// samples of one time interval.
 public final class SignalRedaction {
   /// In an EDF header, the `patient` field takes bytes 8 to 87, and the `recording` field takes
   /// bytes 88 to 167.
@@ -26,6 +30,8 @@ public final class SignalRedaction {
   /// How many bytes at the start of an annotation signal are examined for an `ONSET`.
   private static final int ONSET_BYTES = 64;
 
+  /// Matches the start of an EDF+ `recording` field, such as `Startdate 02-MAR-2002`. An `X` stands
+  /// for an unknown date.
   private static final Pattern START_DATE = Pattern.compile("Startdate (?:X|\\d\\d-\\w{3}-\\d{4})");
 
   /// Matches the time at the start of an EDF+ annotation, such as `+12.5`, with the separator byte
@@ -33,6 +39,8 @@ public final class SignalRedaction {
   private static final Pattern ONSET = Pattern.compile("[-+]\\d+(?:\\.\\d*)?[\\x14\\x15]");
 
   /// Matches a comment line in a WFDB header: a line whose first printable ASCII character is `#`.
+  /// The pattern's parts are the start of a line, any spaces or other bytes outside `!` to `~`, the
+  /// `#`, and the rest of the line.
   private static final Pattern COMMENT =
       Pattern.compile("(?<![^\\r\\n])[^!-~\\r\\n]*+#[^\\r\\n]*+");
 
@@ -41,7 +49,7 @@ public final class SignalRedaction {
   /// Returns a recording's files with the EDF patient fields or the WFDB comments blanked.
   ///
   /// Returns empty if the recording can't be redacted. That is the case if one of the files is not
-  /// part of the recording, or if the recording has annotations. Annotation text may name a person,
+  /// part of the recording, or if an EDF file has annotations. Annotation text may name a person,
   /// but it can't be blanked because the analysis result needs it.
   ///
   /// @param files the recording's files, with the main file first
@@ -65,7 +73,7 @@ public final class SignalRedaction {
   private static boolean hasAnnotations(Source edf, long maxRecords) {
     var annotations = new EdfAnnotations(edf, EdfHeader.read(edf));
     return LongStream.range(0, Math.min(maxRecords, annotations.records()))
-        .anyMatch(record -> !annotations.of(record, 0).isEmpty());
+        .anyMatch(record -> !annotations.of(record, /* originSeconds= */ 0).isEmpty());
   }
 
   private static Source withoutComments(Source file) {
@@ -89,6 +97,8 @@ public final class SignalRedaction {
 
   /// A view of an EDF file that blanks bytes as they are read: the patient field, the recording
   /// field except for its start date, and the annotations except for each data record's time.
+  /// Annotations are blanked because `redact` searches only the first `maxRecords` data records for
+  /// them, so later records may still have some.
   private record BlankedEdf(Source file, EdfHeader header) implements Source {
     @Override
     public String name() {
@@ -134,14 +144,15 @@ public final class SignalRedaction {
           read.blank(
               from + preservedPrefixLength(ONSET, read, from, Math.min(to, from + ONSET_BYTES)),
               to,
-              0);
+              /* filler= */ 0);
         }
         from = to;
       }
     }
 
     /// Returns the number of bytes at the start of a range that match `pattern` and so must not be
-    /// blanked.
+    /// blanked. The range is taken from `read` if it lies entirely within it, and is otherwise read
+    /// from the file.
     private int preservedPrefixLength(Pattern pattern, Span read, long from, long to) {
       byte[] bytes;
       if (from >= read.position && to <= read.end()) {
@@ -161,6 +172,7 @@ public final class SignalRedaction {
       return position + bytes.limit();
     }
 
+    /// Overwrites the part of the file range from `from` up to `to` that lies within this span.
     void blank(long from, long to, int filler) {
       for (long at = Math.max(from, position); at < Math.min(to, end()); at++) {
         bytes.put((int) (at - position), (byte) filler);

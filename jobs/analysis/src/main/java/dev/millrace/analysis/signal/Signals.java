@@ -21,11 +21,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// The entry point for analysing recordings of sampled signals: WFDB records, and EDF and BDF
-/// files. Vital sign channels go to the table analysis, and the other channels are analysed as
-/// waveforms.
+/// The entry point for analysing medical recordings of sampled signals. An EDF or BDF recording is
+/// one file. A WFDB record (PhysioNet's format) is a `.hea` header that lists separate sample
+/// files.
+///
+/// A recording has one *channel* per signal. Vital signs, such as the heart rate, are turned into a
+/// table and analysed like a patient monitor's CSV export. The other channels, such as ECG leads,
+/// are analysed as waveforms.
 public final class Signals {
-  /// The heading of the column with the seconds.
+  /// The heading of the time column, which holds the seconds since the start of the recording.
   static final String TIME = "Time [s]";
 
   /// The vital sign result files that have time columns.
@@ -47,13 +51,16 @@ public final class Signals {
     if (isWfdb(recording.main().name())) {
       addParts(recording, recording.main(), names);
     }
+    // A header uses the name `~` for a signal or segment without samples. There is no such file.
     names.removeAll(List.of(WfdbHeader.NO_SAMPLES_NAME, WfdbHeader.NO_SAMPLES_NAME + ".hea"));
     return List.copyOf(names);
   }
 
   /// Analyses a recording, and writes all result files except the report.
   ///
-  /// @throws UnreadableTableException if it can't be analysed
+  /// @param template the analysis settings
+  /// @param findings collects the row counts, warnings, statistics and charts for the report
+  /// @throws UnreadableTableException if the recording can't be analysed
   public static void analyse(
       Recording recording, Template template, Output output, Findings findings) throws IOException {
     String file = recording.main().name();
@@ -68,10 +75,12 @@ public final class Signals {
     AnnotationTable annotations = new AnnotationTable(output, clock);
     reader.readAnnotations(annotations);
     if (reader.channels().isEmpty()) {
+      // There are no samples, so the annotations count as the recording's rows.
       findings.countKept(annotations.count());
       findings.warn("it has annotations but no signal: see annotations.csv");
       checkDamage(file, template, findings);
     }
+    // Report the start only if it includes a date. Some recordings give just a time of day.
     if (clock.start().filter(LocalDateTime.class::isInstance).isPresent()) {
       findings.start(clock.at(0));
     }
@@ -79,12 +88,12 @@ public final class Signals {
 
   /// Analyses the channels. A recording that has only vital signs is analysed as a table. In any
   /// other recording, the vital signs are analysed first, and all channels are then read again by
-  /// `Waveforms`. That second pass counts the rows, so the counts from the first are discarded.
+  /// `Waveforms`. To avoid counting rows twice, the first pass counts into a throwaway `Findings`.
   private static void analyseChannels(
       String file, SignalReader reader, Template given, Output output, Findings findings)
       throws IOException {
-    // The template holds the analysis settings. If it lists no columns that identify a person,
-    // state explicitly that there are none, so that all samples belong to one person.
+    // If the template lists no columns that identify a person, set `person` to "none" rather than
+    // leave it to be detected, so that all samples belong to one person.
     Template template =
         given.person().isEmpty() ? given.withAnswer("person", Template.NONE) : given;
     var roles =
@@ -123,8 +132,10 @@ public final class Signals {
     checkDamage(file, template, findings);
   }
 
-  /// Analyses the vital signs of a recording that also has waveforms, and keeps their statistics
-  /// and charts. The rows are counted later, with the waveforms.
+  /// Analyses the vital signs of a recording that also has waveforms, and copies their warnings,
+  /// statistics and charts into `findings`. The rows are counted later, with the waveforms.
+  ///
+  /// @return the statistics of each vital sign, for the recording's first (normally only) person
   private static Map<String, Report.Sign> analyseVitalSigns(
       String file, VitalSignTable signs, Template template, Output output, Findings findings)
       throws IOException {
@@ -136,6 +147,7 @@ public final class Signals {
         output,
         vitalSignFindings,
         output::create);
+    // Drop the row-by-row results, which cover only the vital signs and not the whole recording.
     output.files().keySet().removeAll(Set.of("cleaned.csv", "rejects.csv", "changes.csv"));
     Report report = vitalSignFindings.report(file, template.name(), Optional.empty(), List.of());
     report.warningInfo().forEach(findings::warn);
@@ -148,6 +160,8 @@ public final class Signals {
     return report.persons().isEmpty() ? Map.of() : report.persons().getFirst().signs();
   }
 
+  /// The result tables give times in seconds since the start. If the start time is known, this adds
+  /// columns with the corresponding wall-clock times.
   private static void addClockTimes(RecordingClock clock, Output output) throws IOException {
     if (clock.start().isPresent()) {
       for (String table : TABLES_WITH_TIMES) {
@@ -156,6 +170,8 @@ public final class Signals {
     }
   }
 
+  /// Fails the analysis if no rows are usable, or if more are damaged than the template allows. A
+  /// row consists of the samples of all channels at one time.
   private static void checkDamage(String file, Template template, Findings findings) {
     if (findings.rowsIn() == findings.rejectedRows()) {
       throw new UnreadableTableException(

@@ -15,13 +15,13 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Analyses an EDF or WFDB recording in one pass. It counts and charts each channel's samples,
-/// writes `cleaned.csv` and `rejects.csv`, and passes ECG leads and arterial pressure waves to
-/// their own analyses. Not thread-safe.
+/// Analyses a recording in EDF or WFDB, two file formats for physiological signals, in one pass. It
+/// counts and charts each channel's samples, writes `cleaned.csv` and `rejects.csv`, and passes ECG
+/// leads and arterial pressure waves to their own analyses. Not thread-safe.
 ///
-/// The reader delivers frames, which can hold several samples per channel. Each frame is split into
-/// rows, one for each time at which any channel has a sample. Rows are gathered into batches, so
-/// that each processing step is a short loop of its own.
+/// The reader delivers *frames*, each of which covers a fixed period and can hold several samples
+/// per channel. Each frame is split into *rows*, one for each time at which any channel has a
+/// sample. Rows are gathered into batches, so that each processing step is a short loop of its own.
 final class Waveforms implements SignalReader.Frames {
   private static final int BATCH_ROWS = 512;
 
@@ -31,19 +31,22 @@ final class Waveforms implements SignalReader.Frames {
   private final FrameRows.Target target = this::row;
   private final double frameSeconds;
 
-  /// The smallest gap to report. The readers have already joined frames that are less than half a
-  /// sample apart.
+  /// A frame that is later than expected by more than this, a quarter of the time between rows,
+  /// follows a gap. The readers have already joined frames that are less than half a sample apart.
   private final double minGapSeconds;
 
   private final int timeDecimals;
+
+  /// Writes `cleaned.csv`, or is null if that file isn't needed.
   private final @Nullable NumberRows cleaned;
+
   private final CsvWriter rejects;
   private final ChannelProcessor[] processors;
 
   /// The analyses of the arterial pressure waves, by channel index.
   private final Map<Integer, ArterialWave> pressures = new TreeMap<>();
 
-  /// Whether an out-of-range sample in some channel discards its whole row.
+  /// Whether any channel is configured to discard the whole row when its sample is out of range.
   private final boolean mayRejectRows;
 
   /// The indexes of the channels that are ECG leads. They all have the same sampling rate.
@@ -58,6 +61,7 @@ final class Waveforms implements SignalReader.Frames {
   /// The time at which the next frame is due.
   private double nextFrameSeconds;
 
+  /// The time of each row in the current batch, in seconds.
   private final double[] times = new double[BATCH_ROWS];
 
   /// The current batch, indexed by channel and then by row. A cell is NaN if its value is missing,
@@ -66,6 +70,7 @@ final class Waveforms implements SignalReader.Frames {
 
   private int rowsInBatch;
 
+  /// @param roles classifies each channel as an ECG lead, a vital sign or another waveform
   /// @param vitalSigns the statistics of the vital signs, or an empty map if they could not be
   ///   analysed
   Waveforms(
@@ -129,6 +134,8 @@ final class Waveforms implements SignalReader.Frames {
     nextFrameSeconds = seconds + frameSeconds;
   }
 
+  /// Receives `count` evenly spaced frames that have one sample per channel, so that each frame is
+  /// one row. `columns` is indexed by channel and then by frame.
   @Override
   public void frames(double[] seconds, double[][] columns, int count) throws IOException {
     // Take the frames one by one if they must be checked or follow a gap. Otherwise copy in bulk.
@@ -151,6 +158,7 @@ final class Waveforms implements SignalReader.Frames {
     nextFrameSeconds = seconds[count - 1] + frameSeconds;
   }
 
+  /// Records `count` frames that the reader found missing or unusable.
   @Override
   public void reject(long count, String reason, String location) throws IOException {
     rejectRows(count * rows.rowsPerFrame(), reason, location);
@@ -208,7 +216,7 @@ final class Waveforms implements SignalReader.Frames {
   /// @param cause the index of the channel whose sample is out of range
   private void rejectRow(double seconds, double[] values, int cause) throws IOException {
     rejectRows(
-        1,
+        /* count= */ 1,
         processors[cause].channel.name() + " is outside its range",
         CsvWriter.plain(values[cause])
             + " at second "
@@ -218,9 +226,12 @@ final class Waveforms implements SignalReader.Frames {
         processors[i].beginGap(seconds);
       }
     }
+    // If the row had an ECG sample, the ECG analysis must skip it to keep its time correct.
     skipLeads(leads.length > 0 && values[leads[0]] != FrameRows.NO_SAMPLE ? 1 : 0);
   }
 
+  /// Writes one entry for `count` rows to `rejects.csv`. The batch is processed first, so that
+  /// `findings.rowsIn()` is up to date and gives the number of the first rejected row.
   private void rejectRows(long count, String reason, String text) throws IOException {
     endBatch();
     rejects.number(findings.rowsIn() + 1).text(reason).text(text).endRow();

@@ -6,17 +6,25 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// Reads the samples of one WFDB signal file sequentially, and converts them to physical units.
+/// Reads the samples of one WFDB (PhysioNet waveform) signal file sequentially, and converts them
+/// to physical units as `(sample - baseline) / gain`.
 ///
 /// A file interleaves several signals in *frames*, each of which covers one sampling period. A
-/// signal's *skew* is the number of frames by which its first sample is delayed in the file. Each
-/// instance reads only signals that have the same skew.
+/// recording may consist of several files, so the caller supplies an output array for one frame of
+/// the whole recording, and this class fills in the positions of its own signals.
+///
+/// A signal's *skew* is the number of frames by which its first sample is delayed in the file. Each
+/// instance delivers only signals that have the same skew, and skips the others. A file with
+/// several skews is read by several instances.
 final class WfdbFile {
   private final Source source;
   private final Signal[] signals;
   private final int[] frameOffsets;
   private final SampleInput input;
+
+  /// The stored value that marks a missing sample, which is delivered as NaN.
   private final int missingSampleCode;
+
   private final boolean storesDifferences;
 
   /// Each signal's previous sample, for the format that stores differences between samples.
@@ -27,11 +35,13 @@ final class WfdbFile {
 
   private final long storedFrames;
   private long framesLeft;
+
+  /// A reusable buffer for the interleaved samples that `readColumns` reads.
   private int[] batch = new int[0];
 
   /// @param signals all signals in the file, in order
-  /// @param frameOffsets the offset of each signal in a frame of the recording, or -1 to skip the
-  ///   signal
+  /// @param frameOffsets for each of `signals`, its index in the caller's output frame, or -1 to
+  ///   skip the signal
   WfdbFile(Source source, List<Signal> signals, int[] frameOffsets, int bufferBytes) {
     Signal first = signals.getFirst();
     this.source = source;
@@ -109,7 +119,8 @@ final class WfdbFile {
             .allMatch(signal -> signal.samplesPerFrame() == 1 && signal.skew() == 0);
   }
 
-  /// Puts the next `count` samples of each signal into its column.
+  /// Puts the next `count` samples of signal `i` into `columns[frameOffsets[i]]`, for every signal.
+  /// It requires [#hasPlainFrames].
   void readColumns(double[][] columns, int count) {
     int width = signals.length;
     batch = batch.length < count * width ? new int[count * width] : batch;
@@ -128,7 +139,8 @@ final class WfdbFile {
     }
   }
 
-  /// The names of the signals whose samples so far do not add up to their checksum.
+  /// Returns the names of the signals whose samples so far do not add up to the checksum in the
+  /// header. Skipped signals, and those for which the header has no checksum, are never listed.
   List<String> signalsWithWrongChecksum() {
     List<String> names = new ArrayList<>();
     for (int i = 0; i < signals.length; i++) {

@@ -19,8 +19,9 @@ import org.jspecify.annotations.Nullable;
 
 /// A parsed `.hea` file, as described in `header(5)` of the WFDB Applications Guide. A header lists
 /// either signals or segments, which are consecutive parts of the record that have their own
-/// headers.
+/// headers. Samples are stored as the integer steps of an analog-to-digital converter (ADC).
 ///
+/// @param hertz the number of frames per second
 /// @param frames the record's length in frames (sampling periods), or 0 if the header does not give
 ///   it
 record WfdbHeader(
@@ -50,7 +51,8 @@ record WfdbHeader(
   /// @param gain ADC steps per physical unit
   /// @param baseline the sample value that corresponds to 0 physical units
   /// @param unit [Channel#ADC_UNIT] if the header has no gain
-  /// @param initial the sample to which the first difference is added
+  /// @param initial the starting value, for the format that stores each sample as its difference
+  ///   from the previous one
   record Signal(
       String file,
       WfdbFormat format,
@@ -82,6 +84,7 @@ record WfdbHeader(
             .map(String::strip)
             .filter(line -> !line.isEmpty() && !line.startsWith("#"))
             .toList();
+    // The index of the line that is being parsed, for the error message.
     int at = 0;
     try {
       String[] fields = lines.isEmpty() ? new String[0] : lines.getFirst().split("\\s+", -1);
@@ -90,6 +93,8 @@ record WfdbHeader(
       // means that the following lines describe segments instead of signals.
       int slash = fields[0].indexOf('/');
       int count = Integer.parseInt(slash < 0 ? fields[1] : fields[0].substring(slash + 1));
+      // WFDB's default frequency is 250 Hz. Anything after a `/` or `(` describes a counter, and is
+      // ignored.
       double hertz = fields.length > 2 ? Double.parseDouble(fields[2].split("[/(]", -1)[0]) : 250;
       long frames = fields.length > 3 ? Long.parseLong(fields[3]) : 0;
       require(count >= 0 && hertz >= 1e-6 && hertz <= 1e6 && frames >= 0);
@@ -105,6 +110,7 @@ record WfdbHeader(
       List<Segment> segments = new ArrayList<>();
       for (at = 1; at <= count; at++) {
         if (slash < 0) {
+          // The ninth field is the signal's name, which may contain spaces.
           signals.add(signal(file, lines.get(at).split("\\s+", 9), at));
         } else {
           segments.add(segment(lines.get(at).split("\\s+", -1), hertz));
@@ -131,6 +137,11 @@ record WfdbHeader(
   /// Parses a signal line. Its fields are the file (0), format (1), gain (2), resolution (3), ADC
   /// zero (4), initial value (5), checksum (6), block size (7) and name (8). All but the first two
   /// are optional.
+  ///
+  /// A gain that is 0 or missing means that the signal is uncalibrated, so its values stay in ADC
+  /// steps. The baseline and the initial value default to the ADC zero.
+  ///
+  /// @param number the signal's position in the header, counting from 1
   private static Signal signal(String file, String[] fields, int number) {
     require(fields.length >= 2);
     Matcher format = FORMAT.matcher(fields[1]);
@@ -150,11 +161,11 @@ record WfdbHeader(
     return new Signal(
         fields[0],
         code,
-        (int) Math.max(1, numberOr(format.group(2), 1)),
-        (int) numberOr(format.group(3), 0),
-        numberOr(format.group(4), 0),
+        /* samplesPerFrame= */ (int) Math.max(1, numberOr(format.group(2), 1)),
+        /* skew= */ (int) numberOr(format.group(3), 0),
+        /* offset= */ numberOr(format.group(4), 0),
         gain == 0 ? 1 : gain,
-        numberOr(scale.group(2), zero),
+        /* baseline= */ numberOr(scale.group(2), zero),
         gain == 0 ? Channel.ADC_UNIT : Objects.requireNonNullElse(scale.group(3), "mV"),
         fields.length > 5 && code == WfdbFormat.DIFFERENCES
             ? Integer.parseInt(fields[5])
@@ -163,8 +174,9 @@ record WfdbHeader(
         fields.length > 8 ? fields[8] : "signal " + number);
   }
 
-  /// Parses the start time, which may omit the hours. A time of 0 without a date means that the
-  /// start is unknown.
+  /// Parses the start from the header's first line. Field 4 is the time, `[HH:]MM:SS`, and field 5
+  /// is the date, `DD/MM/YYYY`. Without a date, the result is only a time of day, and a time of 0
+  /// means that the start is unknown.
   private static Optional<Temporal> start(String[] fields) {
     try {
       double seconds = 0;

@@ -22,7 +22,8 @@ import java.util.function.Consumer;
 /// with its own header.
 ///
 /// The channels are all the signals that any of the headers lists. A segment may lack some of them,
-/// and may have its own order and gains.
+/// and may have its own order and gains. A gain is the number of stored steps per physical unit. A
+/// segment named `~` (`NO_SAMPLES_NAME`) is a gap in the recording.
 final class WfdbReader implements SignalReader {
   /// The total buffer size, shared by all files that are read at the same time.
   private static final int BUFFER_BYTES = 1 << 20;
@@ -88,7 +89,7 @@ final class WfdbReader implements SignalReader {
   public void read(Frames frames) throws IOException {
     double[] frame = new double[frameSamples];
     if (header.segments().isEmpty()) {
-      read(header, 0, header.frames(), frame, frames);
+      read(header, /* first= */ 0, header.frames(), frame, frames);
     }
     long first = 0;
     for (Segment segment : header.segments()) {
@@ -105,6 +106,8 @@ final class WfdbReader implements SignalReader {
   ///
   /// @param first the index of the segment's first frame in the record
   /// @param declared how many frames the segment should have; 0 if that is not known
+  /// @param frame a reusable buffer for one frame
+  /// @param frames the receiver of the frames
   private void read(WfdbHeader segment, long first, long declared, double[] frame, Frames frames)
       throws IOException {
     WfdbFile[] files = open(segment).toArray(WfdbFile[]::new);
@@ -117,12 +120,15 @@ final class WfdbReader implements SignalReader {
       shortest = file.storedFrames() < shortest.storedFrames() ? file : shortest;
       maxStoredFrames = Math.max(maxStoredFrames, file.storedFrames());
     }
+    // Without a declared length, the longest file shows how long the segment should be. Reading
+    // stops at the end of the shortest file, and any remainder is reported as missing below.
     long expected = declared > 0 ? declared : maxStoredFrames;
     long count = Math.min(expected, shortest.storedFrames());
     if (count / header.hertz() > MAX_SECONDS) {
       throw new UnreadableTableException(
           segment.file(), "it is longer than 30 years", "correct the header");
     }
+    // Channels that this segment lacks keep the value NaN.
     Arrays.fill(frame, Double.NaN);
     for (WfdbFile file : files) {
       file.begin(count, frame);
@@ -147,8 +153,9 @@ final class WfdbReader implements SignalReader {
   /// Delivers `count` frames from the files to `frames`, in batches. Returns false if the receiver
   /// asked to stop before the end.
   ///
-  /// If every channel has one sample per frame and every file supports it (`plain`), a batch is
-  /// read column by column. Otherwise, it is read one frame at a time.
+  /// The fast way (`plain`) reads a whole batch into one array per channel. It requires one sample
+  /// per frame in every channel, and files with a simple encoding. Otherwise, the frames are read
+  /// one at a time.
   private boolean deliverFrames(
       WfdbFile[] files, long first, long count, double[] frame, Frames frames) throws IOException {
     boolean plain =
@@ -204,9 +211,9 @@ final class WfdbReader implements SignalReader {
     }
   }
 
-  /// Opens the signal files of a segment. A signal's skew is the number of frames in the file
-  /// before its first sample. A `WfdbFile` reads only signals with the same skew, so a file is
-  /// opened once for each skew, and the offset -1 tells it to skip a signal.
+  /// Opens the signal files of a segment. A signal's *skew* is the number of frames in the file
+  /// before its first sample. A `WfdbFile` can only read signals with the same skew, so a file is
+  /// opened once for each skew.
   private List<WfdbFile> open(WfdbHeader segment) {
     List<Signal> signals = segment.signals();
     List<Key> keys = keys(signals);
@@ -227,6 +234,7 @@ final class WfdbReader implements SignalReader {
             segment.file(), name + " has two formats", "correct the header");
       }
       for (int skew : stored.stream().mapToInt(Signal::skew).distinct().toArray()) {
+        // Where each of the file's signals goes in a frame, or -1 if this reader is to skip it.
         int[] offsetsInFrame =
             indexes.stream()
                 .mapToInt(i ->
@@ -291,6 +299,8 @@ final class WfdbReader implements SignalReader {
     return keys;
   }
 
+  /// Reads a segment's own header. It must not have segments itself, and must agree with the main
+  /// header on the rate and, if it gives one, on the length.
   private WfdbHeader segmentHeader(Segment segment) {
     WfdbHeader found = WfdbHeader.read(sibling(segment.name() + ".hea"));
     if (!found.segments().isEmpty()

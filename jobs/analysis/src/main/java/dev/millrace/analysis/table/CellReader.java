@@ -21,9 +21,9 @@ import java.util.stream.DoubleStream;
 /// the field's valid range and its codes for "missing" and "no signal". Each result is appended to
 /// a `Cells` list with a state that says whether the value can be used. Thread-safe.
 ///
-/// A column has two ranges: `min` and `max` bound the possible values, and the limits `low` and
-/// `high` bound the normal ones. Its `news2` property says which input of the NEWS2 early warning
-/// score it provides, and is used here to recognize temperature and oxygen columns.
+/// The field's settings are in its `Column`. They include two ranges: `min` and `max` bound the
+/// possible values, and the *limits* `low` and `high` bound the normal ones. `news2()` says which
+/// input of the NEWS2 early warning score the field provides, if any.
 final class CellReader {
   private static final Pattern OFF_SCALE =
       Pattern.compile("(?i)lo|low|hi|high|over|under|ovr|ovf|[<>]+|(?:over|under) ?range");
@@ -37,6 +37,7 @@ final class CellReader {
   /// 90, the stored value lies this far beyond the limit: 89.9.
   private static final double BOUND_OFFSET = 0.1;
 
+  /// A cell such as `65;85` is expanded into its numbers only while the row stays within this size.
   private static final int MAX_CELLS_OF_ROW = 20_000;
 
   private final int index;
@@ -47,19 +48,26 @@ final class CellReader {
   private final double min;
   private final double max;
 
-  /// The values that always mean a loose sensor. A code that is also a possible reading and depends
-  /// on other columns (`noSignalWith`) is left for `CleanedRowSink` to decide.
+  /// The values that always mean a loose sensor. Some codes are also possible readings, and mean a
+  /// loose sensor only if another column (`noSignalWith`) has no signal either. Those are left out
+  /// here, and `CleanedRowSink` decides about them.
   private final double[] noSignal;
 
+  /// The state for a value outside `min` to `max`. `FLAGGED` keeps it, and `IMPOSSIBLE` drops it.
   private final Cells.State outOfRangeState;
+
+  /// The state for text in a numeric field. `TEXT` keeps it, and `NOT_A_NUMBER` drops it.
   private final Cells.State unparsedTextState;
+
   private final String unit;
 
   /// Whether stray values in the other temperature unit are converted. That applies to a
   /// temperature column, unless its `outside` setting says what to do with impossible values.
   private final boolean temperature;
 
+  /// Whether the field records the supplemental oxygen that the patient is given.
   private final boolean oxygen;
+
   private final OxygenUnit oxygenUnit;
 
   // The range that `isOrdinary` accepts, and the "missing" and "no signal" codes that it rejects,
@@ -93,6 +101,7 @@ final class CellReader {
         column.outside().equals(Optional.of(Column.Outside.FLAG))
             ? Cells.State.FLAGGED
             : Cells.State.IMPOSSIBLE;
+    // A field has rules if it has a valid range, thresholds or a part in NEWS2.
     this.unparsedTextState =
         isMeasurementItem && !field.hasRules() ? Cells.State.TEXT : Cells.State.NOT_A_NUMBER;
     this.unit = Units.comparisonKey(column.unit().orElse(""));
@@ -101,8 +110,9 @@ final class CellReader {
             && column.outside().isEmpty();
     this.oxygen = column.news2().equals(Optional.of(Column.Parameter.OXYGEN));
     this.oxygenUnit = OxygenUnit.of(column);
-    // Convert the range to positive scaled integers, rounding inward. Very low pulse rates are
-    // excluded too, because they may be a monitor's status codes.
+    // Convert `min` and `max` to positive scaled integers. If rounding moved a bound outward, move
+    // it back in by 1. Very low pulse rates aren't ordinary either, because they may be a monitor's
+    // status codes.
     long low = Math.clamp(Math.round(min * EvenRows.SCALE), 1, Integer.MAX_VALUE);
     long high = Math.clamp(Math.round(max * EvenRows.SCALE), 0, Integer.MAX_VALUE);
     this.lowestOrdinary =
@@ -110,7 +120,7 @@ final class CellReader {
             low + (low / (double) EvenRows.SCALE < min ? 1 : 0),
             PulseCodes.isPulse(column) ? (long) PulseCodes.MIN_RATE * EvenRows.SCALE : 0);
     this.highestOrdinary =
-        field.scale().equals(new Field.Scale(1, 0))
+        field.scale().equals(new Field.Scale(/* factor= */ 1, /* offset= */ 0))
             ? high - (high / (double) EvenRows.SCALE > max ? 1 : 0)
             : 0;
     this.codes =
@@ -169,24 +179,25 @@ final class CellReader {
   }
 
   private void readNumber(double number, Cells into) {
-    if (missing.isMissing("", number)) {
+    if (missing.isMissing(/* cell= */ "", number)) {
       into.add(index, Cells.State.MISSING, Double.NaN, "");
     } else {
       add(number, into);
     }
   }
 
-  /// Reads a cell that isn't a plain number. In a text column, `meaning` is the value that the text
-  /// stands for in NEWS2, or NaN. In a numeric column, a number followed by the field's own unit,
-  /// such as `72 bpm`, is read as that number.
+  /// Reads a cell that isn't a plain number. In a numeric column, a number followed by the field's
+  /// own unit, such as `72 bpm`, is read as that number.
   private void readText(String text, Cells into) {
     Optional<Column.Parameter> parameter = field.column().news2();
+    // In a text column that NEWS2 uses, such as the level of consciousness, `meaning` is the number
+    // that the text stands for. Otherwise it is NaN.
     double meaning =
         parameter.isEmpty() || numeric
             ? Double.NaN
             : News2Codes.of(parameter.get(), text, field.use() == Field.Use.YES_OR_NO, oxygenUnit);
-    // A text that is a code for "missing" counts as one only in a numeric or NEWS2 column, and only
-    // if it has no meaning in NEWS2. Any other text column keeps it as text.
+    // A code for "missing", such as `NA`, applies only in a numeric or NEWS2 column. Other text
+    // columns keep it as text. If a text is both such a code and has a `meaning`, the meaning wins.
     if (text.isEmpty()
         || ((numeric || parameter.isPresent())
             && Double.isNaN(meaning)
@@ -240,6 +251,7 @@ final class CellReader {
     double value = field.scale().apply(bound.value());
     double limit =
         (bound.side() < 0 ? field.column().low() : field.column().high()).orElse(Double.NaN);
+    // The product is negative if the number is on the normal side of the limit, as in the example.
     if (bound.side() * (value - limit) < 0 || value < min || value > max) {
       into.add(index, Cells.State.OFF_SCALE, Double.NaN, text);
     } else {
@@ -251,6 +263,8 @@ final class CellReader {
     }
   }
 
+  /// Checks a number from the file against the "no signal" codes, converts it to the field's unit,
+  /// and appends it with a state that says whether it is possible.
   private void add(double rawValue, Cells into) {
     for (double code : noSignal) {
       if (rawValue == code) {
@@ -261,7 +275,7 @@ final class CellReader {
     double value = field.scale().apply(rawValue);
     boolean possible = value >= min && value <= max && (!oxygen || oxygenUnit.isPossible(value));
     // Ward charts mix °C and °F in one column. Body temperatures in the two units don't overlap, so
-    // they can be converted.
+    // a value in the other unit can be recognized. It is converted and rounded to two decimals.
     if (!possible && temperature && unit.equals("°c") && value >= 90 && value <= 110) {
       into.add(
           index,

@@ -20,16 +20,20 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// The last stage of cleaning a table. It receives the sorted rows that were neither rejected nor
-/// duplicates, and writes them to `cleaned.csv`. It also groups them into moments (all values of
-/// one person at one time), which it passes to the analysis algorithms. Both are done in blocks, in
-/// parallel if the worker has free task slots. Not thread-safe.
+/// duplicates, and writes them to `cleaned.csv`. It also groups them into *moments* (all values of
+/// one person at one time), which it passes to the analysis algorithms. Rows are collected into
+/// blocks, which are written and analysed in the background if the worker has free task slots. Not
+/// thread-safe.
 final class CleanedRowSink implements ExternalSort.Sink, AutoCloseable {
   private static final int MAX_ROWS_PER_MOMENT = 256;
   private static final int BLOCK_BYTES = 1 << 18;
 
   private final Fields fields;
   private final RowChangeLog changeLog;
+
+  /// Recognises a monitor's status codes in a heart rate column, by comparing it with another one.
   private final PulseCodes pulseCodes;
+
   private final List<Algorithm> algorithms;
   private final boolean rowsAreSamples;
   private final boolean writesCleaned;
@@ -39,17 +43,19 @@ final class CleanedRowSink implements ExternalSort.Sink, AutoCloseable {
   /// an analysis script, which runs once per person on that person's rows.
   private final @Nullable Map<String, Long> rowsByPerson;
 
+  /// Formats blocks as CSV in parallel, and writes them to the file in order.
   private final OrderedWork<byte[]> writing;
+
+  /// Passes one block after another to the algorithms. Each yields its number of rows.
   private final OrderedWork<Integer> computing;
 
-  /// The values that a monitor writes for a loose sensor, indexed by field. If such a value is also
-  /// a possible reading, it may still be present at this stage. It is then dropped only if one of
-  /// the column's `noSignalWith` columns has no signal at the same moment.
+  /// For each field (vital sign), the values that a monitor writes for a loose sensor. Most were
+  /// dropped when the cells were parsed. See [#resolveLooseSensorCode] for the remaining ones.
   private final double[][] looseSensorCodes;
 
   /// The entries of the current block. An entry is either a single row, or a group of evenly spaced
-  /// rows (`EvenRows`). A group is attached to a copy of the row that precedes it, but that row
-  /// also has its own entry and must not be counted twice.
+  /// rows (`EvenRows`). For example, ten such rows give two entries. The first is row 1. The second
+  /// is a copy of row 1 with rows 2 to 10 attached, and stands for only those nine rows.
   private List<Reading> rows = new ArrayList<>();
 
   private List<Moments> moments = new ArrayList<>();
@@ -68,6 +74,7 @@ final class CleanedRowSink implements ExternalSort.Sink, AutoCloseable {
 
   /// @param rowsAreSamples whether rows with the same time are successive samples, as opposed to
   ///   parts of one moment
+  /// @param file receives `cleaned.csv`
   CleanedRowSink(
       Layout layout,
       TimeWriter timeWriter,
@@ -105,6 +112,7 @@ final class CleanedRowSink implements ExternalSort.Sink, AutoCloseable {
 
   @Override
   public void add(Reading row) throws IOException {
+    // If a moment is being collected, end it unless this row belongs to it and still fits.
     if (rows.size() > momentStart
         && (rowsAreSamples
             || !row.hasSamePersonAndTime(rows.getLast())
@@ -114,7 +122,7 @@ final class CleanedRowSink implements ExternalSort.Sink, AutoCloseable {
         endBlock();
       }
     }
-    append(row, 1);
+    append(row, /* count= */ 1);
   }
 
   /// Adds a group of evenly spaced rows, each a moment of its own. `first` is the row before them,
@@ -130,12 +138,14 @@ final class CleanedRowSink implements ExternalSort.Sink, AutoCloseable {
     }
   }
 
+  /// Adds an entry that stands for `count` rows to the block.
   private void append(Reading row, int count) {
     rows.add(row);
     rowCount += count;
     if (rowsByPerson != null) {
       rowsByPerson.merge(row.person(), (long) count, Long::sum);
     }
+    // A group stores the person's name once, but the CSV text repeats it in every row.
     blockBytes += row.heapBytes() + (count - 1) * row.person().length();
   }
 
@@ -204,6 +214,8 @@ final class CleanedRowSink implements ExternalSort.Sink, AutoCloseable {
     rowCount = 0;
   }
 
+  /// Decides about the row's remaining loose-sensor codes, and logs each cell that was dropped,
+  /// converted or flagged.
   private void logUnusualCells(Reading row) throws IOException {
     Cells cells = row.cells();
     boolean hasNonNumber = false;
@@ -221,6 +233,9 @@ final class CleanedRowSink implements ExternalSort.Sink, AutoCloseable {
     nonNumberRowCount += hasNonNumber ? 1 : 0;
   }
 
+  /// Decides about a loose-sensor code that is also a possible reading. It is dropped if one of the
+  /// columns listed in `noSignalWith` has no signal at the same moment. Otherwise it is kept, with
+  /// a warning.
   private void resolveLooseSensorCode(Reading row, int index) {
     Column column = fields.column(row.cells().field(index));
     boolean loose =
@@ -241,6 +256,9 @@ final class CleanedRowSink implements ExternalSort.Sink, AutoCloseable {
 
   private void logCell(long line, Cells.Cell cell) throws IOException {
     Column column = fields.column(cell.field());
+    // An empty reason means that there is nothing to log. Text in a text column is logged only if
+    // the NEWS2 early warning score needs that column and can't interpret the text. An inferred
+    // value is either a number that was in another unit, or comes from a bound such as `<70`.
     String reason =
         switch (cell.state()) {
           case VALUE, MISSING -> "";

@@ -18,8 +18,9 @@ import java.util.stream.Stream;
 
 /// Formats the rows of `cleaned.csv`, the normalized copy of an analysed table. Thread-safe.
 ///
-/// A *wide* input table has one column per field. Any other table has one row per measurement, and
-/// the kind of measurement in a row, such as heart rate, is called the row's *item*.
+/// A *field* is one measured quantity, such as heart rate, and is identified by an index. A *wide*
+/// input table has one column per field. Any other table has one row per measurement, as in
+/// `08:00,heart rate,72,bpm`. The kind of measurement in such a row is called its *item*.
 final class CleanedTable {
   private static final int MAX_NUMBER_BYTES = 12;
 
@@ -27,8 +28,8 @@ final class CleanedTable {
   private final Fields fields;
   private final TimeWriter timeWriter;
 
-  /// The number of fields that come from ordinary columns. They have the lowest field indexes, and
-  /// the fields of items follow.
+  /// The number of fields that come from *ordinary* columns, which hold the same quantity in every
+  /// row. These fields have the lowest indexes, and the fields of items follow.
   private final int columnFields;
 
   CleanedTable(Layout layout, TimeWriter timeWriter) {
@@ -38,6 +39,9 @@ final class CleanedTable {
     this.columnFields = fields.ofColumns().values().stream().mapToInt(List::size).sum();
   }
 
+  /// Writes the column headings: the time, the labels, the item (unless the table is wide), and the
+  /// ordinary columns. A row's *labels* are its person and its key cells, which are any further
+  /// cells that are needed to tell two measurements apart.
   void writeHeader(OutputStream out) throws IOException {
     CsvWriter csv = new CsvWriter(out).text(timeWriter.hasCalendar() ? "Time" : "Time [s]");
     Stream.concat(header.person().stream(), header.key().stream())
@@ -53,9 +57,11 @@ final class CleanedTable {
     csv.endRow();
   }
 
-  /// Formats entries that represent `count` rows in total. An entry is either a single row, or a
-  /// block of evenly spaced rows (`EvenRows`) attached to the row that precedes it. In the second
-  /// case only the block is written, because the preceding row also has its own entry.
+  /// Formats rows as CSV. An element of `rows` is usually a single row. If its `following()` is
+  /// set, it stands instead for a block of evenly spaced rows that come after that row. Only the
+  /// block is then written, because the row itself was already passed as a separate element.
+  ///
+  /// @param count the total number of rows, which is used only to size the buffer
   byte[] format(List<Reading> rows, int count) throws IOException {
     var bytes = new ByteArrayOutputStream(48 * count);
     var csv = new CsvWriter(bytes);
@@ -71,10 +77,12 @@ final class CleanedTable {
     return bytes.toByteArray();
   }
 
+  /// Writes a block of evenly spaced rows. For speed, it builds their text directly in an array.
   private void writeBlock(List<String> labels, EvenRows rows, TimeWriter times, OutputStream out)
       throws IOException {
-    // All rows have the same labels (person and key cells), so format them once. `prefix` begins
-    // with a comma and ends with a line break, which is overwritten in each row.
+    // All rows have the same labels, so format them once, as a CSV row with an empty time cell.
+    // That gives, for example, `,Alice` and a line break. Each row copies these bytes after its
+    // time, and then overwrites the line break.
     var quoted = new ByteArrayOutputStream();
     CsvWriter csv = new CsvWriter(quoted).text("");
     labels.forEach(csv::text);
@@ -108,6 +116,7 @@ final class CleanedTable {
   /// written as `36.5`.
   private static int writeNumber(int scaled, byte[] text, int from) {
     int integerPart = scaled / EvenRows.SCALE;
+    // Count the digits of the integer part, and then write them from right to left.
     int end = from + 1;
     for (int power = 10; power <= integerPart; power *= 10) {
       end++;
@@ -119,6 +128,7 @@ final class CleanedTable {
     if (rest > 0) {
       text[end++] = '.';
     }
+    // Write the decimals from left to right, until only zeros remain.
     for (; rest > 0; rest = rest * 10 % EvenRows.SCALE) {
       text[end++] = (byte) ('0' + rest * 10 / EvenRows.SCALE);
     }
@@ -154,7 +164,7 @@ final class CleanedTable {
 
   /// Writes the item's value and unit, and returns the number of cells consumed. A blood pressure
   /// has several fields, which are joined as in `120/80`. Several numbers of the same field are
-  /// joined as in `65;85`.
+  /// joined as in `65;85`. A number that is missing, or was dropped during cleaning, is left empty.
   private int writeItem(CsvWriter csv, Cells cells) {
     var value = new StringJoiner(cells.size() > 1 && cells.field(0) == cells.field(1) ? ";" : "/");
     int count = 0;

@@ -27,10 +27,11 @@ import org.jspecify.annotations.Nullable;
 /// - If earlier rows have the same times and values, two exports overlap.
 /// - If they have the same times but other values, the clock was set back. A new *stretch* begins,
 ///   which is a section of the recording that is sorted separately.
+/// - If the probes fall between the earlier rows (02:00:30, 02:01:30 and so on), they are simply
+///   sorted in, because a database can export rows in any order. The exception is a waveform, whose
+///   samples are never interleaved like that. There, new values mean that the clock was set back.
 ///
-/// Rows that fall between earlier ones (02:00:30, 02:01:30 and so on) are simply sorted, because a
-/// database can export rows in any order. Waveform samples are never interleaved like that, so in a
-/// waveform, new values at such times also begin a new stretch.
+/// Call [#add] for each row, then [#detectClockChanges], and finally [#withStretchNumber].
 final class ClockSteps {
   /// A backward step is examined only if at least this many rows before and after it are in time
   /// order.
@@ -46,14 +47,22 @@ final class ClockSteps {
   private final boolean hasWaveforms;
   private final Map<Reading.Series, SeriesState> states = new HashMap<>();
   private final List<Step> steps = new ArrayList<>();
+
+  // The series of the last row, and its state. They save a lookup for consecutive rows.
   private Reading.@Nullable Series lastSeries;
   private SeriesState current = new SeriesState();
 
   private static final class SeriesState {
     final List<Step> steps = new ArrayList<>();
+
+    /// The most recent backward step, for which probes are collected, or null if it isn't examined.
     @Nullable Step pendingStep;
+
     long lastMicros = Long.MIN_VALUE;
+
+    /// The number of rows since the last backward step.
     long rowsInOrder;
+
     long rows;
     long stepsBack;
   }
@@ -61,6 +70,7 @@ final class ClockSteps {
   /// A backward step of the clock, with the times and value hashes of the first rows after it (the
   /// probes).
   private static final class Step {
+    /// The line number of the first row after the step.
     final long line;
 
     /// The time of the last row before the step.
@@ -69,7 +79,8 @@ final class ClockSteps {
     final long[] micros = new long[MAX_PROBES];
     final int[] hashes = new int[MAX_PROBES];
 
-    /// The fields in which the probes have values. Only earlier rows that share one are compared.
+    /// The fields (measurements, such as the heart rate) in which the probes have numbers. Only
+    /// earlier rows that have a number in one of these fields are compared.
     final BitSet fields = new BitSet();
 
     /// The probes whose values equal those of an earlier row at or near their time.
@@ -78,7 +89,10 @@ final class ClockSteps {
     /// The probes that have exactly the time of an earlier row.
     final BitSet sameTime = new BitSet();
 
+    /// The number of probes recorded in `micros` and `hashes`.
     int probes;
+
+    /// The number of earlier rows that have been compared with the probes.
     long earlierRows;
 
     Step(long line, long fromMicros) {
@@ -102,8 +116,9 @@ final class ClockSteps {
       return sameTime.cardinality() * 2 > probes;
     }
 
-    /// Whether enough earlier rows cover the probes' time range (at least half as many as there are
-    /// probes), and fewer than half of the compared rows have the same values.
+    /// Whether the probes have new values for times that earlier rows already cover. For example,
+    /// 32 probes need at least 16 earlier rows in their time range. Fewer than 16 probes may then
+    /// repeat an earlier row's values, or fewer than 10 if there are only 20 earlier rows.
     boolean hasNewValues() {
       return earlierRows * 2 >= probes
           && repeated.cardinality() * 2L < Math.min(probes, earlierRows);
@@ -130,7 +145,7 @@ final class ClockSteps {
     state.lastMicros = row.micros();
     state.rows++;
     state.rowsInOrder++;
-    // Record the rows after a step as probes, as long as they lie within the time that is repeated.
+    // Record the rows after a step as probes, until the clock has passed `fromMicros` again.
     // The step is kept for examination once enough rows have followed it in order.
     Step step = state.pendingStep;
     if (step != null && state.rowsInOrder <= MAX_PROBES) {
@@ -158,6 +173,8 @@ final class ClockSteps {
     return true;
   }
 
+  /// Returns the state of the row's series. Series beyond `MAX_SERIES` get a state that isn't kept,
+  /// so their clock changes aren't detected.
   private SeriesState state(Reading row) {
     boolean same = row.series().equals(lastSeries);
     lastSeries = row.series();
@@ -170,6 +187,7 @@ final class ClockSteps {
     return current;
   }
 
+  /// Returns the row's numeric cells, except for those that validation dropped or that are missing.
   private Stream<Cells.Cell> keptNumericCells(Reading row) {
     return row.cells().list().stream()
         .filter(cell -> cell.state().kept() && fields.column(cell.field()).numeric());
@@ -207,10 +225,9 @@ final class ClockSteps {
         }
       }
     });
-    // Apply the rules in the class comment. Drop the steps that are parts out of order or overlaps.
-    // Then, except in a waveform, warn about and drop those whose rows fall between earlier ones.
-    // The remaining steps are real clock changes.
+    // A step without new values only shows that parts of the file are out of order, or overlap.
     steps.removeIf(step -> !step.hasNewValues());
+    // Except in a waveform, a step whose rows fall between earlier ones only gets a warning.
     for (Step step : steps) {
       if (!hasWaveforms && !step.repeatsTimes()) {
         changeLog.countForWarning(
@@ -220,6 +237,7 @@ final class ClockSteps {
       }
     }
     steps.removeIf(step -> !hasWaveforms && !step.repeatsTimes());
+    // The remaining steps are real clock changes.
     Set<Step> setBack = Set.copyOf(steps);
     states.values().forEach(state -> state.steps.retainAll(setBack));
     for (Step step : steps) {

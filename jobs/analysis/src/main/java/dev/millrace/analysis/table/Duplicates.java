@@ -18,10 +18,12 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// Removes duplicate and conflicting rows from sorted readings, while keeping rows that complement
-/// each other. Not thread-safe.
+/// Removes duplicate and conflicting rows from a table of vital signs, while keeping rows that
+/// complement each other. It receives the rows (readings) in sorted order, and passes those that it
+/// keeps to `downstream`. Not thread-safe.
 ///
-/// For example, these rows have the same key (series and time):
+/// Rows are compared only if they have the same *key*: the same series (such as one person's
+/// measurements) and the same time. For example, these rows all have one key:
 ///
 /// ```
 /// pulse  SpO2
@@ -31,7 +33,8 @@ import org.jspecify.annotations.Nullable;
 /// 80     97    a conflict, because it contradicts a kept value
 /// ```
 ///
-/// Depending on the template, a conflict is either reported and set aside, or fails the recording.
+/// The analysis template (the user's settings) decides through `conflictFails` whether a conflict
+/// fails the whole analysis. Otherwise the conflicting row is logged and dropped.
 final class Duplicates implements ExternalSort.Sink {
   /// The number of different texts to remember for one key. Once that many have been seen, further
   /// rows with that key are kept without being checked for duplicates.
@@ -76,10 +79,13 @@ final class Duplicates implements ExternalSort.Sink {
       beginNewKey(row);
       return;
     }
+    // A "wide" table has one column per vital sign. Any other table has one row per measurement,
+    // with the measured value in cell 0.
     if (!layout.header().isWide() && row.cells().state(0) == State.TEXT) {
       addText(row, earlier);
       return;
     }
+    // Most keys have only one row, so the first row's cells are indexed only when a second arrives.
     if (keptCellsByField.isEmpty()) {
       earlier.cells().list().forEach(cell -> keptCellsByField.put(cell.field(), cell));
     }
@@ -89,16 +95,16 @@ final class Duplicates implements ExternalSort.Sink {
       if (notCompared.contains(cell.field())) {
         continue;
       }
-      // A cell adds something if its field has no cell yet, or if the cell is usable (`kept()`) and
-      // the earlier one isn't. It is a conflict if it differs from a usable value, unless it is
-      // just missing. The first row may have several numbers in one field, and a cell that matches
-      // any of them isn't a conflict.
+      // `state().kept()` means that a cell has a usable value, and isn't missing or invalid.
       if (before == null || (cell.state().kept() && !before.state().kept())) {
+        // The cell fills an empty field, or replaces an unusable value with a usable one.
         added.add(cell);
       } else if (cell.state() != State.MISSING
           && before.state().kept()
           && !cell.equals(before)
           && !earlier.cells().list().contains(cell)) {
+        // The cell contradicts a usable value. The last test is needed because the first row may
+        // have several numbers in one field, and matching any of them is enough.
         handleConflict(row, earlier);
         return;
       }
@@ -110,7 +116,7 @@ final class Duplicates implements ExternalSort.Sink {
     if (added.size() < row.cells().list().size()) {
       changeLog.logChange(
           row.line(),
-          "",
+          /* column= */ "",
           "only the values that line " + earlier.line() + " lacks are kept",
           text(row));
     }
@@ -119,8 +125,8 @@ final class Duplicates implements ExternalSort.Sink {
         new Reading(row.series(), row.stretch(), row.micros(), row.line(), Cells.of(added)));
   }
 
-  /// Passes on a block of evenly spaced rows unchecked. The sort guarantees that no other row of
-  /// the same person has the same time as one of them.
+  /// Passes on the block of evenly spaced rows that follows `head`. They need no check, because the
+  /// sort guarantees that no other row of the same person has the same time as one of them.
   @Override
   public void addFollowing(Reading head, EvenRows rows) throws IOException {
     downstream.addFollowing(head, rows);
@@ -153,6 +159,7 @@ final class Duplicates implements ExternalSort.Sink {
     beginNewKey(row);
   }
 
+  /// Logs that `row` is dropped as a duplicate of the row on line `equalLine`.
   void addDuplicate(Reading row, long equalLine) throws IOException {
     changeLog.logDuplicate(row.line(), equalLine, text(row));
   }
@@ -177,7 +184,8 @@ final class Duplicates implements ExternalSort.Sink {
           "correct one, or change duplicates.conflict in the template");
     } else {
       changeLog.logConflict(row.line(), earlier.line(), text(row));
-      // The report must mention any abnormal values that are lost with this row.
+      // The report must mention any abnormal values that are lost with this row, so the inspector
+      // checks them. It takes a list of possible readings (guesses) of a row. Here there is one.
       List<Cell> lost =
           row.cells().list().stream()
               .filter(cell -> !cell.equals(keptCellsByField.get(cell.field())))
@@ -187,6 +195,7 @@ final class Duplicates implements ExternalSort.Sink {
     }
   }
 
+  /// Describes a row for the change log: its time, its series, and `column=value` for each cell.
   private String text(Reading row) {
     List<String> parts = new ArrayList<>(List.of(timeWriter.write(row.micros())));
     parts.addAll(row.labels());

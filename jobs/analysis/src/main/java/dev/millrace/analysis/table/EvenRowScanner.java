@@ -11,10 +11,11 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A fast path for parsing regular monitor tables. Starting after a row that has been fully
-/// validated, it reads the following rows straight from their text into a compact `EvenRows` block.
-/// It continues as long as the rows are evenly spaced in time, have the same labels and empty
-/// cells, and contain only valid numbers. Any other row is left to [RowReader]. Not thread-safe.
+/// A fast path for parsing the regular tables that patient monitors export. Starting after a row
+/// that has been fully validated, it reads the following rows straight from their text into a
+/// compact `EvenRows` block. It continues as long as the rows are evenly spaced in time, have the
+/// same labels and empty cells, and contain only valid numbers. Any other row is left to
+/// [RowReader]. Not thread-safe.
 ///
 /// Times are handled as *stamps*, which `TimeParser` produces: microseconds shifted left by one
 /// bit, with the low bit set if the text has a UTC offset. An even difference between two stamps
@@ -33,7 +34,8 @@ final class EvenRowScanner {
   private final int timeColumn;
   private final char decimalMark;
 
-  /// The reader of each column that has exactly one field.
+  /// Each column's reader, if the column holds exactly one *field* (a measured quantity, such as
+  /// heart rate). It is null for the other columns.
   private final @Nullable CellReader[] readers;
 
   /// The text that every row of the block must have in each column. It is null for the time column
@@ -95,6 +97,8 @@ final class EvenRowScanner {
     if (count < 2) {
       return null;
     }
+    // `step / 2` is the step in microseconds. It is both the time from `first` to the block's first
+    // row, and the interval between the block's rows.
     int[] fields = new int[first.cells().size()];
     Arrays.setAll(fields, first.cells()::field);
     return new EvenRows(
@@ -127,6 +131,7 @@ final class EvenRowScanner {
       next += number ? 1 : 0;
       constants[column] = number || column == timeColumn ? null : line.written(column);
     }
+    // The separator is the character that follows the first cell.
     separator = line.text().charAt(line.written(0).length());
     return next == cells.size() && separator != decimalMark;
   }
@@ -141,6 +146,8 @@ final class EvenRowScanner {
     for (int column = 0; column < readers.length; column++, at++) {
       String constant = constants[column];
       CellReader reader = readers[column];
+      // A column without a constant holds either the time (no reader) or a number. `at` becomes the
+      // index after the cell, or -1 if the cell doesn't match.
       if (constant != null) {
         at = text.startsWith(constant, at) ? at + constant.length() : -1;
       } else {
@@ -156,8 +163,9 @@ final class EvenRowScanner {
     return at == text.length() + 1;
   }
 
-  /// Parses a number starting at `from` and appends it to `values`. Returns the index after it, or
-  /// -1 if the value needs more than the fast path.
+  /// Parses a number starting at `from` and appends it to `values`: `36.5` is stored as 36,500.
+  /// Returns the index after it, or -1 if the value isn't positive, or would need a correction or a
+  /// warning. With too many digits, parsing stops early, and the caller then finds no separator.
   private int readNumber(String text, int from, CellReader reader) {
     int limit = Math.min(text.length(), from + MAX_NUMBER_CHARS);
     int at = from;
@@ -167,6 +175,7 @@ final class EvenRowScanner {
     }
     scaled *= EvenRows.SCALE;
     if (at < limit && text.charAt(at) == decimalMark) {
+      // `unit` is the scaled value of a 1 in the current decimal place: 100, 10, and then 1.
       for (long unit = EvenRows.SCALE / 10;
           ++at < limit && unit > 0 && isDigit(text.charAt(at));
           unit /= 10) {
@@ -196,7 +205,8 @@ final class EvenRowScanner {
     if (stamp == DateText.NONE || time.indexOf('"') >= 0) {
       return -1;
     }
-    // Cache this minute if the text is a plain ISO time that the parser took at face value.
+    // Cache this minute if the text is a plain ISO time, and the parser's result equals the time as
+    // written, without any adjustment.
     if (end - from == ISO_CHARS
         && DateText.parseIso(time) == stamp >> 1
         && seconds(text, end) > 0) {

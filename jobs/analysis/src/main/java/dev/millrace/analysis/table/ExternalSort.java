@@ -21,7 +21,10 @@ import org.jspecify.annotations.Nullable;
 /// A reading may carry a compact block of the evenly spaced rows that follow it. The block passes
 /// through the sort as a unit, unless other rows have to be placed among its rows.
 final class ExternalSort {
+  /// The number of runs that are merged into one while readings are still being added.
   private static final int FAN_IN = 32;
+
+  /// The usual size of the pages in which a run is written and read.
   private static final int PAGE_BYTES = 1 << 15;
 
   /// If a row is out of order after at least this many ordered rows, it starts a new run directly
@@ -30,9 +33,16 @@ final class ExternalSort {
   private static final int MIN_ORDERED_ROWS = 4096;
 
   private final Comparator<Reading> order;
+
+  /// Provides the scratch files and the cancellation check.
   private final Output output;
+
+  /// The heap size at which `batch` is sorted and written out.
   private final long memoryBytes;
+
+  /// Readings that arrived out of order, and are waiting to be sorted.
   private final List<Reading> batch = new ArrayList<>();
+
   private final List<Run> runs = new ArrayList<>();
   private long batchBytes;
 
@@ -53,8 +63,8 @@ final class ExternalSort {
     }
   }
 
-  /// A run of sorted readings, stored in length-prefixed blocks. It is written once, and can then
-  /// be read any number of times.
+  /// A run of sorted readings, stored in length-prefixed pages. It is written once, and can then be
+  /// read any number of times.
   private final class Run implements Sink {
     final EncryptedSpool spool = output.scratch();
 
@@ -62,7 +72,10 @@ final class ExternalSort {
     final int level;
 
     private ByteBuffer page = ByteBuffer.allocate(PAGE_BYTES);
+
+    /// Null while the run is still being written.
     private @Nullable DataInputStream in;
+
     private long count;
     private long readingsLeft;
 
@@ -75,6 +88,7 @@ final class ExternalSort {
 
     @Override
     public void add(Reading reading) throws IOException {
+      // A reading's size on the heap serves as an upper bound on its encoded size.
       int maxBytes = reading.heapBytes();
       if (page.remaining() < maxBytes) {
         writePage();
@@ -109,6 +123,7 @@ final class ExternalSort {
         return false;
       }
       if (!page.hasRemaining()) {
+        // Read the next page's length, make it the buffer's limit, and read that many bytes.
         in.readFully(page.array(), 0, page.clear().limit(in.readInt()).limit());
       }
       last = Reading.read(page, last);
@@ -116,6 +131,7 @@ final class ExternalSort {
       return true;
     }
 
+    /// While the run is being written, its last reading. During a merge, the next one to emit.
     Reading head() {
       return Objects.requireNonNull(last);
     }
@@ -128,8 +144,8 @@ final class ExternalSort {
   }
 
   void add(Reading reading) throws IOException {
-    // Write rows that are already in order straight to the run. On the heap, the garbage collector
-    // would have to copy them.
+    // Write rows that are already in order straight to the last run. Keeping them on the heap would
+    // only make the garbage collector copy them.
     boolean inOrder =
         batch.isEmpty() && !runs.isEmpty() && order.compare(runs.getLast().head(), reading) <= 0;
     // After a long ordered stretch, expect another one, and start a new run with this row. After a
@@ -156,6 +172,7 @@ final class ExternalSort {
     }
   }
 
+  /// Passes a reading to `sink` on its own, and then its block of following rows, if it has one.
   private static void emit(Reading reading, Sink sink) throws IOException {
     EvenRows following = reading.following();
     sink.add(following == null ? reading : reading.withFollowing(null));
@@ -246,6 +263,8 @@ final class ExternalSort {
         heads.add(run);
       }
     }
+    // `run` has the smallest head. It stays out of the queue for as long as that remains true,
+    // which saves most queue operations when the runs hardly overlap.
     Run run = heads.poll();
     for (long done = 0; run != null; done++) {
       if (done % 128 == 0) {

@@ -13,16 +13,20 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param stretch the number of the section of the recording that contains this row. A new section
 ///   begins whenever the clock is set back, and sections are sorted separately
-/// @param following a block of evenly spaced rows from the next lines of the file, which is sorted
-///   as a unit with this row, or null
+/// @param micros the row's time, in microseconds
+/// @param line the row's line number in the file
+/// @param following the rows on the next lines of the file, if they are evenly spaced in time, or
+///   else null. Such a block is stored compactly, and is sorted as a unit with this row
 record Reading(
     Series series, int stretch, long micros, long line, Cells cells, @Nullable EvenRows following) {
+  /// Written in place of the label count if the series and stretch are the previous reading's.
   private static final short SAME_SERIES = -1;
 
   /// Identifies the time series that a row belongs to.
   ///
-  /// @param labels the cells of the person columns and of any additional key columns, plus the
-  ///   channel if each measurement has its own row
+  /// @param labels the cells that distinguish one series from another: those that identify the
+  ///   person, and those of any additional key columns. If the table has one row per measurement,
+  ///   they also include the channel (what was measured, such as the heart rate)
   record Series(String person, List<String> labels) {}
 
   Reading(Series series, int stretch, long micros, long line, Cells cells) {
@@ -38,7 +42,10 @@ record Reading(
     return new Reading(series, stretch, rows.micros(index), line + 1 + index, rows.cells(index));
   }
 
-  /// Orders readings by person, stretch, time and key, and then by line.
+  /// Orders readings by person, stretch, time and labels, and then by line.
+  ///
+  /// @param lastLineFirst whether the later line sorts first among duplicate rows, which is used
+  ///   when the last duplicate is the one to keep
   static Comparator<Reading> order(boolean lastLineFirst) {
     return (a, b) -> {
       int order =
@@ -74,6 +81,7 @@ record Reading(
 
   /// Returns an upper estimate of this reading's size on the heap.
   int heapBytes() {
+    // 96 and 48 allow for the objects' overhead. A character takes at most 3 bytes when written.
     int bytes =
         96
             + 3 * person().length()
@@ -87,8 +95,11 @@ record Reading(
 
   /// Serializes this reading, using at most [#heapBytes] bytes.
   ///
-  /// @param previous the previously written reading. If it has the same series, the series is not
-  ///   repeated
+  /// The layout is the label count, stretch, person and labels, followed by the time, line and
+  /// cells. A last byte of 1 or 0 says whether the `following` block comes next.
+  ///
+  /// @param previous the previously written reading. If it has the same series and stretch, the
+  ///   first four items are replaced by `SAME_SERIES`
   void write(ByteBuffer out, @Nullable Reading previous) {
     if (previous != null && stretch == previous.stretch && series.equals(previous.series)) {
       out.putShort(SAME_SERIES);
@@ -104,6 +115,7 @@ record Reading(
     }
   }
 
+  /// Reads what [#write] wrote, given the reading that came before it.
   static Reading read(ByteBuffer in, @Nullable Reading previous) {
     int labelCount = in.getShort();
     if (previous != null && labelCount == SAME_SERIES) {

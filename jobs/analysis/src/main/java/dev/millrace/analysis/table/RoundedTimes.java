@@ -13,16 +13,22 @@ import java.util.Map;
 /// Distinguishes duplicate rows from samples that happen to be equal, in a high-rate table whose
 /// timestamps may be rounded. Not thread-safe. See `docs/design/analysis.md`.
 ///
-/// Each timestamp covers the interval between the midpoints to its neighbours, and the sampling
-/// rate determines how many samples fit in it. Without duplicates, the running surplus of rows over
-/// that number stays below one. A row that repeats another's time and values is therefore held
-/// back: it is a duplicate if the surplus exceeds one, and a sample if the surplus returns to zero.
+/// If timestamps are rounded, several genuine samples can have the same time and the same value.
+/// Such a row can be told from a duplicate only by counting rows. Each timestamp covers the
+/// interval from halfway to the previous timestamp until halfway to the next, and the sampling rate
+/// gives the number of samples that fit in it.
+///
+/// The *surplus* is the running total of the rows seen minus the samples that fit. Without
+/// duplicates, it stays below one. A row that repeats another's time and values is *held back*
+/// until the surplus decides it. It is a duplicate if the surplus exceeds one, and a sample if the
+/// surplus returns to zero.
 ///
 /// For example, at 250 Hz with times rounded to 10 ms, 2.5 samples fit in each timestamp. The rows
 /// `7, 7, 8` at one timestamp leave a surplus of 0.5. If the next timestamp has two rows, the
 /// surplus returns to zero and both 7s are kept. The rows `7, 7, 8, 9` would leave a surplus of
 /// 1.5, so the second 7 would be dropped.
 final class RoundedTimes implements ExternalSort.Sink {
+  /// Once the pending rows take more memory than this, any that are undecided count as samples.
   private static final long MAX_WAITING_BYTES = 4 << 20;
 
   /// Rows that are more than this many lines apart come from different parts of the file, such as
@@ -39,7 +45,8 @@ final class RoundedTimes implements ExternalSort.Sink {
   private enum Verdict {
     SAMPLE,
     DUPLICATE,
-    /// The row's time is exact, so duplicates are detected by key, as in any other table.
+    /// The row's time is exact, so `Duplicates` decides, by comparing it with the other rows that
+    /// have the same time and labels, as it does in any other table.
     BY_KEY
   }
 
@@ -58,7 +65,10 @@ final class RoundedTimes implements ExternalSort.Sink {
 
   private final SampleClock clock;
   private final boolean steadyRate;
+
+  /// The next step of the pipeline, which receives every row along with its verdict.
   private final Duplicates duplicates;
+
   private final List<Entry> rowsOfTimestamp = new ArrayList<>();
 
   /// The rows of earlier timestamps that haven't been emitted. They are emitted in order, so they
@@ -87,16 +97,18 @@ final class RoundedTimes implements ExternalSort.Sink {
   @Override
   public void add(Reading row) throws IOException {
     if (!rowsOfTimestamp.isEmpty()) {
-      // Start afresh if the labels change or the clock was set back (a new `stretch`), or if one
-      // timestamp has too many rows to hold. A new timestamp ends the previous one. No samples are
-      // expected during a gap, so the last regular step is used in place of the gap's length.
       Reading last = rowsOfTimestamp.getLast().row;
       if (!last.labels().equals(row.labels()) || last.stretch() != row.stretch()) {
+        // Start afresh: the row is from another series (its `labels` differ), or the recorder's
+        // clock was set back (which begins a new `stretch`).
         finish();
       } else if (last.micros() != row.micros()) {
+        // A new timestamp ends the previous one. No samples are expected during a gap in the
+        // recording, so the last regular step is used in place of the gap's length.
         long step = row.micros() - last.micros();
         endTimestamp(clock.isGap(step, stepMicros, rowsOfTimestamp.size()) ? stepMicros : step);
       } else if (waitingBytes > 2 * MAX_WAITING_BYTES) {
+        // One timestamp has too many rows to hold in memory.
         finish();
       }
     }
@@ -107,6 +119,7 @@ final class RoundedTimes implements ExternalSort.Sink {
   /// Decides and emits all pending rows.
   void finish() throws IOException {
     if (!rowsOfTimestamp.isEmpty()) {
+      // No later timestamp can resolve a surplus of exactly one, so treat it as having lasted.
       ties = MAX_TIES;
       endTimestamp(stepMicros);
     }
@@ -124,6 +137,7 @@ final class RoundedTimes implements ExternalSort.Sink {
     if (steadyRate && Math.abs(expectedSamples - 1) < 0.001) {
       rowsOfTimestamp.forEach(entry -> entry.verdict = Verdict.BY_KEY);
     } else {
+      // A single row can't equal another, so it needs no comparison.
       surplus += (rowsOfTimestamp.size() == 1 ? 1 : markEqualRows()) - expectedSamples;
     }
     waiting.addAll(rowsOfTimestamp);
@@ -136,6 +150,7 @@ final class RoundedTimes implements ExternalSort.Sink {
       possibleDuplicates.removeLast().verdict = Verdict.DUPLICATE;
       surplus--;
     }
+    // Missing rows, and extra rows that aren't duplicates, must not carry over to later timestamps.
     surplus = Math.clamp(surplus, 0, 1);
     if (possibleDuplicates.isEmpty() || surplus < TOLERANCE || waitingBytes > MAX_WAITING_BYTES) {
       emitWaitingRows();

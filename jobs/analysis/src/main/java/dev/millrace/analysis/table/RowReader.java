@@ -36,7 +36,10 @@ import org.jspecify.annotations.Nullable;
 ///
 /// As a fast path, [EvenRowScanner] reads a sequence of evenly spaced rows as one block.
 final class RowReader {
+  /// Longer rows are rejected.
   private static final int MAX_CHARS = 200_000;
+
+  /// Limits the number of interpretations that [#guesses] tries.
   private static final int MAX_GUESSES = 32;
 
   /// After 16 consecutive failures of the fast path, it is tried on only every 16th row, until it
@@ -48,6 +51,7 @@ final class RowReader {
 
   /// A row that passed all checks.
   ///
+  /// @param line the row's line number in the file
   /// @param stamp the row's time, in the encoding of [TimeParser]
   record Valid(long line, String text, Reading.Series series, long stamp, Cells cells)
       implements Outcome {}
@@ -63,7 +67,11 @@ final class RowReader {
   record TitleOrHeader(Rows.Line line) implements Outcome {}
 
   private final Header header;
+
+  /// The table's fields. A *field* is one quantity that is read from a data column or, in a table
+  /// with one row per measurement, from the rows of one channel.
   private final Fields fields;
+
   private final TimeColumns time;
   private final TimeParser parser;
 
@@ -105,6 +113,7 @@ final class RowReader {
             && time.columns().size() == 1
             && !fields.ofColumns().containsKey(time.columns().getFirst());
     var missing = new MissingCodes(layout.template());
+    // Creates one reader for each of the given fields.
     Function<List<Integer>, CellReader[]> readers =
         fieldIndexes ->
             fieldIndexes.stream()
@@ -112,7 +121,7 @@ final class RowReader {
                     new CellReader(
                         field,
                         layout.fields().all().get(field),
-                        !layout.header().isWide(),
+                        /* isMeasurementItem= */ !layout.header().isWide(),
                         missing,
                         timing.clock().mark()))
                 .toArray(CellReader[]::new);
@@ -122,6 +131,8 @@ final class RowReader {
         .ofItems()
         .forEach((item, fieldIndexes) -> {
           itemReaders.put(item, readers.apply(fieldIndexes));
+          // An item with one field is named after that field, so that two spellings of the same
+          // vital sign share a channel. An item with several fields keeps its own name.
           channels.put(
               item,
               fieldIndexes.size() > 1
@@ -137,6 +148,7 @@ final class RowReader {
     EvenRowScanner scanner = allowBlocks && linearClock && header.isWide() ? scanner() : null;
     List<Outcome> outcomes = new ArrayList<>();
     Reading.Series last = null;
+    // The number of valid rows since the fast path last found a block (see `SCAN_BACKOFF`).
     int misses = 0;
     for (int i = 0; i < rows.size(); ) {
       Table.Row row = rows.get(i);
@@ -170,6 +182,9 @@ final class RowReader {
     return new EvenRowScanner(parser, time.columns().getFirst(), decimalMark, readers);
   }
 
+  /// Parses and validates one data row.
+  ///
+  /// @param last the series of the previous valid row, which is reused if the labels are the same
   private Outcome read(Table.Row row, Reading.@Nullable Series last) {
     Rows.Line line = row.line();
     if (line.text().length() > MAX_CHARS) {
@@ -191,6 +206,7 @@ final class RowReader {
     if (cells == null) {
       return new Rejected(row, "no channel");
     }
+    // A value outside its column's range rejects the whole row only if the template says so.
     for (int i = 0; i < cells.size(); i++) {
       if (cells.state(i) == Cells.State.IMPOSSIBLE
           && fields.column(cells.field(i)).outside().equals(Optional.of(Column.Outside.REJECT))) {
@@ -203,6 +219,7 @@ final class RowReader {
   /// Reads one cell. With several readers, the cell is a blood pressure such as `120/80` or
   /// `120;80`, and each reader gets one part. A cell that can't be split goes to the first reader.
   private static void read(String text, CellReader[] readers, Cells into) {
+    // Try the form `120/80` first, and then a list such as `120;80`. An empty list means no match.
     List<String> parts = readers.length == 1 ? List.of() : Field.pressures(text);
     parts = readers.length > 1 && parts.isEmpty() ? Field.numbers(text) : parts;
     if (parts.isEmpty()) {
@@ -225,6 +242,7 @@ final class RowReader {
       read(texts.get(header.value()), item, cells);
     }
     for (int i = 0; i < columns.length; i++) {
+      // Fast path: a plain number is read without creating a string.
       if (columnReaders[i][0].readNumber(texts, columns[i], cells)) {
         continue;
       }
@@ -242,10 +260,12 @@ final class RowReader {
   List<RejectedRowInspector.Guess> guesses(Table.Row row) {
     List<String> written = Objects.requireNonNullElse(row.cells(), row.line().cells());
     int surplus = written.size() - header.names().size();
+    // The last position at which the mistake can be. With the right number of cells, there is only
+    // one interpretation.
     int last = surplus == 0 ? 0 : Math.min(written.size(), header.names().size());
     List<RejectedRowInspector.Guess> guesses = new ArrayList<>();
-    // Try the positions from the end of the row backwards. In a long row, skip some, so that at
-    // most `MAX_GUESSES` are tried.
+    // Try the positions from the end of the row backwards. In a long row, take larger steps, so
+    // that at most `MAX_GUESSES` are tried.
     for (int mismatchPosition = last;
         mismatchPosition >= 0;
         mismatchPosition -= 1 + last / MAX_GUESSES) {
@@ -258,7 +278,7 @@ final class RowReader {
       Cells cells = cells(texts);
       Reading.Series series = series(texts);
       // Skip an interpretation that leaves the time column empty, because it would read the row's
-      // time as a value.
+      // time as a value. The first one is exempt, because it changes only the end of the row.
       if (cells != null && (mismatchPosition == last || !time.text(texts).isEmpty())) {
         guesses.add(new RejectedRowInspector.Guess(series == null ? "" : series.person(), cells));
       }
@@ -286,6 +306,8 @@ final class RowReader {
     if (!header.isWide()) {
       labels.add(channels.getOrDefault(header.item(texts), ""));
     }
+    // The person's labels come first. The person is lacking if the table has person columns and all
+    // of them are empty in this row.
     List<String> person = labels.subList(0, header.person().size());
     return !person.isEmpty() && Collections.frequency(person, "") == person.size()
         ? null

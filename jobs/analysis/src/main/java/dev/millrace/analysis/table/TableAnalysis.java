@@ -38,11 +38,17 @@ import org.jspecify.annotations.Nullable;
 /// There are two passes. `read` parses the rows in parallel and adds them to an external sort.
 /// `analyse` then takes them in sorted order. If a header later in the file adds columns
 /// (`Table.MoreColumns`), the first pass starts again with all the columns.
+///
+/// The *template* holds the user's analysis settings. The *layout* is the table's detected
+/// structure: which columns hold the time, the person and the measurements.
 public final class TableAnalysis {
+  /// The memory that the sort may use.
   private static final long SORT_BYTES = 8 << 20;
+
+  /// The size, in characters, of the batch of rows that one thread parses at a time.
   private static final int BATCH_CHARS = 1 << 17;
 
-  /// The heap overhead of a row beyond its text, in the same unit as [#BLOCK_CHARS].
+  /// The heap overhead of a row beyond its text, in the same unit as [#BATCH_CHARS].
   private static final int ROW_CHARS = 32;
 
   private final String file;
@@ -55,27 +61,38 @@ public final class TableAnalysis {
   /// (the default), keep the last, or fail.
   private final Template.Conflict conflict;
 
+  /// Logs rejected rows in `rejects.csv`, and other changes in `changes.csv`. Its `inspector` looks
+  /// for abnormal values in rejected rows, so that a rejection can't hide them.
   private final RowChangeLog changeLog;
+
   private final RowReader reader;
   private final TimeReader timeReader;
+
+  /// Finds the places where the recording's clock was set back.
   private final ClockSteps clockSteps;
+
   private ExternalSort sort;
 
   /// The earliest time of any valid row, in microseconds. It is `Long.MAX_VALUE` if there has been
   /// no valid row.
   private long earliest = Long.MAX_VALUE;
 
+  /// The person in the first valid row, or null if there has been no valid row.
   private @Nullable String firstPerson;
+
   private boolean severalPersons;
+
+  /// The line number of the previous row, which is used to detect empty rows.
   private long lastLine;
 
   /// The last valid row, in file order.
   private @Nullable Reading previous;
 
-  /// `evenSteps` counts the intervals between consecutive rows that are not gaps, and `evenMicros`
-  /// is their total length. They are used to refine the sampling rate.
+  /// The number of intervals between consecutive rows, not counting gaps in the recording. Together
+  /// with `evenMicros`, it is used to refine the sampling rate.
   private long evenSteps;
 
+  /// The total length of the intervals that `evenSteps` counts.
   private long evenMicros;
 
   private TableAnalysis(Layout layout, Output output, Findings findings) throws IOException {
@@ -100,7 +117,9 @@ public final class TableAnalysis {
 
   /// Analyses a table.
   ///
-  /// @param cleanedFile opens the output stream for `cleaned.csv`, given the file's name
+  /// @param output collects the result files, and provides cancellation and parallel work
+  /// @param findings collects the row counts, warnings and statistics for the report
+  /// @param cleanedFile opens the output stream for `cleaned.csv` when called with that name
   /// @throws UnreadableTableException if the table can't be analysed, or has more damaged rows than
   ///   the template allows
   /// @throws AmbiguousFileException if the table is ambiguous
@@ -126,6 +145,8 @@ public final class TableAnalysis {
     analysis.analyse(cleanedFile);
   }
 
+  /// Creates an empty sort. If the last of several conflicting rows is the one to keep, later lines
+  /// sort first. Successive samples that share a timestamp always stay in file order.
   private ExternalSort newSort() {
     return new ExternalSort(
         Reading.order(conflict == Template.Conflict.LAST && !samplesShareTimestamps()),
@@ -150,7 +171,9 @@ public final class TableAnalysis {
 
   private void read() throws IOException {
 
+    // A *block* is a run of evenly spaced rows that is stored compactly and sorted as a unit.
     boolean allowBlocks = !samplesShareTimestamps();
+    // Batches are parsed in parallel, but their outcomes reach `addToSort` in file order.
     try (Table.Cursor rows = layout.table().open(output::checkCancelled);
         OrderedWork<List<RowReader.Outcome>> work = output.inParallel(this::addToSort)) {
       while (true) {
@@ -190,7 +213,9 @@ public final class TableAnalysis {
         }
         case RowReader.Rejected(Table.Row row, String reason) -> {
           Rows.Line line = row.line();
+          // The guesses are the possible ways to match the row's cells to the columns.
           changeLog.inspector.add(line.number(), reader.guesses(row));
+          // If times come from counting rows, a rejected row still takes up one sample interval.
           timeReader.skip();
           lastLine = line.number();
           changeLog.reject(line.number(), reason, line.text());
@@ -207,15 +232,17 @@ public final class TableAnalysis {
     Reading first = accept(rows.first());
     if (first != null) {
       EvenRows following = rows.following().shiftedToFollow(first.micros());
-      if (!timing.sampling().isGap(following.stepMicros(), timing.sampling().stepMicros(), 1)
+      if (!timing
+              .sampling()
+              .isGap(following.stepMicros(), timing.sampling().stepMicros(), /* rows= */ 1)
           && clockSteps.tryAddBlock(following)) {
         int count = following.count();
         previous = first.followingRow(following, count - 1);
         lastLine += count;
         evenSteps += count;
         evenMicros += count * following.stepMicros();
-        // Advance the time reader to the block's last row. A stamp counts 2 per microsecond (see
-        // `accept`).
+        // Advance the time reader to the block's last row. A stamp is a time in microseconds
+        // shifted left by one bit, so the elapsed time is doubled.
         var _ =
             timeReader.read(
                 rows.first().stamp() + 2L * count * following.stepMicros(),
@@ -226,15 +253,14 @@ public final class TableAnalysis {
       }
       sort.add(first);
     }
-    addToSort(reader.read(rows.rows(), false));
+    addToSort(reader.read(rows.rows(), /* allowBlocks= */ false));
   }
 
   /// Resolves a row's time and converts the row to a [Reading]. Returns null if the row is rejected
   /// because its time is invalid.
   ///
   /// The row's `stamp` is its time as `TimeParser` encodes it: microseconds shifted left by one
-  /// bit, so adding a microsecond adds 2 to a stamp. In a table without times (`Basis.ROWS`), the
-  /// time comes from counting rows instead. Empty rows aren't counted, so they cause a warning.
+  /// bit. In a table without times (`Basis.ROWS`), the time comes from counting rows instead.
   private @Nullable Reading accept(RowReader.Valid row) throws IOException {
     long micros = timeReader.read(row.stamp(), row.series(), row.line());
     if (micros == DateText.NONE) {
@@ -250,13 +276,16 @@ public final class TableAnalysis {
           "bytes of another encoding were replaced: set dialect.encoding",
           row.text());
     }
+    // Skipped line numbers after the first valid row mean empty rows. They don't advance a time
+    // that comes from counting rows, so warn about them.
     if (timing.clock().basis() == RowClock.Basis.ROWS
         && firstPerson != null
         && row.line() > lastLine + 1) {
       changeLog.countForWarning("empty rows before a sample take no time", row.line(), row.text());
     }
     lastLine = row.line();
-    var reading = new Reading(row.series(), 0, micros, row.line(), row.cells());
+    // All rows start in stretch (section) 0. `separateClockResets` may renumber them.
+    var reading = new Reading(row.series(), /* stretch= */ 0, micros, row.line(), row.cells());
     earliest = Math.min(earliest, micros);
     firstPerson = firstPerson == null ? reading.person() : firstPerson;
     severalPersons = severalPersons || !firstPerson.equals(reading.person());
@@ -269,11 +298,11 @@ public final class TableAnalysis {
   }
 
   /// Counts the interval between two consecutive rows towards the sampling rate. If the interval is
-  /// a gap, or the time doesn't advance, checks instead whether the rows may belong to different
-  /// persons.
+  /// a gap, or the time doesn't advance, another person's rows may begin here. In that case, the
+  /// analysis fails as ambiguous if a column that might identify persons changes too.
   private void recordStep(Reading before, Reading row) {
     long step = row.micros() - before.micros();
-    if (step > 0 && !timing.sampling().isGap(step, timing.sampling().stepMicros(), 1)) {
+    if (step > 0 && !timing.sampling().isGap(step, timing.sampling().stepMicros(), /* rows= */ 1)) {
       evenSteps++;
       evenMicros += step;
     } else {
@@ -297,8 +326,8 @@ public final class TableAnalysis {
                 new UnreadableTableException(
                     file, "it has no row after the header", "export it again"));
       }
-      // Log each column that has rules, such as limits, although the template doesn't list its
-      // name. The user can then see that the column was recognized by the words in its name.
+      // A column can get rules, such as limits, from the words in its name, even though the
+      // template doesn't list that name. Log each such column, so that the user can see this.
       for (Field field : layout.fields().all()) {
         if (field.hasRules() && !field.listed()) {
           changeLog.logChange(
@@ -382,8 +411,9 @@ public final class TableAnalysis {
     }
     Predicate<Field> wave = field -> field.use() == Field.Use.LEAD || field.use() == Field.Use.WAVE;
     boolean waves = fields.indexesWhere(wave).length > 0;
-    // Second 0 of the charts is the earliest row, except in a table of vital signs without calendar
-    // dates, or of RR intervals without times. Those keep their own time origin.
+    // Second 0 of the charts is the earliest row if the table has calendar dates, waveforms, beat
+    // times, or RR intervals with a time in each row. Any other table, such as one of vital signs
+    // with elapsed seconds, keeps its own time 0.
     var timeline =
         new Timeline(
             times.hasCalendar()

@@ -21,11 +21,15 @@ import java.util.function.DoubleFunction;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// Processes the waveform columns of a table: it computes their statistics, writes their charts,
-/// and passes the ECG leads to the ECG analysis. Gaps in time are filled with missing samples. Not
-/// thread-safe.
+/// Processes the waveform columns of a table, in which each row is one sample of signals such as
+/// ECG leads. It computes their statistics, writes their charts, and passes the leads to the ECG
+/// analysis. Not thread-safe.
+///
+/// A sample's time in the charts is its number divided by the sampling rate. If the timestamps
+/// jump, the samples that are missing in that gap are counted too, so later times stay correct.
 final class WaveTable implements Algorithm {
-  /// The shortest step that counts as a gap. A shorter one may be caused by rounded timestamps.
+  /// The shortest *step* (difference between consecutive timestamps) that can count as a gap. A
+  /// shorter one may be caused by rounded timestamps.
   private static final long MIN_GAP_MICROS = 15_000;
 
   private static final int MAX_CHARTS = 32;
@@ -38,12 +42,14 @@ final class WaveTable implements Algorithm {
   private final List<ChartWriter> charts;
   private final @Nullable EcgAnalysis ecg;
 
-  /// Maps each field (a column of the table) to its index in `columns`, `counters` and `values`,
-  /// where the ECG leads come first. It is -1 for a field that isn't a waveform.
+  /// Maps each field (a column of the table) to its index in `columns`, `counters` and `values`.
+  /// Those hold only the waveforms, with the ECG leads first. Any other field maps to -1.
   private final int[] positions;
 
-  // The current row's value for each waveform, and a copy of those for the ECG leads.
+  /// The current row's value for each waveform, or NaN where it has none.
   private final double[] values;
+
+  /// A copy of the leading elements of `values`, which belong to the ECG leads.
   private final double[] leads;
 
   private @Nullable Observation last;
@@ -108,6 +114,7 @@ final class WaveTable implements Algorithm {
     return findings.channel(column.name(), column.unit().orElse(""));
   }
 
+  /// Processes one row of the table.
   @Override
   public void add(Observation observation) throws IOException {
     if (last != null) {

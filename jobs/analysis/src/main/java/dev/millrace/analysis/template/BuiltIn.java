@@ -24,11 +24,12 @@ public final class BuiltIn {
           STANDARD,
           withFixedAlgorithm("vitals"),
           withFixedAlgorithm("ecg"),
-          forSetting(Template.Setting.SLEEP, 100, 24),
-          forSetting(Template.Setting.DAILY_LIFE, 140, 40));
+          forSetting(Template.Setting.SLEEP, /* highPulse= */ 100, /* highRespiration= */ 24),
+          forSetting(Template.Setting.DAILY_LIFE, /* highPulse= */ 140, /* highRespiration= */ 40));
 
-  /// All built-in templates. `docs/analysis-cohort.md` gives the sources of the limits for
-  /// children.
+  /// All built-in templates. Each template for children lists the normal ranges of pulse,
+  /// respiration rate and systolic blood pressure, and then the upper limit of diastolic pressure.
+  /// `docs/analysis-cohort.md` gives the sources of these limits.
   public static final List<Template> ALL =
       Stream.concat(
               KNOWN_BY_NAME.stream(),
@@ -50,9 +51,9 @@ public final class BuiltIn {
     return ALL.stream().filter(template -> template.name().equals(name)).findFirst();
   }
 
-  /// Whether this name may not be used for a stored template. Only `standard`, `vitals` and `ecg`
-  /// are reserved. A stored template may have any other built-in name, and then takes precedence,
-  /// because users had templates named `sleep` before one was built in.
+  /// Whether users are forbidden to save a template of their own under this name. The other
+  /// built-in names, such as `sleep`, aren't reserved, because users may already have templates
+  /// with those names. The user's template then takes precedence.
   public static boolean isReserved(String name) {
     return List.of("standard", "vitals", "ecg").contains(name);
   }
@@ -80,6 +81,8 @@ public final class BuiltIn {
             .orElse("");
   }
 
+  /// Returns a template that always uses one algorithm, and is named after it. Here and below,
+  /// `withAnswer(setting, value)` returns a copy of a template with one setting changed.
   private static Template withFixedAlgorithm(String algorithm) {
     return STANDARD.withAnswer("name", algorithm).withAnswer("algorithm.name", algorithm);
   }
@@ -102,6 +105,7 @@ public final class BuiltIn {
         .withAnswer("algorithm.setting", setting.name());
   }
 
+  /// Returns the standard template with rules for further vital signs, such as EtCO2.
   private static Template extended() {
     return STANDARD
         .withColumns(
@@ -111,7 +115,8 @@ public final class BuiltIn {
   }
 
   /// Returns the standard template with the limits for one age group of children. Mean blood
-  /// pressures have no limits, and the NEWS2 early warning score is turned off.
+  /// pressures have no limits, and the NEWS2 early warning score, which is for adults, is turned
+  /// off. `ABP` is arterial blood pressure, and `NBP` is non-invasive (cuff) blood pressure.
   private static Template ofChild(
       String name, Range pulse, Range respiration, Range systolic, double highDiastolic) {
     List<Column> columns =

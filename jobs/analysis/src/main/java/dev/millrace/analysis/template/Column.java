@@ -8,8 +8,8 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /// The part of an analysis [Template] that describes one table column or signal channel: its names,
-/// its possible values and its normal range. An *episode* is a period in which the values are
-/// outside the normal range.
+/// its possible values (`min` to `max`) and its normal range (`low` to `high`). An impossible value
+/// is a measurement error, whereas a period outside the normal range is reported as an *episode*.
 ///
 /// @param aliases other names that the column has in files. Case, spaces and punctuation are
 ///   ignored
@@ -17,8 +17,9 @@ import java.util.stream.Stream;
 /// @param min the lowest possible value
 /// @param outside what happens to a value outside `min` to `max`; by default, it is dropped
 /// @param noSignal values that a monitor writes for a loose sensor, which are dropped
-/// @param noSignalWith if this lists columns, a `noSignal` value that is also a possible reading is
-///   dropped only when one of those columns has no signal either
+/// @param noSignalWith the columns that must confirm a `noSignal` value which is also a possible
+///   reading. For example, a pulse of 0 may be real, so it is dropped only if one of these columns
+///   has no signal either. If the list is empty, no confirmation is needed
 /// @param low the lower limit of the normal range
 /// @param high the upper limit of the normal range
 /// @param required whether the analysis fails for a file without this column
@@ -66,18 +67,18 @@ public record Column(
     Optional<Double> none = Optional.empty();
     return new Column(
         name,
-        List.of(),
+        /* aliases= */ List.of(),
         unit,
         Optional.of(type),
-        none,
-        none,
-        Optional.empty(),
-        List.of(),
-        List.of(),
-        none,
-        none,
-        Optional.empty(),
-        Optional.empty());
+        /* min= */ none,
+        /* max= */ none,
+        /* outside= */ Optional.empty(),
+        /* noSignal= */ List.of(),
+        /* noSignalWith= */ List.of(),
+        /* low= */ none,
+        /* high= */ none,
+        /* required= */ Optional.empty(),
+        /* news2= */ Optional.empty());
   }
 
   /// Normalizes a name for comparison, by keeping only its letters and digits and converting them
@@ -148,6 +149,7 @@ public record Column(
         news2);
   }
 
+  /// Returns this column with another normal range.
   Column withLimits(double otherLow, double otherHigh) {
     return withLimits(Optional.of(otherLow), Optional.of(otherHigh));
   }

@@ -18,8 +18,15 @@ import java.util.stream.Stream;
 ///
 /// @param understood whether all words were recognized
 public record NameWords(Set<Term> terms, boolean understood) {
-  /// The meanings of the words in `words.txt`. `OTHER` marks a word that rules out a vital sign,
-  /// and `NEUTRAL` one that is recognized but doesn't affect the meaning.
+  /// The meanings of the words in `words.txt`. Each line of that file has a term followed by its
+  /// words, in several languages. The less obvious terms are:
+  ///
+  /// - `SUPPLY`: oxygen therapy, as in `flow` or `device`.
+  /// - `INSPIRED`: what is breathed in, or set on a device, as in `fi`, `insp` or `set`.
+  /// - `VENTILATOR`: equipment and its output, as in `vent`, `mask` or `delivered`.
+  /// - `SITE`: where a wearable sensor sits, as in `wrist` or `skin`.
+  /// - `OTHER`: rules out a vital sign, as in `alarm` or `max`.
+  /// - `NEUTRAL`: is recognized but doesn't affect the meaning, as in `value` or a unit.
   public enum Term {
     HEART_RATE,
     HEART,
@@ -75,6 +82,7 @@ public record NameWords(Set<Term> terms, boolean understood) {
   private static final Pattern ONE_LETTER_PART =
       Pattern.compile("(?i)(?<![a-z])(?!bpm)(n?i?bp|abp|art)\\d?[ _(-]*([sdm])(?![a-z])");
 
+  /// The word that replaces each letter that `ONE_LETTER_PART` finds.
   private static final Map<String, String> PARTS = Map.of("s", " sys", "d", " dia", "m", " mean");
 
   private static Map<String, Term> load() {
@@ -119,10 +127,16 @@ public record NameWords(Set<Term> terms, boolean understood) {
     return new NameWords(terms, allRecognized).inContext();
   }
 
-  /// Resolves the words whose meaning depends on the others. For example, an `INSPIRED` word
-  /// together with oxygen means supplied oxygen, and with anything else it rules out a vital sign.
-  /// A `VENTILATOR` word means the same with oxygen, and otherwise counts as unrecognized. So does
-  /// a `SITE` word such as `wrist`, which also rules out a body temperature.
+  /// Replaces the three terms whose meaning depends on the other words.
+  ///
+  /// With a word for oxygen, `INSPIRED` and `VENTILATOR` mean the oxygen that the patient is given
+  /// (`SUPPLY`), as in `FiO2`. That doesn't apply if the name also mentions saturation, oximetry,
+  /// blood or the pulse. In every other case:
+  ///
+  /// - `INSPIRED` rules out a vital sign.
+  /// - `VENTILATOR` counts as an unrecognized word.
+  /// - `SITE` counts as an unrecognized word. With `TEMPERATURE`, it also rules out a vital sign,
+  ///   because a wrist temperature isn't the body temperature.
   private NameWords inContext() {
     Set<Term> resolved = EnumSet.copyOf(terms);
     resolved.removeAll(Set.of(Term.INSPIRED, Term.VENTILATOR, Term.SITE));
@@ -142,8 +156,12 @@ public record NameWords(Set<Term> terms, boolean understood) {
   /// Splits a string into known words and digits, preferring longer words, and adds their terms to
   /// `terms`. Returns false if that is not possible.
   ///
-  /// A word of one letter is accepted in only two places: at the end of a string that is not
-  /// exactly three characters long, and in a two-character string that ends with a digit.
+  /// Words of one letter, such as the units `c` and `s`, would match too easily, so they are
+  /// accepted in only two places:
+  ///
+  /// - At the end of the string, as in `tempc`. A three-character string is excluded, so that `hrs`
+  ///   isn't read as `hr` and `s`.
+  /// - Before the digit in a two-character string, as in `t1`.
   private static boolean segment(String written, Set<Term> terms) {
     String text = written.toLowerCase(Locale.ROOT);
     int length = text.length();
@@ -182,6 +200,7 @@ public record NameWords(Set<Term> terms, boolean understood) {
     return bloodPressureName().or(this::rateName).or(this::otherVitalSignName);
   }
 
+  /// Recognizes a systolic, diastolic or mean blood pressure, and returns a name such as `NBPSys`.
   private Optional<String> bloodPressureName() {
     if (has(Term.SYSTOLIC, Term.DIASTOLIC)) {
       return Optional.of(pressurePrefix() + (has(Term.SYSTOLIC) ? "Sys" : "Dias"));
@@ -207,6 +226,9 @@ public record NameWords(Set<Term> terms, boolean understood) {
                 "HR"));
   }
 
+  /// Recognizes oxygen saturation (`SpO2`), body temperature, supplemental oxygen (`Oxygen`) or the
+  /// level of consciousness, in that order. "Oxygen level" and "blood oxygen" mean the saturation,
+  /// but no oxygen pressure does.
   private Optional<String> otherVitalSignName() {
     return when(
             has(Term.SATURATION, Term.OXIMETRY)

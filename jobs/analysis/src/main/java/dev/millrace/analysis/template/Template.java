@@ -13,8 +13,11 @@ import java.util.stream.Stream;
 /// setting. `docs/analysis.md` describes every field.
 ///
 /// @param version the version of the template format, which must be 1
-/// @param missing the cell texts that denote a missing value
+/// @param dialect the table's format, such as its separator and decimal mark
+/// @param clock where and how the table gives the time of each row
 /// @param person the columns that identify a person
+/// @param columns the known columns and channels, with their possible values and normal ranges
+/// @param missing the cell texts that denote a missing value
 /// @param maxDamaged the fraction of damaged rows above which the analysis fails
 /// @param files settings that apply only to some files
 public record Template(
@@ -48,7 +51,7 @@ public record Template(
       Optional<String> format,
       Optional<String> zone,
       Optional<String> rate) {
-    /// The rate, if it is a number or a fraction.
+    /// Returns the rate, if it is a number or a fraction between 1e-6 and 1e6.
     public OptionalDouble perSecond() {
       return rate.stream()
           .map(text -> text.split("/", 2))
@@ -70,6 +73,7 @@ public record Template(
   /// @param key the columns that belong to the key in addition to person, time and channel
   public record Duplicates(List<String> key, Optional<Conflict> conflict) {}
 
+  /// What to do if duplicate rows have different values: keep the first, keep the last, or fail.
   public enum Conflict {
     FIRST,
     LAST,
@@ -88,7 +92,7 @@ public record Template(
   /// @param cleaned false to omit `cleaned.csv`
   /// @param script a lab's stored script, which runs after the built-in algorithm
   /// @param environment the stored environment for that script
-  /// @param setting defaults to a ward
+  /// @param setting where the recording was made; [Setting#WARD] by default
   /// @param news2 false for children, to whom the score and its thresholds don't apply
   public record Algorithm(
       Optional<Method> name,
@@ -104,7 +108,8 @@ public record Template(
       Optional<Setting> setting,
       Optional<Boolean> news2) {}
 
-  /// Where a recording was made, which determines what counts as normal in it.
+  /// The clinical setting in which a recording was made, which determines what counts as normal in
+  /// it. (Elsewhere in this class, a "setting" is a field of the template.)
   public enum Setting {
     WARD,
     SLEEP,
@@ -126,7 +131,8 @@ public record Template(
   }
 
   /// Returns the template's column for a name that appears in a file. The name is first compared
-  /// with the columns' names and aliases, and otherwise interpreted by [NameWords].
+  /// with the columns' names and aliases. If none matches, [NameWords] tries to work out from the
+  /// name's words which vital sign it means.
   public Optional<Column> column(String nameInFile) {
     return findByNameOrAlias(nameInFile)
         .or(() ->
@@ -234,6 +240,7 @@ public record Template(
     return keepsCleaned() || algorithm.flatMap(Algorithm::script).isPresent();
   }
 
+  /// Whether `cleaned.csv` is part of the result.
   public boolean keepsCleaned() {
     return algorithm.flatMap(Algorithm::cleaned).orElse(true);
   }

@@ -27,8 +27,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Parses, validates and serializes analysis templates as JSON. Every failure is an
-/// `INVALID_ARGUMENT` error that identifies the invalid field.
+/// Parses, validates and serializes analysis templates as JSON. A template holds the settings for
+/// reading and analysing a recording of vital signs, such as its time format and its columns. Every
+/// failure is an `INVALID_ARGUMENT` error that identifies the invalid field.
 public final class TemplateJson {
   public static final int MAX_BYTES = 64 * 1024;
 
@@ -85,14 +86,16 @@ public final class TemplateJson {
     return parse(new String(RecordJson.bytes(fields), UTF_8));
   }
 
-  /// Returns the template's columns, changed so that the file's column `name` is read as the vital
-  /// sign `sign`. To do this, `name` becomes an alias of that sign's column, and is removed as an
-  /// alias from all other columns. Another column that is itself called `name` is dropped. If
-  /// `sign` is `none`, the file's column is read as a plain number.
+  /// Returns the template's column definitions, changed so that a file's column with the heading
+  /// `name` is read as the vital sign `sign`. If `sign` is `none`, it is read as a plain number.
+  ///
+  /// For example, for the name `Ch1` and the sign `HR`, the definition of `HR` gains the alias
+  /// `Ch1`. All other definitions lose that alias, and one that is itself called `Ch1` is dropped.
   private static List<Column> withMeaning(Template template, String name, String sign) {
     String normalizedName = Column.normalizeName(name);
-    // The sign's column is either in the template, or is one of the optional signs, such as EtCO2.
-    // An optional sign's column is `added`, unless the template already has one for that sign.
+    // Look for the sign in the template, and then among the predefined optional signs, such as
+    // EtCO2. The template may already define an optional sign under another name, and that
+    // definition is then the target. Otherwise the predefined definition is `added` below.
     Optional<Column> found =
         template.findByNameOrAlias(sign).or(() -> OptionalSigns.findByName(sign));
     Optional<String> targetColumnName =
@@ -122,13 +125,16 @@ public final class TemplateJson {
     return columns;
   }
 
+  /// Turns an exception from the JSON parser into a message for the user.
   private static MillraceException unreadable(IOException e) {
+    // A syntax error may be thrown directly, or as the cause of another exception.
     if ((e instanceof JsonParseException ? e : e.getCause()) instanceof JsonParseException syntax) {
       return invalid("", "not JSON in line " + syntax.getLocation().getLineNr(), "correct it");
     }
     if (!(e instanceof JsonMappingException mapping) || mapping.getPath().isEmpty()) {
       return invalid("", "not a JSON object", SEE_REFERENCE);
     }
+    // Format the path of the invalid field, such as `columns[2].min`, without the leading dot.
     String field =
         mapping.getPath().stream()
             .map(step ->
@@ -151,8 +157,9 @@ public final class TemplateJson {
     template.dialect().ifPresent(TemplateJson::validate);
     template.clock().ifPresent(TemplateJson::validate);
     template.algorithm().ifPresent(TemplateJson::validate);
-    // Check the settings that apply only to some files. The script and its environment can't be set
-    // per file. Any other setting is validated by applying it, which throws if it is invalid.
+    // Each `FileAnswer` is a setting that applies only to some files. The script and its
+    // environment can't be set per file. Any other setting is validated by applying it, which
+    // throws if it is invalid.
     for (FileAnswer answer : template.files().orElse(List.of())) {
       require(
           !answer.setting().matches("algorithm\\.(?:script|environment)"),
@@ -164,6 +171,7 @@ public final class TemplateJson {
     for (Column column : template.columns()) {
       String field = "columns." + column.name();
       require(names.add(Column.normalizeName(column.name())), field, "each name once");
+      // `min` and `max` bound the possible values, while `low` and `high` bound the normal range.
       require(ascending(column.min(), column.max()), field, "a min that is not above max");
       require(ascending(column.low(), column.high()), field, "a low that is not above high");
     }
@@ -175,6 +183,7 @@ public final class TemplateJson {
   }
 
   private static void validate(Dialect dialect) {
+    // The separator can't be a quote, a line break, a letter, a digit or an underscore.
     require(
         dialect.separator().orElse(",").matches("[^\"\\r\\n\\w]"),
         "dialect.separator",
@@ -189,10 +198,13 @@ public final class TemplateJson {
 
   private static void validate(Template.Timing clock) {
     require(accepts(clock.zone(), ZoneId::of), "clock.zone", "a zone such as Europe/Berlin or UTC");
+    // The rate must be a number of rows per second, absent, or `beats`, which means that the rows
+    // are the intervals between heartbeats.
     require(
         clock.perSecond().isPresent() || clock.rate().orElse(Template.BEATS).equals(Template.BEATS),
         "clock.rate",
         "the rows per second, such as 250 or 1/60, or beats");
+    // A format that isn't the name of a predefined one must be a `DateTimeFormatter` pattern.
     Optional<String> pattern = clock.format().filter(word -> TimeFormat.of(word).isEmpty());
     require(
         accepts(pattern, DateTimeFormatter::ofPattern),
@@ -204,6 +216,7 @@ public final class TemplateJson {
   }
 
   private static void validate(Template.Algorithm algorithm) {
+    // Each `orElse` just supplies a valid value, so that an absent setting passes its check.
     require(algorithm.windowSeconds().orElse(1) > 0, "algorithm.windowSeconds", "1 or more");
     require(algorithm.gridSeconds().orElse(1) > 0, "algorithm.gridSeconds", "1 or more");
     double least = algorithm.leastEpisodeSeconds().orElse(0.0);
@@ -221,6 +234,7 @@ public final class TemplateJson {
         "mr://BUCKET/KEY of a stored file that ends with .py, .R or .sh");
   }
 
+  /// Whether `text` is absent, or `parser` can parse it.
   private static boolean accepts(Optional<String> text, Function<String, Object> parser) {
     try {
       return text.isEmpty() || text.map(parser).isPresent();

@@ -21,9 +21,12 @@ public final class Units {
   private static final Pattern IGNORED = Pattern.compile("[\\[\\](){} ]");
 
   /// Other spellings, each with its canonical form. They are tried in order, on lower-case text
-  /// without spaces or brackets. The pattern for `/min` matches `beats/min`, `min-1` and `bpm`, but
-  /// not a flow or dose such as `ml/min` or `mcg/kg/min`. The one for temperatures matches `degc`,
-  /// `oc` and `fahrenheit`, and its `$1` stands for the `c` or `f`.
+  /// without spaces or brackets. Two of the patterns need examples:
+  ///
+  /// - `/min` is written as `beats/min`, `min-1` or `bpm`. A flow or dose such as `ml/min` or
+  ///   `mcg/kg/min` doesn't match.
+  /// - A temperature is written as `degc`, `oc` or `fahrenheit`. In the canonical form, `$1` stands
+  ///   for the `c` or `f`.
   private static final List<Map.Entry<Pattern, String>> SPELLINGS =
       List.of(
           spelling("l/min|lpm", "l/min"),
@@ -62,10 +65,13 @@ public final class Units {
   private static final Pattern AROUND_TIME_UNIT =
       Pattern.compile("(?i)^(?:in|elapsed|unix|epoch) |(?:,| since| from| after| elapsed)\\b.*");
 
-  /// Matches a clock tick such as `s/256`, `1/256 s`, `0.1 s` or `10 ms`. A multiplier must be a
-  /// power of ten, because in a heading like `4 ms` the number is more likely the sampling
-  /// interval. The group `times` is the multiplier. The groups `before` and `after` are a divisor
-  /// written before the unit (`1/256 s`) or after it (`s/256`).
+  /// Matches a *clock tick*: a multiple or fraction of a time unit, in which a column counts time.
+  /// Besides `unit`, it has three optional groups:
+  ///
+  /// - `times` is a multiplier, as in `0.1 s` or `10 ms`. It must be a power of ten, because in a
+  ///   heading like `4 ms` the number is more likely the sampling interval.
+  /// - `before` is a divisor before the unit, as in `1/256 s`.
+  /// - `after` is a divisor after the unit, as in `s/256`.
   private static final Pattern TICK =
       Pattern.compile(
           "[x×*]? ?(?<times>10{0,6}|0[.,]0{0,6}1)? ?(?:/ ?(?<before>[1-9]\\d{0,8})(?:th)?)? ?(?<unit>\\p{L}+)(?: ?/ ?(?<after>[1-9]\\d{0,8}))?");
@@ -132,6 +138,7 @@ public final class Units {
         .filter(seconds -> seconds < 1);
   }
 
+  /// Returns the number in a group of [#TICK], or 1 if the group is absent.
   private static double factor(Matcher tick, String group) {
     return tick.group(group) == null ? 1 : Double.parseDouble(tick.group(group).replace(',', '.'));
   }

@@ -11,10 +11,12 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// The non-empty cells of one row. They are stored in two arrays instead of as objects, because a
-/// table may have billions. Each cell belongs to a *field* (a vital sign or other item in the
-/// table), which is identified by its index. A cell with several numbers becomes several cells of
-/// the same field. Not thread-safe.
+/// The non-empty cells of one row in a table of vital signs. They are stored in two arrays instead
+/// of as objects, because a table may have billions. Not thread-safe.
+///
+/// Each cell belongs to a *field* (a vital sign or other item in the table), which is identified by
+/// its number. A cell with several numbers becomes several cells of the same field. In the methods,
+/// `index` is a cell's position in this row, not its field.
 public final class Cells {
   /// The result of checking a cell. `VALUE`, `FLAGGED` (out of range, but kept), `INFERRED` and
   /// `TEXT` cells are kept. The others are missing or dropped.
@@ -34,6 +36,8 @@ public final class Cells {
     /// Text that reports a value beyond the device's scale, or an alarm.
     OFF_SCALE(8);
 
+    /// The number that is stored for this state. It must equal the ordinal, because it is decoded
+    /// by indexing `STATES`.
     private final int code;
 
     State(int code) {
@@ -49,6 +53,8 @@ public final class Cells {
   ///
   /// @param text the cell's text, or empty for a plain number
   public record Cell(int field, State state, double number, String text) {
+    /// Returns the cell as text: its number if it is a plain or inferred one, and otherwise its
+    /// original text.
     public String written() {
       return text.isEmpty() || state == State.INFERRED ? CsvWriter.plain(number) : text;
     }
@@ -62,7 +68,10 @@ public final class Cells {
   /// and its field above them. The second has the bits of the cell's number.
   private long[] slots;
 
+  /// The text of each cell, or null. Most rows have none, so this array grows only when a text is
+  /// added, and can be shorter than `size`.
   private String[] texts = NO_TEXTS;
+
   private int size;
 
   public Cells(int capacity) {
@@ -138,6 +147,7 @@ public final class Cells {
     return List.of(all);
   }
 
+  /// Adds one cell to its field's statistics. A text cell counts as a missing number there.
   public void countIn(int index, ChannelCounter counter) {
     switch (state(index)) {
       case VALUE, INFERRED -> counter.add(number(index));
@@ -153,6 +163,7 @@ public final class Cells {
   /// Returns an upper estimate of this object's size on the heap, which also bounds the number of
   /// bytes that [#write] writes.
   public int heapBytes() {
+    // Allow 48 bytes of overhead per object, and 3 bytes per character, the most that UTF-8 needs.
     int bytes = 48 + Long.BYTES * slots.length;
     for (int i = 0; i < texts.length; i++) {
       bytes += 48 + 3 * text(i).length();
@@ -160,8 +171,12 @@ public final class Cells {
     return bytes;
   }
 
-  /// Serializes the cells. Each begins with its field and state, plus one bit that says whether its
-  /// number is stored as a `float`.
+  /// Serializes the number of cells, and then for each cell:
+  ///
+  /// 1. Its field, as a `short`.
+  /// 2. One byte with twice the state's code, plus 1 if the number fits a `float` exactly.
+  /// 3. Its number, as a `float` or a `double`.
+  /// 4. Its text, if its state is one that has text.
   public void write(ByteBuffer out) {
     out.putShort((short) size);
     for (int i = 0; i < size; i++) {

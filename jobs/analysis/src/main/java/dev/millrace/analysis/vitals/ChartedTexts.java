@@ -13,11 +13,15 @@ import java.util.regex.Pattern;
 
 /// Scans the columns that staff or monitors fill in alongside a person's vital signs. It looks for
 /// critical alarms such as "asystole" in alarm and note columns, and for the highest oxygen flow in
-/// oxygen supply columns. Not thread-safe.
+/// oxygen supply columns. A *field* is the index of a column. Not thread-safe.
 public final class ChartedTexts {
+  /// Matches the names of alarm and note columns.
   private static final Pattern NOTES =
       Pattern.compile(
           ".*(?:alarm|alert|event|rhythm|arrhyth|note|comment|remark|message|status|annotation).*");
+
+  /// The words for a critical alarm, with their abbreviations: asystole, ventricular fibrillation
+  /// or tachycardia, apnoea (but not sleep apnoea), cardiac arrest and code blue.
   private static final Pattern CRITICAL =
       Pattern.compile(
           "(?i)\\b(?:asy(?:s|stol[ei]e?)?|v(?:ent(?:ricular)?)?[-. ]*(?:fib|tach)\\w*|vf|(?<!sleep[- ])apn(?:o?ea|oe)?|cardiac arrest|code blue)\\b");
@@ -31,7 +35,7 @@ public final class ChartedTexts {
 
   /// The words that may stand between a negation and an alarm word, as in "no episodes of
   /// asystole". Any other word ends the negation, so "no pulse asystole" does not deny the
-  /// asystole.
+  /// asystole. `oder` is German for "or", and `vt`, `svt`, `nsvt` and `af` are arrhythmias.
   private static final String WORDS_WITHIN_NEGATION =
       "(?:any|further|more|new|episodes?|signs?|runs?|evidence|of|in|n?or|oder|n?s?vt|af|pauses|ectopy|"
           + CRITICAL.pattern()
@@ -51,6 +55,8 @@ public final class ChartedTexts {
       Pattern.compile(
           "(?i)[:=] ?(?:none|no|nil|0) *(?:$|[,;])| (?:alarm )?(?:limit|delay|set to)\\b");
 
+  /// How much of a cell the report quotes. A negation is also searched for only this far before an
+  /// alarm word.
   private static final int SHOWN_CHARS = 40;
 
   private final List<Column> columns;
@@ -61,7 +67,8 @@ public final class ChartedTexts {
   private final BitSet fieldsWithAlarm = new BitSet();
   private final BitSet fieldsWithText = new BitSet();
 
-  /// The last text of each field that need not be checked again. Most rows repeat it.
+  /// The last text that was checked in each field. Most rows repeat it, and can then be skipped. An
+  /// alarm's text isn't stored here, because every cell with an alarm is counted.
   private final String[] lastCheckedText;
 
   private Optional<Report.Quote> alarm = Optional.empty();
@@ -79,6 +86,8 @@ public final class ChartedTexts {
     }
   }
 
+  /// Whether a column holds alarms or notes. It doesn't if it supplies a parameter of NEWS2 (the
+  /// National Early Warning Score), such as the pulse or the oxygen supply.
   private static boolean hasNotes(Column column) {
     return column.news2().isEmpty() && NOTES.matcher(Column.normalizeName(column.name())).matches();
   }
@@ -123,6 +132,8 @@ public final class ChartedTexts {
 
   /// Checks the cell at `index` for an alarm if it is in a note column, or for an amount of oxygen
   /// if it is in an oxygen column.
+  ///
+  /// @param micros the time of the cell's row, in microseconds
   void add(long micros, Cells cells, int index) {
     int field = cells.field(index);
     if (noteFields.get(field)
@@ -141,11 +152,15 @@ public final class ChartedTexts {
                     .map(first -> new Report.Quote(first.text(), first.cells() + 1, first.first()))
                     .orElseGet(() ->
                         new Report.Quote(
-                            excerpt(cells.text(index)), 1, timeline.point(0, micros))));
+                            excerpt(cells.text(index)),
+                            /* cells= */ 1,
+                            timeline.point(/* value= */ 0, micros))));
       } else {
         lastCheckedText[field] = cells.text(index);
       }
     } else if (oxygenFields.get(field) && cells.value(index) >= 0) {
+      // A cell without a usable value is NaN, and so doesn't get here. Below, NaN means that there
+      // is nothing to add: the text repeats the previous one, or states no amount.
       String text = cells.get(index).written();
       double amount = text.equals(lastCheckedText[field]) ? Double.NaN : News2Codes.amount(text);
       lastCheckedText[field] = text;
@@ -159,7 +174,8 @@ public final class ChartedTexts {
   }
 
   private Report.Quote quote(String text, double value, long micros) {
-    return new Report.Quote(Text.printable(text, SHOWN_CHARS), 1, timeline.point(value, micros));
+    return new Report.Quote(
+        Text.printable(text, SHOWN_CHARS), /* cells= */ 1, timeline.point(value, micros));
   }
 
   boolean isOxygenSupply(int field) {

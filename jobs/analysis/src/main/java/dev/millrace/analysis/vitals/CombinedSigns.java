@@ -12,6 +12,9 @@ import java.util.stream.IntStream;
 /// Finds the worst period in which one person's vital signs together reach a trigger: a NEWS2 early
 /// warning score of 5, 6 or 7 that lasts for a minimum time. A complete score needs seven
 /// parameters, but missing ones could only add points, so two signs can be enough. Not thread-safe.
+///
+/// For each row, the caller calls [#advanceTo] and then [#add] for each value. A *field* is an
+/// index into `columns`. All times are in microseconds.
 final class CombinedSigns {
   private static final long SECOND = 1_000_000;
 
@@ -19,8 +22,7 @@ final class CombinedSigns {
   /// one set of observations.
   private static final long MAX_VALUE_AGE_MICROS = 900 * SECOND;
 
-  /// The highest value in the lookup tables, in tenths. No parameter has a band that begins above
-  /// it.
+  /// The highest value in the lookup tables, in tenths: 250.0. All higher values score the same.
   private static final int MAX_TENTHS = 2500;
 
   private record Trigger(int points, long micros, Severity severity) {}
@@ -56,7 +58,10 @@ final class CombinedSigns {
   /// counts only the worst column of each parameter.
   private int total;
 
+  /// The time of the current row.
   private long lastMicros;
+
+  /// The most recent nonzero interval between two rows.
   private long stepMicros;
 
   /// The number of rows processed for the current person.
@@ -66,6 +71,7 @@ final class CombinedSigns {
   /// reached.
   private int worstTrigger = -1;
 
+  // The start and duration of the worst period, and the signs that contributed points to it.
   private long worstFromMicros;
   private long worstDurationMicros;
   private List<String> worstSigns = List.of();
@@ -85,8 +91,9 @@ final class CombinedSigns {
     this.valueMicros = new long[bands.length];
   }
 
-  /// Builds the lookup table for a column. If the analysis template gives the column wider limits
-  /// than the standard template does, values within those limits score no points.
+  /// Builds the lookup table for a column. The user's analysis settings (the template) may give the
+  /// column a wider normal range than the standard one, on its low side (-1) or its high side (1).
+  /// Values within that range then score no points.
   private static byte[] bands(Column column, SignTables tables) {
     if (!tables.news2() || column.news2().isEmpty() || !column.hasLimits()) {
       return new byte[0];
@@ -105,14 +112,15 @@ final class CombinedSigns {
                     column.news2().get(),
                     fahrenheit ? (value - 32) / 1.8 : value,
                     tables.spo2Scale(),
-                    false);
+                    /* onOxygen= */ false);
       }
     }
     return bands;
   }
 
   /// Advances to the time of the next row. The previous values are assumed to have lasted until
-  /// then, but for at most three times the previous step, so that a gap doesn't count.
+  /// then, but for at most three times the previous step, so that a gap doesn't count in full. For
+  /// example, with one row per second, a gap of an hour counts as three seconds.
   void advanceTo(long micros) {
     long step = rowCount++ == 0 ? 0 : Math.max(0, micros - lastMicros);
     // There is nothing to update unless the lowest trigger may be reached, or a period is still
@@ -139,8 +147,8 @@ final class CombinedSigns {
     return pointsTable[Math.clamp((int) (value * 10 + 0.5), 0, MAX_TENTHS)];
   }
 
-  /// Returns the most points that any value in the slice would add to the field's current points.
-  /// Only the extremes need to be checked.
+  /// Returns the most points that any value in `slice`, a batch of the field's values, would add to
+  /// its current points. Only the lowest and highest values need to be checked.
   int maxPointsIncrease(int field, ColumnSlice slice) {
     byte[] pointsTable = bands[field];
     return pointsTable.length == 0
@@ -168,7 +176,8 @@ final class CombinedSigns {
   }
 
   /// Whether the score has been at a trigger level for at least `EpisodeZeros.MIN_ABNORMAL_MICROS`.
-  /// If so, a zero reading that is dropped as "no signal" must not cancel its field's points.
+  /// A reading of zero is normally dropped as "no signal", which cancels its field's points. During
+  /// such an episode the zero may be real, so the caller keeps the points instead.
   boolean isInEpisode() {
     return triggerDurationMicros[0] >= EpisodeZeros.MIN_ABNORMAL_MICROS;
   }
@@ -182,6 +191,8 @@ final class CombinedSigns {
       triggerStartMicros[i] = triggerDurationMicros[i] == 0 ? lastMicros : triggerStartMicros[i];
       triggerDurationMicros[i] =
           score >= TRIGGERS.get(i).points ? triggerDurationMicros[i] + micros : 0;
+      // A period that has lasted long enough becomes the worst if its trigger is more severe than
+      // the worst so far, or is the same trigger and the period is longer.
       if (triggerDurationMicros[i] >= TRIGGERS.get(i).micros
           && (i > worstTrigger
               || (i == worstTrigger && triggerDurationMicros[i] > worstDurationMicros))) {
@@ -228,6 +239,7 @@ final class CombinedSigns {
   /// Returns the worst period for the current person, and resets the state for the next.
   Optional<Report.Together> endPerson() {
     extendTriggerDurations(stepMicros);
+    // A period that extends past the last row is marked as lasting until the end of the recording.
     Optional<Report.Together> found =
         worstTrigger < 0
             ? Optional.empty()

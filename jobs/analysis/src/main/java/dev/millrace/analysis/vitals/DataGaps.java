@@ -64,6 +64,7 @@ final class DataGaps {
   /// otherwise 0, except for recordings of daily life.
   private final double allowedMicros;
 
+  // A `Report.Quote` holds a cell's text, the number of such cells, and the time of the first.
   private final Map<String, Report.Quote> offScaleTexts = new LinkedHashMap<>();
   private Optional<Report.Quote> unreadable = Optional.empty();
   private Optional<Report.Point> abnormalValueBeforeGap = Optional.empty();
@@ -95,20 +96,24 @@ final class DataGaps {
     }
   }
 
-  /// Records a cell that is not a number, if the vital sign has limits. In a continuously measured
-  /// sign, a text without digits is taken for a monitor's message, such as `probe off`, and counts
-  /// only as a gap.
+  /// Records a cell that is not a number, if the vital sign has limits. Unless the sign is
+  /// intermittent, a text without digits is ignored here. It is taken for a monitor's message, such
+  /// as `probe off`, and counts only as a gap.
   void addUnreadableCell(long micros, String text) {
     if (hasLimits && (intermittent || text.chars().anyMatch(Character::isDigit))) {
       unreadable = Optional.of(counted(unreadable, micros, text));
     }
   }
 
+  /// Adds one cell to the count of the quote `before`, or starts a new quote with this cell.
   private Report.Quote counted(Optional<Report.Quote> before, long micros, String text) {
     return before
         .map(first -> new Report.Quote(first.text(), first.cells() + 1, first.first()))
-        .orElseGet(
-            () -> new Report.Quote(ChartedTexts.excerpt(text), 1, timeline.point(0, micros)));
+        .orElseGet(() ->
+            new Report.Quote(
+                ChartedTexts.excerpt(text),
+                /* cells= */ 1,
+                timeline.point(/* value= */ 0, micros)));
   }
 
   /// Notes the times of two consecutive values.
@@ -119,10 +124,11 @@ final class DataGaps {
     }
   }
 
-  /// Records the last value before a period without values. The value is assumed to have persisted
-  /// for that period, up to five minutes. It is reported if that would be long enough to reach a
-  /// severity `Threshold`, which combines a level with a duration, such as an SpO2 below 80% for 60
-  /// seconds.
+  /// Records the last value before a period without values, if that period may hide a severe
+  /// episode. The test assumes that the value persisted for the period, up to five minutes, and
+  /// asks whether it would then reach a severity `Threshold`. For example, with the threshold "SpO2
+  /// below 80% for 60 seconds", an SpO2 of 75% before a two-minute gap is recorded. Only the first
+  /// such value is kept.
   ///
   /// @param unseenMicros the length of the period without values
   void addValueBeforeGap(long micros, double value, long unseenMicros) {
@@ -133,9 +139,12 @@ final class DataGaps {
     }
   }
 
-  /// Records a gap if it lasts at least 10 minutes, or an hour for an intermittent sign whose
-  /// values are more than 2 minutes apart. The gap must also exceed 2.5 usual intervals, which
-  /// tolerates one or two skipped measurements. That tolerance doesn't apply if `dropped` is true.
+  /// Records a gap if it meets both of these conditions:
+  ///
+  /// - It lasts at least 10 minutes. For an intermittent sign whose values are usually more than 2
+  ///   minutes apart, it must last an hour.
+  /// - It is longer than 2.5 usual intervals, so that a skipped measurement is tolerated. This
+  ///   condition is waived if `dropped` is true.
   ///
   /// @param intervalMicros the usual interval between the sign's values
   /// @param dropped whether the gap contains a value that was recorded, but discarded as invalid
@@ -153,7 +162,7 @@ final class DataGaps {
   ///
   /// @param lastMicros the time of the person's last row
   /// @param detailed whether to list up to `MAX_OFF_SCALE_TEXTS` off-scale texts, instead of only
-  ///   the first. To limit its size, a report has full lists only for its first vital signs
+  ///   the first. To keep the report small, only its first vital signs get full lists
   Optional<Report.Lapses> finish(long lastMicros, boolean detailed) {
     boolean slowed = shortSteps == MONITORED_STEPS && longestStep.length() > MAX_MONITORED_INTERVAL;
     Span longest = slowed && longestGap.length() == 0 ? longestStep : longestGap;

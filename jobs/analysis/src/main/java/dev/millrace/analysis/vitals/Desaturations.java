@@ -2,24 +2,29 @@ package dev.millrace.analysis.vitals;
 
 import java.util.Arrays;
 
-/// Counts SpO2 desaturations of at least 3 and at least 4 points that last 10 seconds or more. The
-/// baseline is the mean of the preceding 120 seconds, rounded to a whole percent. Not thread-safe.
+/// Counts desaturations: drops in blood oxygen saturation (SpO2) below a baseline that last 10
+/// seconds or more. There are two totals, for drops of at least 3 and of at least 4 percentage
+/// points. The baseline is the mean of the preceding 120 seconds, rounded to a whole percent. Not
+/// thread-safe.
 ///
 /// For example, after two minutes at 96%, 15 seconds at 93% count as one 3-point desaturation. At
 /// 92%, they would count in both totals. A dip of only 8 seconds counts in neither.
 ///
-/// Repeated deep swings would pull the mean down until none of them counted. From the third
-/// consecutive swing, the baseline is therefore at least the lowest of the last three peaks. A peak
-/// or trough must also last 10 seconds, so that a single sample has no effect. See
-/// `docs/design/analysis.md`.
+/// If the signal keeps swinging up and down, the dips pull the mean down until none of them would
+/// count. From the third consecutive swing, a drop is therefore also measured from the lowest of
+/// the last three peaks. After peaks of 97%, 96% and 97%, for example, 10 seconds at 93% count as a
+/// 3-point desaturation, whatever the mean. A peak or trough must last 10 seconds, so that a single
+/// sample has no effect. See `docs/design/analysis.md`.
 final class Desaturations {
   static final long MIN_MICROS = 10_000_000;
   private static final long SECOND_MICROS = 1_000_000;
   private static final int MIN_SECONDS = 10;
   private static final int BASELINE_SECONDS = 120;
+
+  /// The smallest rise or fall that counts as a swing.
   private static final int SWING_POINTS = 4;
 
-  /// Samples that were scaled from whole numbers may differ from them by up to this.
+  /// The allowance for rounding errors in scaled samples, so that a drop of 2.995 counts as 3.
   private static final double TOLERANCE = 0.01;
 
   /// The index mask for `ring`, a circular buffer of one value per second whose length is a power
@@ -39,6 +44,7 @@ final class Desaturations {
   /// The value of `seconds` when the newest peak was recorded.
   private long peakSecond;
 
+  /// Whether the signal is in the falling half of a swing, as opposed to the rising half.
   private boolean falling;
 
   /// The highest level reached in the current rise, or the lowest in the current fall.
@@ -63,8 +69,13 @@ final class Desaturations {
   /// Counts the desaturations of one minimum depth.
   private final class DesaturationCounter {
     private final double depth;
+
+    /// The mean from before the current drop. It is frozen while the drop lasts.
     double baseline;
+
+    /// How long the value has been at least `depth` below the baseline.
     long fallenSeconds;
+
     long count;
 
     DesaturationCounter(int points) {
@@ -72,9 +83,9 @@ final class Desaturations {
     }
 
     void add(double value, double mean) {
-      // `fallenSeconds` is how long the value has been at least `depth` below the baseline, and a
-      // desaturation is counted when it reaches 10. If all of the last 10 seconds were that far
-      // below the lowest of the three recent peaks, it jumps straight to 10.
+      // A desaturation is counted once, when `fallenSeconds` reaches 10. Normally it grows by one
+      // for each low second, and any other second resets it to 0. But if all of the last 10 seconds
+      // were at least `depth` below `lowestPeak`, it jumps straight to 10.
       boolean underPeaks = recentMax <= lowestPeak - depth;
       long before = fallenSeconds;
       fallenSeconds =
@@ -82,7 +93,8 @@ final class Desaturations {
               ? Math.max(MIN_SECONDS, before + 1)
               : value <= baseline - depth ? before + 1 : 0;
       count += before < MIN_SECONDS && fallenSeconds >= MIN_SECONDS ? 1 : 0;
-      // After a long desaturation, its level becomes the new baseline.
+      // The baseline follows the mean while there is no drop. It also does so once a drop has
+      // lasted over 120 seconds, which makes the lower level the new baseline.
       if (fallenSeconds == 0 || fallenSeconds > BASELINE_SECONDS) {
         baseline = mean;
       }
@@ -97,6 +109,7 @@ final class Desaturations {
   }
 
   private void addSecond(double value) {
+    // Slide the window: add the new sample and, once the window is full, subtract the oldest.
     sum +=
         value - (seconds < BASELINE_SECONDS ? 0 : ring[(int) (seconds - BASELINE_SECONDS) & MASK]);
     ring[(int) seconds++ & MASK] = value;
@@ -123,6 +136,9 @@ final class Desaturations {
     }
   }
 
+  /// Extends the range from `recentMin` to `recentMax` to include a sample.
+  ///
+  /// @param second the sample's number, counted from 1
   private void widen(double value, long second) {
     if (value <= recentMin) {
       recentMin = value;
@@ -138,6 +154,7 @@ final class Desaturations {
   /// turns into a fall. A level counts only if it was held for 10 seconds, so a rise is measured by
   /// `recentMin` and a fall by `recentMax`.
   private void followSwings() {
+    // Peaks count as consecutive only if they are at most 120 seconds apart.
     if (peaks[0] > 0 && seconds - peakSecond > BASELINE_SECONDS) {
       forgetPeaks();
     }

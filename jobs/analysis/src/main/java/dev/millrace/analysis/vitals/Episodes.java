@@ -28,11 +28,16 @@ final class Episodes {
   /// of the threshold's minimum duration, further episodes beyond it are rated at least moderate.
   private static final int TOTAL_DURATION_FACTOR = 5;
 
+  /// The recording's result tables and analysis settings.
   private final SignTables tables;
+
   private final String person;
+
+  /// The vital sign, with the limits that the analysis template sets for it.
   private final Column column;
 
-  /// The side is -1 for the lower limit, and 1 for the upper.
+  /// -1 for the lower limit, and 1 for the upper. For both, `side * (a - b) > 0` means that `a` is
+  /// beyond `b`.
   private final int side;
 
   /// The limit, or NaN if the sign has none.
@@ -75,6 +80,8 @@ final class Episodes {
   private long count;
 
   // The remaining fields describe the current episode.
+  // `fromMicros`, `toMicros` and `extremeMicros` are the times of its first, last and most extreme
+  // value. `episodeMicros` is its duration.
   private long fromMicros;
   private long toMicros;
   private long episodeMicros;
@@ -107,26 +114,29 @@ final class Episodes {
   }
 
   static Episodes below(SignTables tables, String person, Column column) {
-    return new Episodes(tables, person, column, -1, column.low(), true);
+    return new Episodes(
+        tables, person, column, /* side= */ -1, column.low(), /* isTemplateLimit= */ true);
   }
 
   static Episodes above(SignTables tables, String person, Column column) {
-    return new Episodes(tables, person, column, 1, column.high(), true);
+    return new Episodes(
+        tables, person, column, /* side= */ 1, column.high(), /* isTemplateLimit= */ true);
   }
 
-  /// Tracks values that are not below the template's lower limit, but are below a severity
-  /// threshold. The highest such threshold serves as the limit. For example, an SpO2 of 91 already
-  /// scores three points on the NEWS2 early warning score.
+  /// Creates a tracker for severity thresholds that lie above the template's lower limit, which
+  /// `below` ignores. The highest such threshold serves as its limit. For example, an SpO2 of 91 is
+  /// within a lower limit of 90, but already scores three points on the NEWS2 early warning score.
   static Episodes nearlyBelow(SignTables tables, String person, Column column) {
     Optional<Double> level =
         Threshold.of(column, -1, tables).stream()
             .map(Threshold::level)
             .filter(thresholdLevel -> thresholdLevel > column.low().orElseThrow())
             .max(Double::compare);
-    return new Episodes(tables, person, column, -1, level, false);
+    return new Episodes(
+        tables, person, column, /* side= */ -1, level, /* isTemplateLimit= */ false);
   }
 
-  /// Adds a value that lasts for `lengthMicros`.
+  /// Adds a value that was measured at the time `micros`, and lasts for `lengthMicros`.
   ///
   /// @param isSpotCheck whether the value is an isolated measurement. Its duration is unknown, so
   ///   it reaches a threshold without lasting for the minimum duration
@@ -147,7 +157,7 @@ final class Episodes {
   }
 
   /// Returns the first row in `from..to` whose value crosses the limit in either direction, or `to`
-  /// if there is none.
+  /// if there is none. During a run, that is a value within the limit, and otherwise one beyond it.
   ///
   /// @param held the value just before these rows, which the caller has not added yet. If it
   ///   already crosses the limit, the result is `from`
@@ -156,9 +166,9 @@ final class Episodes {
     if (isBeyond(held) != inRun) {
       return from;
     }
-    // The rows hold integers multiplied by `EvenRows.SCALE`, so scale the limit too. Multiplying by
-    // `side` makes "beyond" mean "greater" for both limits. The margin of 0.5 keeps rounding from
-    // hiding a crossing. It can only end the range early.
+    // The rows store each value as an integer, multiplied by `EvenRows.SCALE`, so scale the limit
+    // too. The margin of 0.5 keeps rounding from hiding a crossing. At worst, the method returns a
+    // row too early. Without a limit (NaN), no row can cross it.
     double scaled = side * limit * EvenRows.SCALE;
     int row = Double.isNaN(limit) ? to : from;
     if (inRun) {
@@ -178,13 +188,13 @@ final class Episodes {
   void addAll(ColumnSlice slice) throws IOException {
     if (inRun || isBeyond(slice.min) || isBeyond(slice.max)) {
       for (int i = 0; i + 1 < slice.count; i++) {
-        add(slice.micros(i), slice.values[i], slice.stepMicros, false);
+        add(slice.micros(i), slice.values[i], slice.stepMicros, /* isSpotCheck= */ false);
       }
     }
   }
 
-  /// Records a period of zero readings that were dropped as "no signal". They affect no statistic,
-  /// and are used only by `finishZeros`.
+  /// Records a period of zero readings that were dropped as "no signal". They start or continue a
+  /// run, but affect no statistic, and are used only by `finishZeros`.
   void addZeros(long fromMicros, long lengthMicros) {
     zeros.add(fromMicros, lengthMicros);
     inRun = true;
@@ -192,6 +202,8 @@ final class Episodes {
 
   /// Returns the worst period of zero readings that may hide a more severe episode than was
   /// observed. Call this after the series has ended.
+  ///
+  /// @param observedMicros the total time that the sign's values cover
   Optional<Report.Zeros> finishZeros(long observedMicros) {
     zeros.endRun(seenMicros, beyondMicros);
     // Suppose that the zeros were real readings, and test whether the total time beyond the limit,
@@ -208,6 +220,8 @@ final class Episodes {
         isTemplateLimit && totalNeedsReview);
   }
 
+  /// Whether the series' total time beyond the threshold with this index, plus `moreMicros`, is at
+  /// least `TOTAL_DURATION_FACTOR` times that threshold's minimum duration.
   private boolean totalExceedsThreshold(int threshold, long moreMicros) {
     return allBeyondMicros[threshold] + moreMicros
         >= TOTAL_DURATION_FACTOR * thresholds.get(threshold).seconds() * 1e6;
@@ -256,6 +270,8 @@ final class Episodes {
     if (count == 0) {
       return;
     }
+    // An episode is written if it lasted long enough, or may have because it includes a spot check.
+    // If it consists only of spot checks, its duration and area are written as unknown (NaN).
     boolean written =
         isTemplateLimit && (unknownLength || episodeMicros / 1e6 >= tables.minEpisodeSeconds());
     if (written) {
@@ -270,6 +286,7 @@ final class Episodes {
           .number(unknownLength && episodeMicros == 0 ? Double.NaN : SignTables.rounded(area))
           .endRow();
     }
+    // An episode that isn't written can still be among the worst, if it is more than mild.
     if (written || severity != Severity.MILD) {
       addToWorst();
     }
@@ -309,6 +326,7 @@ final class Episodes {
     return episodes;
   }
 
+  /// Returns the number of values that were beyond the limit, in the episodes that have ended.
   long values() {
     return allValues;
   }

@@ -24,16 +24,27 @@ final class FrozenValues {
   /// A step is a gap if it is longer than both this and three times the previous step.
   private static final long MIN_GAP_MICROS = 10 * 60_000_000L;
 
+  /// Each field's latest value, or NaN before its first.
   private final double[] lastValues;
+
+  /// The time of each field's latest value.
   private final long[] previousMicros;
+
+  /// The length of each field's latest step.
   private final long[] stepMicros;
 
-  /// Holds, for each field, the time without gaps since the last change of any field.
+  /// How long each field has been observed since `lastChangeMicros`, not counting gaps.
   private final long[] observedMicros;
 
   private long longestMicros;
+
+  /// The number of changes in all fields so far. A field's first value isn't counted.
   private long changes;
+
+  /// The number of repeated values in all fields since `lastChangeMicros`.
   private long repeats;
+
+  /// When any field last changed, which is the start of the current period.
   private long lastChangeMicros;
 
   // The start and end of the longest frozen period so far, whose length is `longestMicros`.
@@ -48,8 +59,9 @@ final class FrozenValues {
     observedMicros = new long[fields];
   }
 
-  /// Adds one value. A new value, or a time before the last change, counts as a change and ends the
-  /// current period for all fields. A repeated value extends the period.
+  /// Adds one value. If it repeats the field's latest value, it extends the current period.
+  /// Otherwise it is a change, which starts a new period for all fields. A value whose time is
+  /// before the start of the current period also counts as a change.
   void add(int field, long micros, double value) {
     if (!Double.isNaN(lastValues[field]) && micros > previousMicros[field]) {
       observe(field, micros);
@@ -67,22 +79,28 @@ final class FrozenValues {
     }
   }
 
-  /// Adds the step since the field's previous value to its unchanged time. A gap counts only as
-  /// long as the step before it. The count restarts if any field has changed since that value.
+  /// Adds the step that ends at `micros` to the field's `observedMicros`. If the step is a gap, the
+  /// length of the step before it is added instead: with a value every minute, a gap of an hour
+  /// adds one minute.
   private void observe(int field, long micros) {
     long step = micros - previousMicros[field];
     boolean gap = step > Math.max(MIN_GAP_MICROS, 3 * stepMicros[field]);
+    // Start again from 0 if a new period has begun since this field's previous value. The total
+    // can't exceed the period's length.
     long before = previousMicros[field] > lastChangeMicros ? observedMicros[field] : 0;
     observedMicros[field] =
         Math.min(before + (gap ? stepMicros[field] : step), micros - lastChangeMicros);
     stepMicros[field] = step;
   }
 
-  /// Adds a range of rows. If the range is too short to contain a frozen period, the rows between
-  /// its first and last change are skipped.
+  /// Adds the rows `from` to `to` (exclusive) of a block of evenly spaced rows.
+  ///
+  /// If the range is shorter than two hours, no frozen period fits between its first change and its
+  /// last. The rows between those changes are then skipped, to save time.
   ///
   /// @param watched for each field, whether it is checked for frozen values
   void addAll(EvenRows rows, int from, int to, boolean[] watched) {
+    // The last row that differs from the row before it, or `from` if there is none.
     int lastChange = to - 1;
     while (lastChange > from && !changesAt(rows, lastChange, watched)) {
       lastChange--;
@@ -94,8 +112,9 @@ final class FrozenValues {
           add(rows.field(i), rows.micros(row), rows.value(row, i));
         }
       }
-      // After a row with a change, jump to the row before the last change. Skipped changes aren't
-      // counted, so this is allowed only once `MIN_CHANGES` has been reached.
+      // If this row had a change, jump to the row before `lastChange`, so that `add` still sees
+      // that last change. The skipped changes aren't counted, so jump only once `changes` has
+      // reached `MIN_CHANGES` and its exact value no longer matters.
       row =
           brief && changes >= MIN_CHANGES && lastChangeMicros == rows.micros(row)
               ? Math.max(row + 1, lastChange - 1)
@@ -103,6 +122,8 @@ final class FrozenValues {
     }
   }
 
+  /// Whether any watched field differs between `row` and the row before it. `scaled` returns a
+  /// value in its stored form, an integer.
   private static boolean changesAt(EvenRows rows, int row, boolean[] watched) {
     for (int i = 0; i < rows.width(); i++) {
       if (watched[rows.field(i)] && rows.scaled(row, i) != rows.scaled(row - 1, i)) {

@@ -32,9 +32,10 @@ import org.jspecify.annotations.Nullable;
 /// exists only for a *complete* round, one with all seven. The column `atLeast` holds the sum of
 /// the points that are known, even for an incomplete round.
 ///
-/// A round collects values for up to 15 minutes, or until a parameter repeats. Missing parameters
-/// are filled in from the preceding 15 minutes, because a monitor keeps running while a nurse
-/// enters the other values. A value that is already part of a complete score is not reused.
+/// A *round* is a set of measurements that are scored together. It collects values for up to 15
+/// minutes, or until a parameter repeats. Missing parameters are filled in from the preceding 15
+/// minutes, because a monitor keeps running while a nurse enters the other values. A value that is
+/// already part of a complete score is not reused.
 final class News2Table {
   /// A round with fewer parameters is counted, but not written.
   private static final int MIN_PARAMETERS_TO_WRITE = 4;
@@ -45,7 +46,8 @@ final class News2Table {
 
   private final List<Column> columns;
 
-  /// For each column, its position in the template. Columns that the template lacks come last.
+  /// For each column, its position in the template (the analysis settings). Columns that the
+  /// template lacks come last.
   private final int[] templateOrder;
 
   private final boolean[] fahrenheit;
@@ -58,7 +60,9 @@ final class News2Table {
   /// need to be counted.
   private final boolean onlyCountsRows;
 
+  /// Which of NEWS2's two SpO2 scales applies: 2 for hypercapnic respiratory failure, otherwise 1.
   private final int spo2Scale;
+
   private final Timeline timeline;
   private final Findings findings;
   private final CsvWriter csv;
@@ -73,7 +77,10 @@ final class News2Table {
   private final Set<Parameter> roundParameters = EnumSet.noneOf(Parameter.class);
   private final Set<Parameter> lastRoundParameters = EnumSet.noneOf(Parameter.class);
   private final Set<Parameter> personParameters = EnumSet.noneOf(Parameter.class);
+
+  /// The person's first value of each parameter that scored three points. See `noteRed`.
   private final Map<String, Report.Point> firstRedValues = new TreeMap<>();
+
   private String person = "";
 
   // The times of the current round's first row, and of the latest row.
@@ -166,6 +173,7 @@ final class News2Table {
   /// flagged as out of range are ignored.
   private Map<Parameter, Double> parameters(Cells cells) {
     Map<Parameter, Double> rowValues = new EnumMap<>(Parameter.class);
+    // For each parameter, the template position of the column whose value is in `rowValues`.
     Map<Parameter, Integer> chosen = new EnumMap<>(Parameter.class);
     for (int i = 0; i < cells.size(); i++) {
       int field = cells.field(i);
@@ -177,6 +185,8 @@ final class News2Table {
         continue;
       }
       if (parameter == Parameter.OXYGEN) {
+        // A text cell has already been translated to a number that is positive if oxygen is given.
+        // The meaning of a numeric cell depends on the column's unit.
         boolean given =
             cells.state(i) == Cells.State.TEXT
                 ? number > 0
@@ -208,6 +218,7 @@ final class News2Table {
         values.size() >= MIN_PARAMETERS_TO_WRITE
             && (roundParameters.size() >= MIN_PARAMETERS_TO_WRITE
                 || !lastRoundParameters.containsAll(roundParameters));
+    // Monitors don't record these two parameters.
     boolean enteredByNurse =
         roundParameters.contains(Parameter.CONSCIOUSNESS)
             || roundParameters.contains(Parameter.OXYGEN);
@@ -232,9 +243,9 @@ final class News2Table {
   }
 
   /// Records the first value of each parameter that scores three points (a "red score"), for a
-  /// round that a nurse entered. Such values count immediately, whereas a monitor's values must
-  /// persist for the time that [Threshold] defines. If the round isn't written, only consciousness
-  /// is checked.
+  /// round that a nurse entered. A single such entry is enough for a finding. A monitor's values
+  /// are checked elsewhere, and must persist for the time that [Threshold] defines. If the round
+  /// isn't written, only consciousness is checked.
   private void noteRed(Map<Parameter, Integer> points, boolean roundIsWritten) {
     values.forEach((parameter, value) -> {
       if (points.getOrDefault(parameter, 0) == RED_POINTS
@@ -266,6 +277,7 @@ final class News2Table {
   /// Returns the scores of the current person, and resets the state for the next.
   Report.Scores endPerson() throws IOException {
     endRound();
+    // Warn if all seven parameters were measured, but never close enough in time for a score.
     if (complete == 0 && personParameters.size() == PARAMETERS.length) {
       findings.warn(new Warning(Warning.NO_NEWS2_ROUND, Report.Scores.NO_ROUND));
     }

@@ -10,9 +10,10 @@ import java.util.Optional;
 /// Finds the longest period in which a heart rate or respiratory rate never comes down to a resting
 /// level. Not thread-safe.
 ///
-/// The limits for daily life are high enough to allow for exercise. Exercise doesn't last for many
-/// hours, however, so a rate that stays raised for that long is reported even if it is within the
-/// limits. Rest is judged by half-hour means, so that one false low reading doesn't count as rest.
+/// For recordings of daily life, the alarm limits are high enough to allow for exercise. Exercise
+/// doesn't last for many hours, however, so a rate that stays raised for that long is reported even
+/// if it is within the limits. Rest is judged by half-hour means, so that one false low reading
+/// doesn't count as rest.
 final class RestingRate {
   private static final long HOUR_MICROS = 3_600_000_000L;
   private static final long WINDOW_MICROS = HOUR_MICROS / 2;
@@ -22,7 +23,10 @@ final class RestingRate {
   private static final long MAX_GAP_MICROS = 4 * HOUR_MICROS;
 
   private final double restingLevel;
+
+  /// An elevated period is reported once its values cover at least this much time.
   private final long allowedMicros;
+
   private final Timeline timeline;
 
   /// The half hour of values that is being collected.
@@ -39,8 +43,13 @@ final class RestingRate {
   /// Accumulates consecutive values, and the area between them and the resting level.
   private static final class Span {
     long fromMicros;
+
+    /// The time that the values cover, without the gaps between them.
     long observedMicros;
+
+    /// The sum of (value − resting level) × microseconds. Values below the level reduce it.
     double excess;
+
     double highest;
     long highestMicros;
 
@@ -76,12 +85,13 @@ final class RestingRate {
     // 140 beats and 40 breaths per minute are the upper limits in the `daily-life` template.
     double scale = Math.max(1, column.high().get() / (pulse ? 140 : 40));
     return List.of(
-        new RestingRate(scale * (pulse ? 100 : 24), 8, tables.timeline()),
-        new RestingRate(scale * (pulse ? 120 : 30), 4, tables.timeline()));
+        new RestingRate(scale * (pulse ? 100 : 24), /* hours= */ 8, tables.timeline()),
+        new RestingRate(scale * (pulse ? 120 : 30), /* hours= */ 4, tables.timeline()));
   }
 
-  /// Adds a value that remains current for `lengthMicros`. An occasional measurement counts for at
-  /// most `SignLimitTracker.SPOT_CHECK_INTERVAL_MICROS`.
+  /// Adds a value that was measured at `micros`, and remains current for `lengthMicros`. At most
+  /// `SPOT_CHECK_INTERVAL_MICROS` of that time counts as observed, so that one occasional
+  /// measurement doesn't stand for a long period.
   void add(long micros, double value, long lengthMicros) {
     if (micros - MAX_GAP_MICROS > endMicros) {
       endWindow();
@@ -106,6 +116,8 @@ final class RestingRate {
           window.excess,
           window.highest,
           window.highestMicros);
+      // The reported duration includes gaps, but only observed time counts towards the threshold.
+      // The reported area is in the rate's unit times minutes, hence the division by 60e6.
       double seconds = Math.max(elevated.observedMicros, endMicros - elevated.fromMicros) / 1e6;
       if (elevated.observedMicros >= allowedMicros
           && seconds > longest.map(Report.Episode::seconds).orElse(0.0)) {
@@ -113,7 +125,7 @@ final class RestingRate {
             Optional.of(
                 new Report.Episode(
                     Severity.MODERATE,
-                    false,
+                    /* low= */ false,
                     restingLevel,
                     timeline.seconds(elevated.fromMicros),
                     seconds,

@@ -10,9 +10,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Measures how long and how far one vital sign was beyond its limits (its "burden"), along with
-/// its extremes and observed time. It also finds the *episodes*, which are runs of values beyond a
-/// limit. Not thread-safe.
+/// Measures how long and how far one vital sign, such as a heart rate, was beyond its limits (its
+/// "burden"), along with its extremes and observed time. It also finds the *episodes*, which are
+/// runs of values beyond a limit. The caller adds the values in time order, calls [#interrupt] at
+/// each gap and at the end, and then reads [#statistics]. Not thread-safe.
 ///
 /// Each value is assumed to last until the next value. The last value before a gap is assumed to
 /// last for the sign's usual interval. A value therefore stays pending until its duration is known.
@@ -32,8 +33,14 @@ final class SignLimitTracker {
   private final Episodes nearlyBelow;
 
   private final Episodes above;
+
+  /// Checks that look for a heart or respiratory rate that stays above its resting level for many
+  /// hours. Empty for other vital signs.
   private final RestingRate[] resting;
+
+  /// The statistics of oxygen saturation (SpO2), or null for any other vital sign.
   private final @Nullable Oximetry oximetry;
+
   private long observedMicros;
 
   /// The part of `observedMicros` that follows spot checks.
@@ -57,6 +64,7 @@ final class SignLimitTracker {
     this.nearlyBelow = Episodes.nearlyBelow(tables, person, column);
     this.above = Episodes.above(tables, person, column);
     this.resting = RestingRate.of(column, tables).toArray(RestingRate[]::new);
+    // `news2()` tells which parameter of the NEWS2 early warning score the column holds, if any.
     this.oximetry =
         column.news2().equals(Optional.of(Column.Parameter.SPO2)) ? new Oximetry() : null;
   }
@@ -64,7 +72,7 @@ final class SignLimitTracker {
   /// @param spot whether the value is a spot check even if another follows soon
   void add(long micros, double value, boolean spot) throws IOException {
     if (micros != pendingSinceMicros) {
-      flushPendingValues(micros, false);
+      flushPendingValues(micros, /* isOnlyReading= */ false);
     }
     pendingSinceMicros = micros;
     pendingIsSpotCheck = spot;
@@ -76,9 +84,11 @@ final class SignLimitTracker {
     noteExtremes(micros, value);
   }
 
-  /// Returns the exclusive end of the range of rows, starting at `from`, in which neither limit is
-  /// crossed in either direction. That range can be added in bulk with `addAll`. The range is empty
-  /// unless exactly one value is pending and the rows are too close together to be spot checks.
+  /// Finds how many rows, starting at `from`, can be added in bulk with [#addAll]. Returns the
+  /// first row at which the values cross a limit in either direction, or `to` if none does.
+  ///
+  /// Returns `from` (no rows) if the rows are so far apart that they are spot checks, or if the
+  /// number of pending values isn't exactly one.
   ///
   /// @param index the position of this sign among the fields of `rows`
   int endOfRangeWithoutCrossing(EvenRows rows, int index, int from, int to) {
@@ -97,7 +107,7 @@ final class SignLimitTracker {
   void addAll(ColumnSlice slice) throws IOException {
     // Adding the first value flushes the pending one. Every value of the slice except the last is
     // then known to last one step. The last value becomes the pending one.
-    add(slice.micros(0), slice.values[0], false);
+    add(slice.micros(0), slice.values[0], /* spot= */ false);
     below.addAll(slice);
     nearlyBelow.addAll(slice);
     above.addAll(slice);
@@ -112,8 +122,9 @@ final class SignLimitTracker {
     observedMicros += slice.lastMicros() - pendingSinceMicros;
     pendingSinceMicros = slice.lastMicros();
     pendingValues[0] = slice.last();
-    // If the slice sets no new extreme and fits in the sparkline's current time step, its minimum
-    // and maximum are enough. Otherwise, each value's time is needed.
+    // The sparkline keeps a minimum and maximum for each period of time. If the slice ends within
+    // the current period and sets no new overall extreme, its minimum and maximum are enough.
+    // Otherwise, each value's time is needed.
     if (slice.min >= lowest
         && slice.max <= highest
         && sparklineExtremes.covers(pendingSinceMicros)) {
@@ -140,7 +151,8 @@ final class SignLimitTracker {
 
   /// Records that a gap begins, or that the series ends.
   void interrupt(long micros) throws IOException {
-    flushPendingValues(micros, observedMicros == 0 && micros == pendingSinceMicros);
+    flushPendingValues(
+        micros, /* isOnlyReading= */ observedMicros == 0 && micros == pendingSinceMicros);
     below.end();
     nearlyBelow.end();
     above.end();
@@ -157,8 +169,9 @@ final class SignLimitTracker {
     above.addZeros(fromMicros, lengthMicros);
   }
 
-  /// Returns the worst period of dropped zero readings that may hide a more severe episode than was
-  /// observed. Call this after the series has ended.
+  /// Zero readings are dropped as "no signal", but they may have been real, and so may hide a more
+  /// severe episode than was observed. Returns the worst such period. Call this after the series
+  /// has ended.
   Optional<Report.Zeros> finishZeros() {
     return Stream.of(below, nearlyBelow, above)
         .flatMap(side -> side.finishZeros(observedMicros).stream())
@@ -200,6 +213,7 @@ final class SignLimitTracker {
   /// Returns the statistics of the vital sign. Call this after its series has ended. Durations
   /// beyond the limits are omitted if spot checks account for more than half of the observed time.
   ///
+  /// @param values the general statistics of the values, which are passed on to the result
   /// @param trend the slope of the values' least-squares line, per hour
   /// @param offScale the number of cells with an off-scale reading or an alarm, such as `LO`
   /// @param lapses where the vital sign has no usable values
@@ -228,14 +242,15 @@ final class SignLimitTracker {
             hasDurations ? above.area() : Optional.empty(),
             saturation.flatMap(one -> one.desaturationIndex(3)),
             saturation.flatMap(one -> one.desaturationIndex(4)));
+    // `lowest <= highest` is true once there has been any value.
     boolean extremes = detailed && lowest <= highest;
     return new Report.Sign(
         values,
         gaps,
         gapSeconds,
         below.episodes() + above.episodes(),
-        below.values(),
-        above.values(),
+        /* below= */ below.values(),
+        /* above= */ above.values(),
         trend,
         observedMicros > 0 ? Optional.of(burden) : Optional.empty(),
         extremes ? Optional.of(timeline.point(lowest, lowestMicros)) : Optional.empty(),
@@ -244,15 +259,15 @@ final class SignLimitTracker {
         offScale,
         saturation.map(one -> one.statistics(detailed)),
         lapses,
-        hasDurations ? Optional.empty() : Optional.of(true),
+        /* spotChecks= */ hasDurations ? Optional.empty() : Optional.of(true),
         extremes && column.hasLimits()
             ? Optional.of(sparklineExtremes.sparkline(column.name()))
             : Optional.empty());
   }
 
-  /// Returns the worst episodes beyond each limit. The worst `nearlyBelow` episode is included only
-  /// if all episodes below the limit are mild. One period without rest (see `RestingRate`) may be
-  /// included with those above the limit.
+  /// Returns up to `maxPerLimit` low episodes and as many high ones, worst first. If all episodes
+  /// below the limit are mild, the worst `nearlyBelow` episode heads the low ones. One period found
+  /// by the `resting` checks competes with the high ones.
   private List<Report.Episode> worst(int maxPerLimit) {
     boolean mild = below.worst().stream().allMatch(episode -> episode.severity() == Severity.MILD);
     Stream<Report.Episode> low =

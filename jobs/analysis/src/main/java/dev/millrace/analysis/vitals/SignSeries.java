@@ -16,11 +16,13 @@ import org.jspecify.annotations.Nullable;
 /// Analyses the time series of one vital sign of one person: its gaps, per-window statistics,
 /// episodes (periods outside the normal range), trend and chart. Not thread-safe.
 ///
-/// A *step* is the time between two successive cells, and the *usual interval* is the median of the
-/// last five steps. A cell that arrives more than one and a half intervals after the previous one
-/// is *late*. It is buffered until the next five cells are known, because it may be the start of a
-/// slower measurement schedule. For example, after a cell every minute, a step of 15 minutes is a
-/// gap if the next steps are a minute again, but a new schedule if they are 15 minutes too.
+/// The input is the sign's table cells, row by row. A *step* is the time between two successive
+/// cells, and the *usual interval* is the median of the last five steps.
+///
+/// A cell that arrives more than one and a half intervals after the previous one is *late*. It is
+/// buffered until the next five cells are known, because it may be the start of a slower
+/// measurement schedule. For example, after a cell every minute, a step of 15 minutes is a gap if
+/// the next steps are a minute again, but a new schedule if they are 15 minutes too.
 ///
 /// The first 256 cells determine whether the vital sign is *sparse*, meaning that it is measured
 /// less often than the table has rows. Empty cells count as missing values only if the vital sign
@@ -28,8 +30,13 @@ import org.jspecify.annotations.Nullable;
 final class SignSeries {
   private static final int NEARBY_STEPS = 5;
 
+  /// How many cells are buffered at the start, to find the usual interval and whether the sign is
+  /// sparse.
   private static final int LOOK_AHEAD = 256;
+
+  /// By default, values that are more than this many usual intervals apart have a gap between them.
   private static final int GAP_INTERVALS = 3;
+
   private static final long NONE = Long.MIN_VALUE;
 
   private final SignTables tables;
@@ -39,7 +46,11 @@ final class SignSeries {
   private final ChannelCounter counter;
   private final Windows windows;
   private final SignLimitTracker limitTracker;
+
+  /// Collects the long gaps and unusable cells for the report. Its rules are stricter than those of
+  /// `endGap`, which counts short gaps too.
   private final DataGaps dataGaps;
+
   private final Trend trend = new Trend();
 
   /// Recognizes a *diary*: manual measurements taken in groups, such as two cuff readings every
@@ -47,10 +58,12 @@ final class SignSeries {
   private final RepeatedSpotChecks spotChecks = new RepeatedSpotChecks();
 
   private final List<Sample> buffered = new ArrayList<>();
+
+  /// The most recent steps, as a ring buffer that is indexed by `stepCount`.
   private final long[] steps = new long[NEARBY_STEPS];
 
-  /// Whether the sign may be measured only occasionally, as by a cuff, with a placeholder code in
-  /// the rows between.
+  /// Whether the sign may be measured only occasionally, as by a cuff. A device may fill the rows
+  /// in between with a code, so any cell without a usable value is skipped as a *placeholder*.
   private final boolean intermittent;
 
   private final long firstMicros;
@@ -81,6 +94,8 @@ final class SignSeries {
   private long gaps;
   private long gapMicros;
   private long stepCount;
+
+  /// The number of cells whose text reported an alarm, or a value beyond the device's scale.
   private long offScale;
 
   /// Whether a placeholder cell (see `intermittent`) has been skipped since the last `Sample`.
@@ -101,6 +116,7 @@ final class SignSeries {
   /// @param emptyBefore the number of empty cells between the previous sample and this one
   /// @param afterPlaceholders whether placeholder cells (see `intermittent`) were skipped before
   ///   this one
+  /// @param dropped whether the cell was dropped as invalid, as opposed to being marked as missing
   /// @param zeros the number of zeros that were dropped as "no signal", counting this cell and the
   ///   skipped placeholders
   private record Sample(
@@ -161,6 +177,7 @@ final class SignSeries {
     } else if (state == Cells.State.NOT_A_NUMBER) {
       dataGaps.addUnreadableCell(micros, cells.text(index));
     }
+    // `number` is the cell as it was read, and `value` is NaN if data cleaning dropped it.
     newZeros += Double.isNaN(value) && cells.number(index) == 0 ? 1 : 0;
     // Skip a placeholder. Advancing `lastMoment` keeps its row from counting as an empty cell.
     if (intermittent && Double.isNaN(value)) {
@@ -191,10 +208,17 @@ final class SignSeries {
 
   /// Returns the end index of the rows, starting at `from`, that can be added in bulk: they
   /// continue this series at its usual interval, and end neither a window nor an episode.
+  ///
+  /// @param moment the number of the row before `from`, counted as in [#add]
+  /// @param index this sign's column in `rows`
+  /// @return an exclusive index of at most `to`, which is `from` if no row qualifies
   int endOfSteadyRows(long moment, EvenRows rows, int index, int from, int to) {
-    // Bulk addition requires that no cell is buffered, skipped or missing, that the row before
-    // `from` supplied the last value, and that the chart is not ahead of a clock that was set back.
-    // If the template sets `gapSeconds`, even a usual step may be a gap, so each row is checked.
+    // Bulk addition requires all of the following:
+    // - No cell is buffered, skipped or missing, and the series isn't a diary.
+    // - The rows have the usual interval, and the row before `from` supplied the last value.
+    // - The chart hasn't been drawn beyond that value, as happens when the clock is set back.
+    // - The analysis template doesn't set its own gap length (`gapSeconds`), under which even a
+    //   usual step may be a gap.
     boolean steady =
         intervalKnown
             && buffered.isEmpty()
@@ -313,6 +337,7 @@ final class SignSeries {
     long micros = sample.micros();
     double value = sample.value();
     long step = lastCellMicros == NONE ? 0 : micros - lastCellMicros;
+    // A negative step means that the recording's clock was set back.
     if (step < 0) {
       endSection(lastCellMicros);
     }
@@ -327,6 +352,8 @@ final class SignSeries {
       missingSinceMicros = missingSinceMicros == NONE ? micros : missingSinceMicros;
       droppedInGap |= sample.dropped();
     } else {
+      // Skip the check for a gap in the common case: nothing is missing, the value is exactly on
+      // time, and the template doesn't set its own gap length.
       if (missingSinceMicros != NONE || step != intervalMicros || tables.gapSeconds().isPresent()) {
         endGap(micros);
       }
@@ -423,6 +450,7 @@ final class SignSeries {
         .text(tables.timeline().text().apply(toMicros))
         .number((toMicros - from) / 1e6)
         .endRow();
+    // NaN breaks the chart's line.
     draw(from, Double.NaN);
   }
 
@@ -433,7 +461,7 @@ final class SignSeries {
   /// @param detailed whether to include the extremes and the full lists of episodes and gaps. To
   ///   limit its size, a report includes these only for the first vital signs in it
   Report.Sign finish(long moments, long lastMicros, boolean detailed) throws IOException {
-    processBuffered(0);
+    processBuffered(/* needed= */ 0);
     zerosInGap += newZeros;
     // Empty cells at the end are missing values only if another cell was due by the last row.
     if (lastCellMicros == NONE || lastMicros - lastCellMicros >= intervalMicros) {
@@ -442,8 +470,10 @@ final class SignSeries {
     if (lastValueMicros != NONE) {
       // If a vital sign's values stop before the person's last row, `dataGaps` reports that period,
       // but it is not counted in `gaps` here.
-      dataGaps.addGap(lastValueMicros + intervalMicros, lastMicros, intervalMicros, false);
-      dataGaps.addValueBeforeGap(lastValueMicros, lastValue, Long.MAX_VALUE);
+      dataGaps.addGap(
+          lastValueMicros + intervalMicros, lastMicros, intervalMicros, /* dropped= */ false);
+      // No value follows the last one, so the period without values is unbounded.
+      dataGaps.addValueBeforeGap(lastValueMicros, lastValue, /* unseenMicros= */ Long.MAX_VALUE);
     }
     endSection(lastMicros);
     if (chart != null) {

@@ -14,11 +14,13 @@ import java.util.stream.IntStream;
 /// A rule that assigns a severity to an abnormal vital sign that stays beyond `level` for at least
 /// `seconds`. For example, an SpO2 below 80% for 60 seconds is severe.
 ///
-/// The levels are the bands of NEWS2 (Royal College of Physicians, 2017) and the events of the WARD
-/// project (trial NCT04305262). `docs/analysis-cohort.md` names the source of each level and time.
+/// A threshold differs from a *limit*, which is an end of the vital sign's normal range, as set by
+/// the analysis template (the settings of the analysis).
 ///
-/// A *limit* is an end of the vital sign's normal range, as set by the analysis template. NEWS2 is
-/// an early warning score, and its *parameters* are the standard vital signs, such as pulse.
+/// The levels come from two publications. One is the early warning score NEWS2 (Royal College of
+/// Physicians, 2017), whose *parameters* are the standard vital signs, such as pulse. The other is
+/// the WARD project (trial NCT04305262). `docs/analysis-cohort.md` names the source of each level
+/// and time.
 record Threshold(double level, double seconds, Severity severity) {
   /// How far beyond its limit a sign without published thresholds must be, as a fraction of the
   /// limit.
@@ -30,9 +32,12 @@ record Threshold(double level, double seconds, Severity severity) {
   /// Returns the thresholds on one side of a vital sign, in the vital sign's unit. If the template
   /// has wider limits than the standard template, as for a child or for chronic lung disease, the
   /// thresholds are moved out to those limits. For example, with a lower SpO2 limit of 88%, the
-  /// threshold at 92% moves to 88%. On NEWS2's SpO2 scale 2, no threshold is above 84%.
+  /// threshold at 92% moves to 88%. NEWS2 has a second SpO2 scale for patients whose target range
+  /// is lower. If the template selects that scale, no SpO2 threshold is above 84%.
   ///
+  /// @param column the template's definition of the vital sign, with its unit and limits
   /// @param side -1 for the lower limit, and 1 for the upper
+  /// @param tables supplies the analysis settings, such as whether NEWS2 applies
   static List<Threshold> of(Column column, int side, SignTables tables) {
     double limit = (side < 0 ? column.low() : column.high()).orElse(Double.NaN);
     if (Double.isNaN(limit)) {
@@ -54,12 +59,13 @@ record Threshold(double level, double seconds, Severity severity) {
       return List.of(
           new Threshold(limit + step, 60, MODERATE), new Threshold(limit + 2 * step, 60, SEVERE));
     }
-    // `nearest` is the closest that a threshold may be to the normal values. It is enforced only if
-    // the template widened the limit, or if SpO2 scale 2 lowers it to 84. Multiplying by `side`
-    // makes one comparison serve both limits: the product is positive if `nearest` is further out.
     boolean limitWidened = hasWiderLimitThanStandard(column, side);
+    // `nearest` is the closest that a threshold may be to the normal values.
     double nearest =
         parameter == Column.Parameter.SPO2 && tables.spo2Scale() == 2 ? Math.min(limit, 84) : limit;
+    // Move each threshold that is closer than `nearest` out to it, but only if the template widened
+    // the limit or scale 2 applies (`nearest != limit`). `side * (a - b) > 0` means that `a` is
+    // further from normal than `b`, for both the lower and the upper limit.
     return published.stream()
         .map(one -> one.withLevel(inUnit(column, one.level)))
         .map(one ->
@@ -99,6 +105,8 @@ record Threshold(double level, double seconds, Severity severity) {
     return new Threshold(other, seconds, severity);
   }
 
+  /// Returns the published thresholds for low values, as pairs of a level and a number of seconds.
+  /// A slow pulse is judged more leniently during sleep or daily life than on a hospital ward.
   private static List<Threshold> lowerThresholds(
       Column.Parameter parameter, Template.Setting setting) {
     return switch (parameter) {
@@ -127,6 +135,8 @@ record Threshold(double level, double seconds, Severity severity) {
     };
   }
 
+  /// Returns the published thresholds for high values. A fast pulse is judged more leniently in
+  /// daily life, when people are active.
   private static List<Threshold> upperThresholds(
       Column.Parameter parameter, Template.Setting setting) {
     return switch (parameter) {

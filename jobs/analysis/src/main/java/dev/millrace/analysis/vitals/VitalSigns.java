@@ -22,25 +22,29 @@ import org.jspecify.annotations.Nullable;
 /// Analyses the vital signs in a table, such as heart rate and SpO2, and adds each person's
 /// statistics to the report. Each sign is handled by a [SignSeries]. Not thread-safe.
 ///
-/// The input is a sequence of *moments*, each of which holds one person's values at one time.
-/// Moments must be grouped by person, because only one person's state is kept at a time. A *field*
-/// is the index of a column in `Columns.all`.
+/// The input is a sequence of rows (`Observation`s, also called *moments*), each of which holds one
+/// person's values at one time. Rows must be grouped by person, because only one person's state is
+/// kept at a time. A *field* is the index of a column in `Columns.all`.
 public final class VitalSigns implements Algorithm {
+  /// The most series in one table, where a series (or *channel*) is one sign of one person.
   private static final int MAX_SERIES = 30_000;
+
+  /// Limits the number of charts, and also the number of series that are reported in full detail.
   private static final int MAX_CHARTS = 256;
 
   /// The columns of a table.
   ///
   /// @param signs the indexes of the columns to analyse as vital signs
-  /// @param wide whether the table has a column for each sign, so that each row has a cell for each
+  /// @param wide true if the table has a column for each sign, and false if it has a separate row
+  ///   for each measurement
   public record Columns(List<Column> all, List<Integer> signs, boolean wide) {}
 
   private final List<Column> columns;
   private final int[] signs;
   private final boolean[] isVitalSign;
 
-  /// Marks the fields that have a valid range. Only these are checked for frozen values, because
-  /// other columns, such as a counter, may keep changing.
+  /// Marks the signs for which the template sets a range of valid values. Only these are passed to
+  /// `frozen`, because other columns, such as a counter, may keep changing on a faulty device.
   private final boolean[] hasRange;
 
   private final boolean wide;
@@ -51,6 +55,7 @@ public final class VitalSigns implements Algorithm {
   /// Writes `grid.csv`, which resamples the signs to a regular time step.
   private final Grid grid;
 
+  /// A reusable buffer for adding a range of rows in bulk, one column at a time.
   private final ColumnSlice slice = new ColumnSlice();
 
   /// Finds the periods in which several signs together reach a trigger level of the NEWS2 early
@@ -65,13 +70,18 @@ public final class VitalSigns implements Algorithm {
   /// The series of each field, or null if the current person has had no cell for that field yet.
   private final @Nullable SignSeries[] series;
 
+  /// The names of the current person's chart files, by field.
   private final Map<Integer, String> chartFiles = new HashMap<>();
 
   /// Maps each person's name, ignoring case, spaces, `_` and `-`, to the first spelling seen.
   private final Map<String, String> spellings = new HashMap<>();
 
   private @Nullable String person;
+
+  /// Detects a faulty device that keeps repeating its last values.
   private FrozenValues frozen;
+
+  /// Tells a loose sensor from a cardiac arrest, since a monitor records 0 for both.
   private ZeroReadings zeros;
 
   /// The number of the current person's rows so far. It stays 0 unless the table is `wide`.
@@ -141,9 +151,10 @@ public final class VitalSigns implements Algorithm {
       if (isVitalSign[field]) {
         SignSeries signSeries = series(observation.person(), field);
         double value = cells.value(i);
-        // Cleaning drops a 0 as "no signal", which makes its value NaN, but the 0 may be a real
-        // reading. Adding NaN would cancel the sign's NEWS2 points, so a dropped zero is withheld
-        // from `combined` if the patient's score has been staying at a trigger level.
+        // `number` is the cell as it was read, and `value` is NaN if data cleaning dropped it. A 0
+        // is dropped as "no signal", and passing that NaN to `combined` cancels the sign's NEWS2
+        // points. But while the score stays at a trigger level (an *episode*), the 0 may be a real
+        // reading, so nothing is passed and the points are kept.
         boolean droppedZero = Double.isNaN(value) && cells.number(i) == 0;
         if (!droppedZero || !combined.isInEpisode()) {
           combined.add(field, value);
@@ -178,7 +189,9 @@ public final class VitalSigns implements Algorithm {
   public void addAll(String name, EvenRows rows) throws IOException {
     for (int from = 0, count = rows.count(); from < count; ) {
       // Find the range `from` to `to` that can be added in bulk. It starts as the rest of the
-      // grid's time step, and each sign may shorten it. If it ends up empty, add a single row.
+      // grid's time step, and each sign may shorten it. It is empty for a new person, while a sign
+      // reads 0, and if a column has no series yet or records the oxygen supply. If the range is
+      // empty, add a single row.
       int to = name.equals(person) && !zeros.anyAtZero() ? grid.endOfStep(rows, from) : from;
       for (int i = 0; i < rows.width() && to > from; i++) {
         SignSeries signSeries = series[rows.field(i)];
@@ -202,6 +215,8 @@ public final class VitalSigns implements Algorithm {
     lastMicros = slice.lastMicros();
     latestMicros = Math.max(latestMicros, lastMicros);
     moments += slice.count;
+    // An upper bound on how much these rows can raise the NEWS2 score. `combined` can skip most of
+    // the rows if even that wouldn't reach a trigger level.
     int maxScoreRise = 0;
     for (int i = 0; i < rows.width(); i++) {
       int field = rows.field(i);
@@ -270,9 +285,9 @@ public final class VitalSigns implements Algorithm {
     long interval = 0;
     for (int field : signs) {
       Column column = columns.get(field);
-      // Leave a sign out of the statistics if this person has no cell for it. A wide table has two
-      // exceptions, in which the sign is reported anyway: the sign has a valid range, or the table
-      // doesn't identify people (so that `name` is empty).
+      // If this person has no cell for a sign, leave it out of their statistics. A wide table still
+      // reports the sign if it has a valid range (`min` is set), or if the table doesn't identify
+      // people (`name` is empty).
       if (series[field] == null && (!wide || (!name.isEmpty() && column.min().isEmpty()))) {
         if (wide) {
           findings.channel(column.name(), column.unit().orElse("")).countMissing(moments);
@@ -282,8 +297,8 @@ public final class VitalSigns implements Algorithm {
       SignSeries signSeries = series(name, field);
       statistics.put(column.name(), finish(name, field, signSeries));
       signSeries.finishZeros().ifPresent(zeroStretches::add);
-      // Keep the shortest measurement interval of any sign, where 0 means unknown. The recording's
-      // duration includes one such interval after the last row of each clock section.
+      // Keep the shortest measurement interval of any sign, where 0 means unknown. The duration
+      // below adds it once per clock section, so that 60 rows a second apart last 60 s, not 59.
       interval =
           interval == 0
                   || (signSeries.intervalMicros() > 0 && signSeries.intervalMicros() < interval)

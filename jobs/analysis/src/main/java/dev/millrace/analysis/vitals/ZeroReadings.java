@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// *failing* if it has dropped sharply or is far outside that range (see `Sensor.isFailing`). See
 /// `docs/design/analysis.md`.
 final class ZeroReadings {
+  // All times are in microseconds. `NONE` stands for a time that isn't set.
   private static final long SECOND = 1_000_000;
   private static final long MINUTE = 60 * SECOND;
   private static final long NONE = Long.MIN_VALUE;
@@ -33,8 +34,13 @@ final class ZeroReadings {
   /// The time constant of the exponential moving average that gives each vital sign's baseline.
   private static final double BASELINE_MICROS = 10.0 * MINUTE;
 
+  /// The recording's timeline and analysis settings. Its `setting()` says where the recording was
+  /// made: on a ward, during sleep or in daily life.
   private final SignTables tables;
+
+  /// The sensor for each field (column index), or null if the field isn't watched.
   private final @Nullable Sensor[] byField;
+
   private final List<Sensor> sensors = new ArrayList<>();
   private int sensorsAtZero;
   private long nowMicros;
@@ -56,8 +62,12 @@ final class ZeroReadings {
     /// The time between the last two readings.
     long stepMicros;
 
+    /// The length of the latest run of non-zero readings. It is kept during the zeros that follow.
     long valuesInARow;
+
+    /// When the current run of zeros began, or `NONE` if the sensor doesn't read 0.
     long zeroMicros = NONE;
+
     long totalZeroMicros;
 
     /// Whether the sensor has ever given two non-zero readings in a row.
@@ -65,31 +75,44 @@ final class ZeroReadings {
 
     Optional<Report.Zeros> worst = Optional.empty();
 
-    // The following fields describe the latest period of zeros, which may have brief interruptions:
-    // zeros that resume by `resumeByMicros` continue the same period.
-    //
-    // - `followsValues`: at least two successive non-zero values came just before the zeros.
-    // - `pressureStopped`: blood pressure dropped to 0 together with this pulse.
-    // - `worsened`: a vital sign was failing around the zeros. `critical`: it was also abnormal.
-    // - `noSignOfLife`: breathing or blood pressure stopped together with the pulse, or breathing
-    //   stopped together with SpO2.
-    // - `probeOff`: SpO2 dropped to 0 together with this pulse, as when an oximeter comes off.
-    // - `noBackupSensor`: at some point, no other sensor for the same vital sign was alive.
-    // - `noOtherSensorAlive`: the zeros followed values, and no sensor at all was alive at any
-    //   comparison since.
-    // - `otherVitalSignAbnormalMicros`: for how long another vital sign was abnormal during the
-    //   zeros. `otherVitalSignFailing`: such a sign was also failing.
+    // The remaining fields describe the latest *period* of zeros. A period consists of one or more
+    // runs of zeros, with only brief interruptions between them.
+
+    /// When the period began.
     long fromMicros;
+
+    /// Zeros that resume by this time continue the same period.
     long resumeByMicros = NONE;
+
+    /// Whether at least two successive non-zero values came just before the period.
     boolean followsValues;
+
+    /// Whether a vital sign was failing around the zeros.
     boolean worsened;
+
+    /// Whether that failing vital sign was also abnormal.
     boolean critical;
+
+    /// For a pulse: whether the blood pressure dropped to 0 together with it.
     boolean pressureStopped;
+
+    /// For a pulse: whether breathing or blood pressure stopped with it, while no SpO2 sensor was
+    /// alive. For SpO2: whether breathing stopped with it, while the pulse continued.
     boolean noSignOfLife;
+
+    /// For a pulse: whether SpO2 dropped to 0 together with it, as when an oximeter comes off.
     boolean probeOff;
+
+    /// Whether, at some point, no other sensor for the same vital sign was alive.
     boolean noBackupSensor;
+
+    /// Whether the zeros followed values, and no other sensor has been seen alive since.
     boolean noOtherSensorAlive;
+
+    /// Whether another vital sign was both abnormal and failing during the zeros.
     boolean otherVitalSignFailing;
+
+    /// For how long another vital sign was abnormal during the zeros.
     long otherVitalSignAbnormalMicros;
 
     Sensor(Column column) {
@@ -97,11 +120,12 @@ final class ZeroReadings {
       this.parameter = column.news2().orElseThrow();
     }
 
-    /// Whether the sensor currently reads 0, in which case `zeroMicros` is when it began to.
     boolean isZero() {
       return zeroMicros != NONE;
     }
 
+    /// Whether the last reading is recent: no older than a minute or the sensor's own interval,
+    /// whichever is longer.
     boolean isFresh() {
       return cellMicros != NONE && nowMicros - cellMicros <= Math.max(MINUTE, stepMicros);
     }
@@ -141,8 +165,8 @@ final class ZeroReadings {
           : column.isBeyondLimits(value);
     }
 
-    /// Whether the last value is low and well under the baseline, or would reach a `Threshold` if
-    /// it lasted for a minute. Respiration never counts.
+    /// Whether the last value is low and well under the baseline, or so extreme that a minute of it
+    /// would be given a severity (see [Threshold]). Respiration never counts.
     boolean isFailing() {
       boolean fallen =
           switch (parameter) {
@@ -155,7 +179,7 @@ final class ZeroReadings {
           };
       return fallen
           || (parameter != Column.Parameter.RESPIRATION
-              && Threshold.isReached(column, tables, value, 60));
+              && Threshold.isReached(column, tables, value, /* seconds= */ 60));
     }
   }
 
@@ -164,6 +188,8 @@ final class ZeroReadings {
     this.byField = new Sensor[columns.size()];
     for (int field = 0; field < byField.length; field++) {
       Column column = columns.get(field);
+      // Watch the standard vital signs (those of the NEWS2 early warning score) that have a normal
+      // range, except for the temperature.
       if (column.hasLimits()
           && column.news2().filter(it -> it != Column.Parameter.TEMPERATURE).isPresent()) {
         sensors.add(new Sensor(column));
@@ -195,7 +221,7 @@ final class ZeroReadings {
                       * (step < BASELINE_MICROS ? step * (1 / BASELINE_MICROS) : 1);
       sensor.value = value;
       if (sensor.isZero()) {
-        end(sensor, false);
+        end(sensor, /* atEndOfRecording= */ false);
       }
       sensor.continuous |= ++sensor.valuesInARow > 1;
     } else if (!sensor.isZero()) {
@@ -216,7 +242,7 @@ final class ZeroReadings {
     return sensorsAtZero > 0;
   }
 
-  /// Adds values that continue those of a sensor, while no sensor reads 0.
+  /// Adds a block of evenly spaced, non-zero values in bulk. Call it only while no sensor reads 0.
   void addAll(int field, ColumnSlice slice) {
     Sensor sensor = byField[field];
     if (sensor == null) {
@@ -242,8 +268,10 @@ final class ZeroReadings {
   void endMoment() {
     for (int i = 0; sensorsAtZero > 0 && i < sensors.size(); i++) {
       Sensor zeroSensor = sensors.get(i);
+      // Zeros don't matter while another sensor still measures the same vital sign.
       if (zeroSensor.isZero() && !anySensor(zeroSensor.parameter, Sensor::isAlive)) {
         zeroSensor.noBackupSensor = true;
+        // Evidence is collected only during the first ten minutes of a run of zeros.
         if (shouldReportContinuously(zeroSensor)
             && nowMicros - zeroSensor.zeroMicros <= BASELINE_MICROS) {
           compareWithOtherSensors(zeroSensor);
@@ -258,8 +286,8 @@ final class ZeroReadings {
         other ->
             other.isZero()
                 && Math.abs(other.zeroMicros - zeroSensor.zeroMicros) <= MAX_LOOSE_MICROS;
-    // A single loose sensor can't explain losing both saturation and breathing while every pulse
-    // continues.
+    // If SpO2 and breathing have both stopped while the pulse continues, a single loose sensor
+    // can't be the cause. This counts as an apnoea.
     boolean apnoea =
         zeroSensor.parameter == Column.Parameter.SPO2
             && anySensor(Column.Parameter.RESPIRATION, stopped.and(other -> other.followsValues))
@@ -310,12 +338,15 @@ final class ZeroReadings {
   }
 
   /// Ends a sensor's run of zeros, and keeps the period if it is the sensor's worst so far. A
-  /// period is ignored if it is under ten seconds, or if another sensor covered the same sign.
+  /// period is ignored if it is under ten seconds, or if another sensor measured the same sign
+  /// throughout it.
   private void end(Sensor sensor, boolean atEndOfRecording) {
     long toMicros = sensor.cellMicros + sensor.stepMicros;
     long length = toMicros - sensor.fromMicros;
     sensor.totalZeroMicros += toMicros - sensor.zeroMicros;
     if (sensor.noBackupSensor && length >= 10 * SECOND) {
+      // The last argument of `stretch` marks a period that lasts until the end of the recording.
+      // `Long.MAX_VALUE` rules that out.
       var found =
           new Report.Zeros(
               sensor.column.name(),
@@ -353,6 +384,7 @@ final class ZeroReadings {
     if (sensor.noSignOfLife && lengthMicros > (atEndOfRecording ? MINUTE : MAX_LOOSE_MICROS)) {
       return Report.Zeros.Context.OTHER_SIGNS_STOP;
     }
+    // On a ward, the pulse was the only sign being measured, and it stopped for a long time.
     if (pulse
         && sensor.noOtherSensorAlive
         && !sensor.probeOff
@@ -380,10 +412,15 @@ final class ZeroReadings {
             && tables.setting() != Template.Setting.DAILY_LIFE);
   }
 
-  /// Returns how long zeros may last and still be attributed to a loose sensor. The limit is only a
-  /// minute if the blood pressure stopped too, or if a ward recording ends with no pulse and no
-  /// SpO2. That second rule doesn't apply to an oximeter or outside a ward, because there people
-  /// take off the sensor before they stop the recording.
+  /// Returns how long zeros may last and still be attributed to a loose sensor. The first rule that
+  /// matches applies:
+  ///
+  /// 1. A minute, if the blood pressure stopped too.
+  /// 2. `MAX_LOOSE_PROBE_MICROS`, for an oximeter.
+  /// 3. A minute, if a ward recording ends with no pulse and no SpO2. Oximeters and recordings
+  ///    outside a ward are exempt, because people take those sensors off before they stop the
+  ///    recording.
+  /// 4. `MAX_LOOSE_MICROS` otherwise.
   private long looseMicros(Sensor sensor, boolean atEndOfRecording) {
     if (sensor.pressureStopped) {
       return MINUTE;
@@ -399,9 +436,12 @@ final class ZeroReadings {
         : MAX_LOOSE_MICROS;
   }
 
-  /// Returns the most serious period of zeros for each sensor.
+  /// Returns the most serious period of zeros for each sensor, together with the total length of
+  /// all that sensor's zeros.
   List<Report.Zeros> finish() {
-    sensors.stream().filter(Sensor::isZero).forEach(sensor -> end(sensor, true));
+    sensors.stream()
+        .filter(Sensor::isZero)
+        .forEach(sensor -> end(sensor, /* atEndOfRecording= */ true));
     return sensors.stream()
         .filter(ZeroReadings::isMonitored)
         .flatMap(sensor ->
@@ -415,8 +455,9 @@ final class ZeroReadings {
         .toList();
   }
 
-  /// Whether a sensor's zeros are worth reporting. A cuff has zeros between its isolated readings,
-  /// and an unused sensor has no values at all.
+  /// Whether a sensor's zeros are worth reporting. A pulse sensor needs at least one non-zero
+  /// value, or it was simply unused. Other sensors need two in a row, because a blood pressure cuff
+  /// has zeros between its isolated readings. Respiration is never reported.
   private static boolean isMonitored(Sensor sensor) {
     return sensor.parameter == Column.Parameter.PULSE
         ? !Double.isNaN(sensor.value)

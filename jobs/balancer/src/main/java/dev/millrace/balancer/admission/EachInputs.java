@@ -41,8 +41,13 @@ final class EachInputs {
   private final Catalog catalog;
   private final ValidatedRequest validated;
   private final CompanionRule companions;
+
+  /// The request's inputs that select files by key prefix, such as folders.
   private final List<PrefixInput> prefixes = new ArrayList<>();
+
+  /// Every file that the request lists or selects, by label.
   private final Map<String, ObjectRef> byLabel = new LinkedHashMap<>();
+
   private final List<InputGroup> groups;
 
   /// The names of all inputs and companions, without versions.
@@ -114,8 +119,9 @@ final class EachInputs {
 
   private void add(String label, ObjectRef input) {
     ObjectRef other = byLabel.put(label, input);
-    // A job that is run again lists a shared companion once for each input that used it, so with
-    // companions, the same version may appear twice under one label.
+    // Two inputs with the same label would write the same output. The only exception is the same
+    // version appearing twice in a request with `--companion`, because a rerun of a job lists a
+    // shared companion once for each input that used it.
     if (other != null && (companions.isEmpty() || !other.equals(input))) {
       throw writtenTwice(EachNames.output(validated.program(), label));
     }
@@ -135,6 +141,7 @@ final class EachInputs {
     return new InputGroup(label, versions);
   }
 
+  /// Returns a reference to a file's current version, or empty if the file doesn't exist.
   private Optional<ObjectRef> current(ObjectRef name) {
     return Failures.emptyOn(
         ErrorCode.NO_SUCH_KEY,
@@ -149,6 +156,7 @@ final class EachInputs {
     Map<String, InputGroup> byOutput = new LinkedHashMap<>();
     for (InputGroup group : groups) {
       String output = EachNames.output(validated.program(), group.label());
+      // `validated.bucket()` and `validated.key()` are the job's output folder.
       ObjectKey outputKey = FileNames.key(validated.key(), output);
       if (isInput(validated.bucket(), outputKey)
           || matchesInputPrefix(validated.bucket(), outputKey + (outputsAreFolders ? "/" : ""))) {
@@ -189,6 +197,7 @@ final class EachInputs {
   /// @param localFolders the folders on the user's machine from which this request's inputs were
   ///   uploaded
   boolean isNoLongerInput(ObjectRef earlier, List<KeySelection> localFolders) {
+    // An uploaded file is compared by its local path, and a stored file by its bucket and key.
     return localPath(earlier)
         .map(path ->
             !localPaths.contains(path) && localFolders.stream().anyMatch(it -> it.selects(path)))
@@ -201,8 +210,8 @@ final class EachInputs {
     return prefixes.stream().anyMatch(prefix -> prefix.selects(bucket, key));
   }
 
-  /// Returns the original path of an uploaded local file. The upload's key consists of an id
-  /// followed by the file's real path.
+  /// Returns the original path of an uploaded local file, or empty for any other input. Uploads are
+  /// stored in the `INPUTS` bucket, under keys such as `ID/home/ann/a.txt` for `/home/ann/a.txt`.
   private static Optional<String> localPath(ObjectRef input) {
     return Optional.of(input.key().value())
         .filter(key -> input.bucket().equals(BucketName.INPUTS) && key.contains("/"))

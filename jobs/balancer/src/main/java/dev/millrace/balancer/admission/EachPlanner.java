@@ -33,9 +33,11 @@ import java.util.stream.Collectors;
 /// inputs with the stored outputs, to decide which inputs need computing and which outputs are
 /// *orphans*, whose input is gone. It changes nothing. Thread-safe. See decision 51.
 ///
-/// An *output set* (`OutputSet`) consists of the files that one earlier job wrote for one input. An
-/// *input group* (`InputGroup`) is one such *main* input together with its companion files, such as
-/// an index. An input is skipped if its output is up to date, which requires all of the following:
+/// An `InputGroup` is one *main* input file together with its companion files, such as an index. An
+/// `OutputSet` consists of the files that one earlier job (its `writer`) wrote for one input group
+/// (its `source`).
+///
+/// An input is skipped if its output is up to date, which requires all of the following:
 ///
 /// - A job with the same program and owner wrote the output to this location, from the same input
 ///   versions.
@@ -55,7 +57,7 @@ public final class EachPlanner {
   /// The work needed for a request.
   ///
   /// @param validated the request, reduced to the inputs that must be computed
-  /// @param reuse whether the job for those inputs may reuse a recorded result
+  /// @param reuse whether the job for those inputs may reuse the result of an identical earlier job
   /// @param pruned the files of orphaned outputs, which `--prune` deletes before the job runs
   /// @param notes messages for the user
   public record Plan(
@@ -74,13 +76,13 @@ public final class EachPlanner {
     Map<String, InputGroup> inputsByOutput = inputs.byOutput(outputsAreFolders);
     List<KeySelection> localFolders = request.orphans().localFolders();
     var folder = new OutputFolder(catalog, validated.bucket(), validated.key(), validated.owner());
-    // Orphans can exist only if the inputs come from a prefix or a local folder. Only then must the
-    // listing include outputs other than the requested ones. Files that are inputs are ignored.
+    // List what the output folder already contains. Outputs other than the requested ones matter
+    // only as possible orphans, which exist only if the inputs come from a prefix or local folder.
     OutputFolder.Contents stored =
         folder.read(
             inputsByOutput.keySet(),
-            !request.prefixes().isEmpty() || !localFolders.isEmpty(),
-            key -> inputs.isInput(validated.bucket(), key));
+            /* includeOtherPaths= */ !request.prefixes().isEmpty() || !localFolders.isEmpty(),
+            /* skipped= */ key -> inputs.isInput(validated.bucket(), key));
     // A stored output is an orphan if this request doesn't produce it, and its input is gone.
     List<OutputSet> orphans =
         stored.sets().stream()
@@ -94,6 +96,7 @@ public final class EachPlanner {
     // These files match no `--companion` pattern, so they belong to no input group.
     Set<String> unmatched = inputs.unmatchedLabels();
     rejectEmptyPrefixes(validated, orphans);
+    // Fail if `--companion` has excluded every input, and there is nothing to prune either.
     if (inputsByOutput.isEmpty() && !unmatched.isEmpty() && pruned.isEmpty()) {
       throw noMatch(unmatched);
     }
@@ -101,6 +104,8 @@ public final class EachPlanner {
     boolean mayReuse = request.reuse() == JobRequest.Reuse.ALLOWED;
     Set<String> upToDate =
         mayReuse ? upToDate(validated, inputsByOutput, folder, stored.sets()) : Set.of();
+    // Foreign files lie under an output's path but belong to no output set, such as files that a
+    // user added. If the outputs are single files, a foreign file implies a name clash instead.
     List<String> notes =
         notes(upToDate.size(), unmatched, outputsAreFolders ? stored.foreignFiles() : List.of());
     if (!outputsAreFolders) {
@@ -116,8 +121,8 @@ public final class EachPlanner {
             .anyMatch(set ->
                 inputsByOutput.containsKey(set.path()) && (outputsAreFolders || set.isFolder()));
     earlierNote(stored.sets(), upToDate).ifPresent(notes::add);
-    // Outputs in the `INPUTS` bucket are destined for a local folder. In that case the command line
-    // reports the orphaned local files itself.
+    // If the user asked for the outputs in a local folder, they are only staged in the system
+    // bucket `INPUTS`. In that case the command line reports the orphaned local files itself.
     if (!orphans.isEmpty() && !validated.bucket().equals(BucketName.INPUTS)) {
       notes.add(
           EachNames.orphanNote(orphans.stream().map(OutputSet::path).distinct().toList(), prune));
@@ -129,6 +134,7 @@ public final class EachPlanner {
         notes);
   }
 
+  /// Returns a copy of the request whose inputs are exactly the files of these groups.
   private static ValidatedRequest jobFor(
       ValidatedRequest validated, EachInputs inputs, Collection<InputGroup> groups) {
     List<ObjectRef> refs = groups.stream().flatMap(group -> group.versions().stream()).toList();
@@ -183,10 +189,13 @@ public final class EachPlanner {
   /// Returns a note if an output has the same name as an existing folder. The store allows that,
   /// but a disk or a mount can't show both.
   private static Optional<String> clashNote(OutputFolder.Contents stored, Set<String> outputs) {
+    // An output's path is also a folder if there is a folder marker (an empty object whose key ends
+    // with `/`) or any other file below it.
     Set<String> clashes = new HashSet<>(stored.markedFolders());
     stored
         .foreignFiles()
-        .forEach(path -> EachNames.outputOf(path, outputs, true).ifPresent(clashes::add));
+        .forEach(
+            path -> EachNames.outputOf(path, outputs, /* files= */ true).ifPresent(clashes::add));
     return clashes.isEmpty()
         ? Optional.empty()
         : Optional.of(
@@ -194,8 +203,8 @@ public final class EachPlanner {
                 .formatted(EachNames.listed(clashes)));
   }
 
-  /// Returns a note listing the output folders to be replaced whose files came from another program
-  /// or input file.
+  /// Returns a warning if this job will replace output folders that were written by a different
+  /// program, or for a different input file.
   private static Optional<String> replacementNote(
       ValidatedRequest validated, Map<String, InputGroup> inputsByOutput, List<OutputSet> sets) {
     Set<String> replaced = new HashSet<>();
@@ -219,7 +228,8 @@ public final class EachPlanner {
     return one.bucket().equals(other.bucket()) && one.key().equals(other.key());
   }
 
-  /// Returns a note from one of the earlier jobs that computed the up-to-date outputs.
+  /// Repeats the first note of the earlier jobs that computed the up-to-date outputs. Notes about
+  /// overwritten files are skipped, because they don't apply to this job.
   private static Optional<String> earlierNote(List<OutputSet> sets, Set<String> upToDate) {
     return sets.stream()
         .filter(set -> upToDate.contains(set.path()))
@@ -263,15 +273,18 @@ public final class EachPlanner {
     return folder.completeSets(matching).map(OutputSet::path).collect(Collectors.toSet());
   }
 
-  /// Whether an earlier job ran an equivalent program, and its outputs may be reused. Programs are
-  /// equivalent if `ResultKey.kin` gives the same digest for both. A job that ran without reuse
-  /// does not qualify: its provenance has no `result`, the digest under which a result is recorded
-  /// for reuse.
+  /// Whether an earlier job's outputs may be reused for this request. All of these must be true:
+  ///
+  /// - Its result was recorded for reuse, in which case its provenance has a `result` digest.
+  /// - It ran an equivalent program, which means that `ResultKey.kin` gives the same key for both.
+  /// - `ReuseCheck` allows it for this request's program and options.
   private boolean isReusableFor(JobInfo job, ValidatedRequest validated) {
     return job.provenance()
             .filter(from -> from.result().isPresent())
-            .map(from -> ResultKey.kin(job.spec().program(), from.program(), false))
-            .equals(Optional.of(ResultKey.kin(validated.program(), validated.digest(), false)))
+            .map(from -> ResultKey.kin(job.spec().program(), from.program(), /* several= */ false))
+            .equals(
+                Optional.of(
+                    ResultKey.kin(validated.program(), validated.digest(), /* several= */ false)))
         && new ReuseCheck(catalog).allows(job.id(), validated.program(), validated.options());
   }
 }

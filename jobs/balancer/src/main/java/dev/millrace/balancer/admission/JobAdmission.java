@@ -44,9 +44,8 @@ import java.util.stream.Stream;
 /// versions, which is enough to look for a reusable earlier result. `admit` then collects what is
 /// needed to plan the job, such as the input sizes.
 ///
-/// An input's *label* is the name under which the program sees it. A `Call` is a program bound to
-/// its arguments, and its `combine()` is `Combine.Files` if the job writes a folder of files
-/// instead of a single result. A *step* is a command that an external workflow engine submitted.
+/// A request gives its inputs by name, by key prefix, or both. Each input has a *label*, which is
+/// the name under which the program sees it. A `Call` is a program bound to its arguments.
 public final class JobAdmission {
   static final int MAX_INPUTS = 100_000;
 
@@ -78,7 +77,7 @@ public final class JobAdmission {
   /// A job that is ready to run.
   ///
   /// @param digest the program's digest
-  /// @param contents the storage descriptions of the inputs
+  /// @param contents where each input's bytes are stored
   /// @param imageArchitecture present if the environment is a container image
   public record Admitted(
       JobSpec spec,
@@ -105,10 +104,12 @@ public final class JobAdmission {
   ///
   /// @param inputs the inputs as exact versions. Those that the request specified by version id
   ///   were not looked up, and may no longer exist
-  /// @param versionCache the cached storage descriptions of the inputs that were looked up
+  /// @param versionCache the catalog entries of the inputs that were looked up
   /// @param digest the program's digest
   /// @param unenforcedLimits the resources, such as CPU, whose limits a worker can't enforce for
   ///   this job
+  /// @param bucket the bucket of the job's output
+  /// @param key the key of the job's output
   public record ValidatedRequest(
       Program program,
       Call call,
@@ -148,6 +149,7 @@ public final class JobAdmission {
 
   /// Validates a request and resolves its inputs to exact versions.
   public ValidatedRequest validate(JobId id, JobRequest given) {
+    // A *step* is a command from an external workflow engine. Its request is completed first.
     var steps = new StepAdmission(catalog, programs, inCluster);
     JobRequest request =
         given
@@ -157,6 +159,7 @@ public final class JobAdmission {
             .map(step -> steps.complete(id, given, step))
             .orElse(given);
     InputVersionCache versionCache = new InputVersionCache();
+    // Resolve the stored files that the program itself needs to exact versions.
     Program program = DependencyVersions.pin(request.program(), catalog, versionCache);
     ProgramText.check(program);
     EachInputs.checkOptions(request);
@@ -178,7 +181,8 @@ public final class JobAdmission {
     InputParts inputs = resolveInputs(request, call, versionCache);
     BucketName bucket = request.outputBucket().orElse(BucketName.RESULTS);
     if (request.outputBucket().isPresent()) {
-      // The outputs for a local folder are held in the same bucket as uploaded local files.
+      // A system bucket can't be chosen, with one exception. The outputs of an `--each` job that
+      // are meant for a local folder are held in `INPUTS`, along with uploaded local files.
       boolean isForLocalFolder = bucket.equals(BucketName.INPUTS) && program.settings().each();
       if (bucket.system() && !isForLocalFolder) {
         throw new MillraceException(
@@ -187,7 +191,7 @@ public final class JobAdmission {
                 + bucket
                 + "': the bucket is reserved for Millrace: choose one of your own buckets");
       }
-      catalog.query(new CatalogQuery.GetBucket(bucket));
+      catalog.query(new CatalogQuery.GetBucket(bucket)); // Fails if the bucket doesn't exist.
     }
     return new ValidatedRequest(
         program,
@@ -199,12 +203,14 @@ public final class JobAdmission {
         bucket,
         outputKey(request, call).orElseGet(() -> new ObjectKey(id.toString())),
         new OutputAdmission(catalog)
-            .optionsWithOverwritePolicy(request, !(call.combine() instanceof Combine.Files)),
+            .optionsWithOverwritePolicy(
+                request, /* singleOutput= */ !(call.combine() instanceof Combine.Files)),
         request.owner());
   }
 
-  /// Rejects a `callGroup` in a request that can't support one. A call group identifies the Python
-  /// executor whose calls the job runs.
+  /// Rejects a `callGroup` in a request that can't support one. A call group marks a job that runs
+  /// function calls for the Python package. Such a job must be a command that writes files, without
+  /// `--each`, and must be excluded from the reuse of results (`APART`).
   private static void checkCallGroup(JobRequest request) {
     Program program = request.program();
     boolean fits =
@@ -253,6 +259,8 @@ public final class JobAdmission {
     return new InputParts(parts);
   }
 
+  /// Resolves the named inputs with indexes from `from` up to `to`. Only those that have no version
+  /// are looked up.
   private List<InputParts.Part> resolveNamedInputs(
       JobRequest request, int from, int to, InputVersionCache versionCache) {
     if (from == to) {
@@ -298,6 +306,7 @@ public final class JobAdmission {
   /// @throws MillraceException UNAVAILABLE while the workers that have its program are unreachable
   public Admitted readmit(Job job) {
     JobSpec spec = job.spec();
+    // `provenance().program()` is the digest of the program with which the job started.
     OfferedPrograms.Prepared prepared =
         job.provenance().isPresent() && !job.state().ended()
             ? programs.resume(spec.program(), spec.options(), job.provenance().get().program())
@@ -364,8 +373,8 @@ public final class JobAdmission {
     }
   }
 
-  /// Returns the requested output key. If the job writes a folder of files, the key's trailing `/`
-  /// is removed.
+  /// Returns the requested output key. If the job writes a folder of files (`Combine.Files`) rather
+  /// than a single result, the key's trailing `/` is removed.
   private static Optional<ObjectKey> outputKey(JobRequest request, Call call) {
     if (!(call.combine() instanceof Combine.Files)) {
       return request.outputKey();
@@ -397,7 +406,9 @@ public final class JobAdmission {
           request.prefixes().size() + " are more than the " + MAX_PREFIXES + " a job may have",
           "split the inputs among several jobs");
     }
-    if (!request.program().settings().each()) { // --each counts only new inputs
+    // With `--each`, the limit applies only to the inputs that still need an output. Those aren't
+    // known yet, so `checkSize` checks them later.
+    if (!request.program().settings().each()) {
       checkProgramInputLimit(request.inputs().size(), request.program(), call);
     }
     if (request.labels().size() != request.inputs().size()) {
@@ -436,6 +447,7 @@ public final class JobAdmission {
     }
   }
 
+  /// Validates a label, and returns its length in UTF-8 bytes.
   private static int checkLabel(String label) {
     int length = label.getBytes(UTF_8).length;
     if (length > MAX_LABEL_BYTES || label.indexOf('\0') >= 0) {

@@ -34,10 +34,18 @@ import java.util.concurrent.Future;
 /// External ("foreign") workers, which connect through a gateway, are never tested.
 ///
 /// A worker reports the outcome in its offer: `Equipment.sandbox()` is empty until the test has
-/// run, and `Equipment.sandboxLevel()` is present once the test has passed.
+/// run, and `Equipment.sandboxLevel()` is present once the test has passed. The *level* says how
+/// strongly the worker's sandbox isolates commands.
 final class KnownWorkers implements Workers.Listener {
+  /// A dummy shell command. Asking a worker to `describe` (validate) it makes the worker test its
+  /// sandbox.
   private static final Program ANY_COMMAND =
-      new Program.Executable("true", Program.Cut.LINES, Optional.empty(), false, List.of());
+      new Program.Executable(
+          "true",
+          Program.Cut.LINES,
+          /* reduce= */ Optional.empty(),
+          /* files= */ false,
+          /* shipped= */ List.of());
 
   private static final Executor TEST_EXECUTOR =
       test -> Thread.ofVirtual().name("millrace-sandbox-test").start(test);
@@ -60,6 +68,7 @@ final class KnownWorkers implements Workers.Listener {
   @GuardedBy("this")
   private final Set<NodeId> suspects = new HashSet<>();
 
+  /// Each worker's latest sandbox test, whether it is running or has finished.
   @GuardedBy("this")
   private final Map<NodeId, CompletableFuture<TestedSandbox>> tests = new HashMap<>();
 
@@ -76,8 +85,8 @@ final class KnownWorkers implements Workers.Listener {
 
   private synchronized void add(KnownWorker knownWorker) {
     KnownWorker before = workers.put(knownWorker.node(), knownWorker);
-    // Once an offer has reported the sandbox level, forget the cached test. The worker may since
-    // have restarted with another level, and the old result must not stand in for a new test.
+    // If the previous offer already reported a sandbox level, the cached test has served its
+    // purpose. Forget it, because the worker may since have restarted and need a new test.
     if (before != null && before.offer().equipment().sandboxLevel().isPresent()) {
       tests.remove(knownWorker.node());
     }
@@ -160,10 +169,13 @@ final class KnownWorkers implements Workers.Listener {
   }
 
   /// Finds the strongest sandbox level at which a worker accepts a command, starting with `level`
-  /// and then trying each weaker one. A worker of release 0.5 ignores the requested level, so only
-  /// the full level can be detected for it.
+  /// and then trying each weaker one. A worker refuses a level that it can't provide with
+  /// SANDBOX_INCOMPLETE. A worker of release 0.5 ignores the requested level, so only the full
+  /// level can be detected for it.
   private static TestedSandbox probe(Worker worker, SandboxLevel level) {
-    JobOptions options = JobOptions.USUAL.withSandbox(Optional.of(new JobSandbox(level, true)));
+    // Only a trusted job may use the level `NONE`.
+    JobOptions options =
+        JobOptions.USUAL.withSandbox(Optional.of(new JobSandbox(level, /* trusted= */ true)));
     try {
       return new TestedSandbox(level, worker.describe(ANY_COMMAND, options).notLimited());
     } catch (MillraceException e) {

@@ -36,14 +36,13 @@ import org.slf4j.LoggerFactory;
 /// Determines which programs jobs can use, based on the offers (advertised capacity and
 /// capabilities) of the live workers. Thread-safe. See decision 37.
 ///
-/// A program is either a shell command or an *instruction*, which is built in or comes from a
-/// plug-in. A program's digest identifies its version. A `Call` is a program bound to its
-/// arguments.
+/// A program is either a shell command (`Executable`) or an *instruction*, which is built in or
+/// comes from a plug-in. A program's digest identifies its version.
 ///
-/// The balancer (job scheduler) plans shell commands and its built-in instructions itself. It
-/// accepts these even if there is no worker, and the job then waits for one. For any other
-/// instruction, it asks a worker that has the instruction to describe it. External ("foreign")
-/// workers, which connect through a gateway, don't count toward the capacity for commands.
+/// The balancer (job scheduler) needs to know a program in order to *plan* its job, that is, to
+/// divide it into tasks. It knows shell commands and its built-in instructions itself. It accepts
+/// these even if there is no worker, and the job then waits for one. For any other instruction, it
+/// asks a worker that has the instruction to describe it.
 public final class OfferedPrograms implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(OfferedPrograms.class);
 
@@ -55,6 +54,7 @@ public final class OfferedPrograms implements AutoCloseable {
 
   /// A program with its arguments, ready to be planned.
   ///
+  /// @param call the program bound to its arguments
   /// @param unenforcedLimits the resources whose limits at least one of the job's workers can't
   ///   enforce
   record Prepared(Call call, Sha256 digest, List<String> unenforcedLimits) {}
@@ -93,9 +93,8 @@ public final class OfferedPrograms implements AutoCloseable {
     };
   }
 
-  /// Prepares the program of a resumed job. If the program's original version has been replaced by
-  /// another, this method prepares the other version, and the returned digest differs from
-  /// `digest`.
+  /// Prepares the program of a resumed job. If the version with which the job started has been
+  /// replaced, the new version is prepared. The caller can tell from the returned digest.
   ///
   /// @param digest the program's digest when the job started
   /// @throws MillraceException UNAVAILABLE while no worker can describe the program, since such a
@@ -119,9 +118,12 @@ public final class OfferedPrograms implements AutoCloseable {
   /// Binds a program to its arguments for planning only. The call is marked as unsandboxed, so that
   /// it doesn't depend on this machine's sandbox.
   private Call plan(Program program, JobOptions options) {
-    return localPrograms.call(program, new JobOptions(options.limits(), true, options.priority()));
+    return localPrograms.call(
+        program, new JobOptions(options.limits(), /* unsandboxed= */ true, options.priority()));
   }
 
+  /// Prepares a built-in instruction. Fails if workers offer it, but none has the balancer's
+  /// version.
   private Prepared prepareBuiltIn(Program.Instruction program, JobOptions options) {
     Sha256 digest = localPrograms.digest(program);
     ProgramVersions versions = versions(program.name());
@@ -136,13 +138,16 @@ public final class OfferedPrograms implements AutoCloseable {
       Program.Instruction program, JobOptions options, String digest) {
     ProgramTraits traits =
         askAnyWorker(program.name(), digest, worker -> worker.describe(program, options));
+    // A description is enough to plan only a single-stage program. For several stages, the balancer
+    // would need the program's own code.
     Call call =
         RemoteProgramCall.of(traits)
             .orElseThrow(() -> versions(program.name()).balancerDiffersError());
     return new Prepared(call, traits.digest(), List.of());
   }
 
-  /// Returns the memory and cores that each worker has for commands, excluding external workers.
+  /// Returns the memory and cores that each worker has for commands. It omits *foreign* workers,
+  /// which are external programs or volunteer PCs that connect through a gateway.
   List<Resources> capacities() {
     if (offers().isEmpty()) {
       workers.awaitLiveWorkers();
@@ -208,8 +213,9 @@ public final class OfferedPrograms implements AutoCloseable {
         .toList();
   }
 
-  /// Returns the sandbox levels of the live workers, running self-tests if necessary. The result is
-  /// empty if a job has to wait for a worker.
+  /// Returns the sandbox levels (degrees of isolation) of the live workers, running self-tests if
+  /// necessary. The result is empty if no level is known yet, for example because no worker is
+  /// running. A job then has to wait.
   ///
   /// @param sufficient tests whether a level is good enough for the caller. Once such a level is
   ///   known, this method stops waiting for the remaining self-tests
@@ -221,6 +227,8 @@ public final class OfferedPrograms implements AutoCloseable {
     if (knownLevels().stream().noneMatch(sufficient)) {
       workers.awaitLiveWorkers();
     }
+    // Start a self-test on each worker that hasn't reported a usable sandbox, and wait for the
+    // tests one by one. Each test that succeeds adds to `knownLevels()`.
     var tests = knownWorkers.testSandboxes();
     List<String> refusals = new ArrayList<>();
     for (var test : tests.entrySet()) {

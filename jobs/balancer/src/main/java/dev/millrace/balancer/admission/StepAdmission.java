@@ -36,13 +36,16 @@ import java.util.stream.Stream;
 ///
 /// In a cluster, the job also gets one input: the largest file that the step is likely to read.
 /// That input only serves to schedule the step near its data. When the step's changes are
-/// committed, it is replaced with the files that were really opened.
+/// committed, the input is replaced with the files that the step really opened.
+///
+/// @param programs is used here only for the cores and memory that the workers report
 record StepAdmission(Catalog catalog, OfferedPrograms programs, boolean inCluster) {
   private static final int LOOKUPS_AT_ONCE = 32;
 
   /// The maximum number of command-line words that are looked up as files.
   private static final int MAX_WORDS = 64;
 
+  /// The maximum number of files that are looked up from those that the client listed as inputs.
   private static final int MAX_HINTS = 256;
 
   /// The maximum number of bound folders that are sampled, and the number of files sampled in each.
@@ -62,6 +65,7 @@ record StepAdmission(Catalog catalog, OfferedPrograms programs, boolean inCluste
   /// @throws MillraceException INVALID_ARGUMENT, NO_SUCH_BUCKET, NO_SUCH_KEY
   JobRequest complete(JobId id, JobRequest request, Step requestedStep) {
     validate(request, requestedStep);
+    // Pin the standard input to one version.
     Optional<StoredVersion> stdin =
         requestedStep.stdin().map(file -> JobSources.input(catalog, file));
     Step step = stdin.map(ObjectRef::of).map(requestedStep::withStdin).orElse(requestedStep);
@@ -71,10 +75,12 @@ record StepAdmission(Catalog catalog, OfferedPrograms programs, boolean inCluste
         inCluster
             ? largestInput(step, explicitFiles, request.inputs()).stream().toList()
             : List.of();
+    // All writable binds are in one bucket, so the first gives the job's output bucket.
     Optional<Step.Bind> output = step.writableBinds().stream().findFirst();
     JobOptions options = request.options();
     // `UNCHANGED` lets the job replace only files that haven't changed since it was accepted.
-    // `APART` means that it neither reuses an earlier result nor offers its own for reuse.
+    // `APART` means that the job neither reuses an earlier result nor offers its own for reuse. The
+    // program's `environmentArchive` is the container image.
     return new JobRequest(
         step.program(request.program().settings().environmentArchive()),
         inputs,
@@ -93,8 +99,8 @@ record StepAdmission(Catalog catalog, OfferedPrograms programs, boolean inCluste
         request.owner());
   }
 
-  /// Returns the job's output key, which is only informational. A bind of a whole bucket has no
-  /// key, so the job id is used.
+  /// Returns the job's output key, which is only informational. It is the bind's key, or the job id
+  /// if that key is at most one character long, as for a bind of a whole bucket.
   private static ObjectKey outputKey(JobId id, Step.Bind bind) {
     return new ObjectKey(bind.key().length() > 1 ? bind.key() : id.toString());
   }
@@ -117,8 +123,8 @@ record StepAdmission(Catalog catalog, OfferedPrograms programs, boolean inCluste
       throw MillraceException.invalid(
           "step: it has no image: add one with 'millrace environments add', and name its stored file in environmentArchive");
     }
-    // `step.program` builds the program from only the step and its image. If the request's settings
-    // differ from that program's, the request has some other option.
+    // Reject the options of ordinary jobs. `step.program` builds a program from only the step and
+    // its image, so if the request's settings differ from that program's, it has an extra option.
     if (!(request.program() instanceof Program.Executable command)
         || command.reduce().isPresent()
         || !command.shipped().isEmpty()
@@ -214,10 +220,12 @@ record StepAdmission(Catalog catalog, OfferedPrograms programs, boolean inCluste
   }
 
   /// Replaces [Step#ANY_MEMORY], which means that the step asked for no particular amount, with a
-  /// real memory limit. The limit is the step's cores multiplied by the memory per core of the
-  /// worker that has the least, so that steps can use all cores of every worker. For example, if
-  /// that worker has 8 cores and 16 GiB, a step with 2 cores gets 4 GiB. If no worker with enough
-  /// cores reports its capacity, the step gets 2 GiB per core.
+  /// real memory limit.
+  ///
+  /// The step gets the same share of a worker's memory as of its cores. For example, on a worker
+  /// with 8 cores and 16 GiB, a step with 2 cores gets 4 GiB. The smallest result among the workers
+  /// is used, so that steps can fill every worker's cores without running out of memory. If no
+  /// worker with enough cores reports its capacity, the step gets 2 GiB per core.
   private TaskLimits withResolvedMemory(TaskLimits limits) {
     if (limits.memoryBytes() != Step.ANY_MEMORY) {
       return limits;
@@ -232,11 +240,15 @@ record StepAdmission(Catalog catalog, OfferedPrograms programs, boolean inCluste
             .orElse(2 * MIN_MEMORY_BYTES * milliCores / Resources.ONE_CORE));
   }
 
+  /// Returns the share of a worker's memory that corresponds to `milliCores`. It is raised to
+  /// `MIN_MEMORY_BYTES`, but never exceeds the worker's whole memory.
   private static long proportionalMemoryBytes(Resources worker, int milliCores) {
     long proportional = worker.memoryBytes() * milliCores / worker.milliCores();
     return Math.min(worker.memoryBytes(), Math.max(MIN_MEMORY_BYTES, proportional));
   }
 
+  /// Runs a catalog query for each subject. In a cluster, where a query may cross the network, the
+  /// queries run concurrently.
   private <S, T> Stream<T> lookUp(Stream<S> subjects, Function<S, T> query) {
     return inCluster
         ? subjects.gather(Gatherers.mapConcurrent(LOOKUPS_AT_ONCE, query))

@@ -46,6 +46,7 @@ import java.util.stream.Stream;
 /// Thread-safe.
 ///
 /// @param key the folder's key, without the trailing `/`
+/// @param owner the owner of the job that writes to the folder
 public record OutputFolder(
     Catalog catalog, BucketName bucket, ObjectKey key, Optional<JobOwner> owner) {
   /// The number of concurrent lookups. In a cluster, each lookup waits for the masters.
@@ -60,8 +61,8 @@ public record OutputFolder(
   /// @param sets the output sets. Several have the same path if several jobs have left files there
   /// @param foreignFiles the paths of files that lie in a requested output's folder but belong to
   ///   no output set, such as files that a user added
-  /// @param markedFolders the requested outputs that have an explicit folder marker, at their own
-  ///   path or below it
+  /// @param markedFolders the requested outputs that have a folder marker at their own path or
+  ///   below it. A folder marker is an empty object whose key ends with `/`
   public record Contents(
       List<OutputSet> sets, List<String> foreignFiles, Set<String> markedFolders) {}
 
@@ -71,6 +72,8 @@ public record OutputFolder(
   /// @param files the files found, keyed by the path of the output that they belong to
   private record Writer(
       JobInfo job, Map<String, InputGroup> sources, Map<String, List<ObjectRef>> files) {
+    /// Adds a file if its path belongs to the output of one of this job's inputs, and returns
+    /// whether it does.
     boolean addIfOwnOutput(String path, ObjectRef file) {
       Optional<String> output = EachNames.outputOf(path, sources.keySet(), job.spec().program());
       output.ifPresent(it -> files.computeIfAbsent(it, _ -> new ArrayList<>()).add(file));
@@ -80,7 +83,8 @@ public record OutputFolder(
     Stream<OutputSet> sets(ObjectKey folder) {
       int found = files.values().stream().mapToInt(List::size).sum();
       boolean allFilesFound = job.files().filter(all -> all.count() == found).isPresent();
-      // An output is a folder (`isFolder`) unless its file's key is the output's own path.
+      // An output is a single file if that file's key is the output's own path. Otherwise it is a
+      // folder. The negated comparison below is therefore the argument `isFolder`.
       return files.entrySet().stream()
           .map(set ->
               new OutputSet(
@@ -118,10 +122,11 @@ public record OutputFolder(
               .toList();
       page.entries().stream()
           .filter(Listed::folderMarker)
-          .flatMap(marker -> EachNames.outputOf(path(marker), outputs, true).stream())
+          .flatMap(marker -> EachNames.outputOf(path(marker), outputs, /* files= */ true).stream())
           .forEach(markedFolders::add);
       findWriters(files, writers);
       for (Listed file : files) {
+        // The *family* of a version id is the part that all versions from one job share.
         Writer writer = writers.get(JobVersions.family(file.version()));
         // Add the file to its writer's output set. If it belongs to none, but lies inside a
         // requested output's folder, report it as foreign.
@@ -144,6 +149,7 @@ public record OutputFolder(
   /// Returns the prefixes to list within the folder, where `""` lists all of it. An output is left
   /// out if another one is its prefix: listing `a` also finds `ab`, which must not be found twice.
   private static Stream<String> prefixes(Set<String> outputs, boolean includeOtherPaths) {
+    // Every path starts with itself, so a count of 1 means that no other output is its prefix.
     return includeOtherPaths || outputs.size() > FEW_OUTPUTS
         ? Stream.of("")
         : outputs.stream().filter(path -> outputs.stream().filter(path::startsWith).count() == 1);
@@ -179,8 +185,9 @@ public record OutputFolder(
     return file.key().value().substring(key.value().length() + 1);
   }
 
+  /// Whether the file is inside the folder of one of these outputs.
   private boolean liesUnder(Listed file, Set<String> outputs) {
-    return EachNames.outputOf(path(file), outputs, true).isPresent();
+    return EachNames.outputOf(path(file), outputs, /* files= */ true).isPresent();
   }
 
   /// Looks up the jobs that wrote `files`, and adds them to `writers`. All version ids from one job
@@ -188,8 +195,9 @@ public record OutputFolder(
   /// The family is also the key of `writers`.
   private void findWriters(List<Listed> files, Map<Id128, Writer> writers) {
     Map<Id128, ObjectRef> samples = new HashMap<>();
+    // Skip files that have attributes such as a modification time, because job outputs have none.
     files.stream()
-        .filter(file -> file.file().equals(FileAttributes.NONE)) // Job outputs have none.
+        .filter(file -> file.file().equals(FileAttributes.NONE))
         .forEach(file -> samples.put(JobVersions.family(file.version()), file.in(bucket)));
     samples.keySet().removeIf(writers::containsKey);
     samples.values().stream()
@@ -228,6 +236,7 @@ public record OutputFolder(
     return unlessRemoved(new CatalogQuery.GetJob(id));
   }
 
+  /// Runs a query. Returns empty on a user error, such as when the version or job no longer exists.
   private <R> Optional<R> unlessRemoved(CatalogQuery<R> query) {
     return Failures.emptyOn(Failures.USER_ERRORS, () -> catalog.query(query));
   }

@@ -47,8 +47,9 @@ import org.slf4j.LoggerFactory;
 /// produces a separate output for each input, and an input's new files replace all its earlier
 /// files in one catalog command. Thread-safe.
 ///
-/// Until an upgrade from release 0.2 is finished, the catalog doesn't accept removals. Earlier
-/// files then remain, and their input doesn't count as up to date.
+/// Until an upgrade from release 0.2 is finished, the catalog doesn't accept removals. The new
+/// files are then committed, but the earlier ones remain, so a later job doesn't consider that
+/// input's output up to date.
 public final class OutputPublisher {
   private static final Logger LOG = LoggerFactory.getLogger(OutputPublisher.class);
 
@@ -58,6 +59,8 @@ public final class OutputPublisher {
   private static final int LOCKS = 64;
 
   /// The files to add and to remove for the output of one input.
+  ///
+  /// @param path the output's path, relative to the job's output folder
   private record Change(String path, List<PublishedFile> files, List<ObjectRef> outdated) {}
 
   private final Catalog catalog;
@@ -71,10 +74,9 @@ public final class OutputPublisher {
     this.ids = ids;
   }
 
-  /// Commits all outputs of a job, and marks the job as ended. A job that has a `callGroup` runs
-  /// function calls for an executor of the Python package, and its files are handled by
-  /// `CallOutputs`.
+  /// Commits all outputs of a job, and marks the job as ended.
   public Job publish(JobSpec spec, PublishFiles publishCommand) {
+    // A job with a `callGroup` runs function calls submitted through Millrace's Python package.
     if (!spec.program().settings().callGroup().isEmpty()) {
       return publishCalls(spec, publishCommand);
     }
@@ -173,11 +175,15 @@ public final class OutputPublisher {
         .filter(input -> input.bucket().equals(spec.outputBucket()))
         .forEach(input -> keysToKeep.add(input.key()));
     var folder = new OutputFolder(catalog, spec.outputBucket(), spec.outputKey(), spec.owner());
-    for (OutputSet set : folder.read(changes.keySet(), false, keysToKeep::contains).sets()) {
+    // An `OutputSet` holds the existing files of one output, and the job that wrote them.
+    for (OutputSet set :
+        folder
+            .read(changes.keySet(), /* includeOtherPaths= */ false, keysToKeep::contains)
+            .sets()) {
       Change change = Objects.requireNonNull(changes.get(set.path()));
       // If this job is a retry, its first run may already have committed these new files, and a
       // later job may have replaced them since. Committing the same versions again doesn't make
-      // them current, so the later job's files must be kept.
+      // them current, so the later job's files must be kept. Job ids are ordered by time.
       boolean replacedByLaterJob =
           set.writer().id().compareTo(job) > 0
               && change.files().stream().limit(1).anyMatch(folder::isCommitted);
@@ -188,8 +194,9 @@ public final class OutputPublisher {
     return changes.values();
   }
 
-  /// Returns a change for each finished input, keyed by output path. Each change holds the input's
-  /// new files, tagged with an `OutputSourceMetadata`, and has no files to remove yet.
+  /// Returns a change for each finished input, keyed by output path, with no files to remove yet.
+  /// Each new file gets metadata that says which input it came from, and how many files that input
+  /// produced.
   private static Map<String, Change> additions(
       JobSpec spec, Predicate<String> finished, List<PublishedFile> files) {
     Map<String, InputGroup> groups = InputGroup.byOutput(spec);
@@ -197,7 +204,8 @@ public final class OutputPublisher {
         files.stream()
             .collect(Collectors.groupingBy(file -> outputOf(file, spec, groups.keySet())));
     Map<String, Change> changes = new LinkedHashMap<>();
-    // The index of each group's main input among the job's inputs, which include the companions.
+    // A group is a main input followed by its companion files, such as an index. `input` is the
+    // position of the current group's main input in the job's list of inputs.
     int input = 0;
     for (Map.Entry<String, InputGroup> group : groups.entrySet()) {
       if (finished.test(group.getValue().label())) {
@@ -245,10 +253,10 @@ public final class OutputPublisher {
       store(bucket, change);
       return Optional.empty();
     }
-    // An enforced policy rejects the output if there is a conflict. A policy that isn't enforced
-    // allows any file to be replaced, but the first attempt still replaces only unchanged files. If
-    // that attempt fails, someone saved a file while the job was running, so store the output
-    // anyway and return a warning.
+    // The overwrite policy says which existing files a job may replace. If it is enforced, a
+    // conflict rejects the output. Otherwise any file may be replaced, but the user should be
+    // warned about one that someone saved while the job was running. To detect that, first try to
+    // replace only unchanged files. If that fails, store the output anyway and return a warning.
     boolean enforced = policy.get().enforced();
     try {
       catalog.execute(
@@ -290,8 +298,8 @@ public final class OutputPublisher {
     }
   }
 
-  /// Immediately deletes the files that don't fit into one command, and returns removals for the
-  /// rest.
+  /// Returns the removals for `files`, for the caller to include in its command. One command holds
+  /// a limited number of removals, so any files beyond that limit are deleted right away.
   private List<OutputRemoval> removeExcess(BucketName bucket, List<ObjectRef> files) {
     int fitting = Math.min(files.size(), OutputRemoval.PER_COMMAND);
     remove(bucket, files.subList(fitting, files.size()));

@@ -14,19 +14,15 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 
-/// Divides a job's input into *pieces*, each of which is processed by one task. The inputs are
-/// treated as one concatenated range of bytes. See decision 16.
+/// Divides a job's input into *pieces*, each of which is processed by one task. The input files are
+/// treated as one concatenated range of bytes. See `docs/decisions/0016-piece-sizes.md`.
 ///
 /// It uses guided self-scheduling (Polychronopoulos and Kuck, 1987): the size of each piece is a
-/// quarter of the remaining input divided by the number of task slots, kept between a minimum and a
-/// maximum. Large pieces therefore come first and small ones last, and all slots finish at about
-/// the same time. For example, with two slots and a minimum of 8 MiB, 1 GiB is cut into pieces of
-/// 128, 64, 64 … 8 MiB (the formula gives 112 MiB for the second piece, which the alignment below
-/// rounds down). [PieceSizes] can also ask for small pieces at the very start.
-///
-/// The minimum is normally the smallest size that is efficient for the program. It is lowered if a
-/// slot would otherwise get fewer than about four pieces. In a short job, where such pieces would
-/// be too small to be worth a task, it is lowered only far enough to give each slot one piece.
+/// quarter of the remaining input divided by the number of *slots* (tasks that can run at once),
+/// kept between a minimum and a maximum. Large pieces therefore come first and small ones last, and
+/// all slots finish at about the same time. For example, with two slots and a minimum of 8 MiB, 1
+/// GiB is cut into pieces of 128, 64, 64 … 8 MiB (the formula gives 112 MiB for the second piece,
+/// which the alignment below rounds down). [PieceSizes] can also ask for small pieces at the start.
 ///
 /// The end of a piece is aligned, counting from the start of its input. A large piece ends on a run
 /// boundary (a *run* is 64 MiB of a file that is stored on the same nodes). A smaller piece ends on
@@ -39,7 +35,7 @@ public final class PieceCutter {
   /// The largest piece, except for an input that can't be cut.
   public static final long MAX_BYTES = 256 * ByteUnits.MIB;
 
-  /// The smallest piece when an instruction does not ask for more.
+  /// The smallest piece, unless the job's program specifies its own minimum.
   public static final long MIN_BYTES = ByteUnits.MIB;
 
   /// The maximum number of non-empty inputs in one piece. This bounds the size of a piece's state.
@@ -75,10 +71,11 @@ public final class PieceCutter {
   private final boolean withinRuns;
   private final int packedInputs;
 
+  /// @param split where the program allows its input to be cut
   /// @param slots how many tasks can run at once
   /// @param sizes the preferred piece sizes, which are raised to the split's minimum
   /// @param withinRuns whether a piece that begins in a run must end in it, so that one node holds
-  ///   all of it. This is ignored when only larger pieces are efficient.
+  ///   all of it. This is ignored if the minimum piece size is larger than a run
   /// @param packedInputs the maximum number of non-empty inputs in one piece
   public PieceCutter(
       InputLayout layout,
@@ -101,8 +98,12 @@ public final class PieceCutter {
           case Split.Bytes bytes -> Math.clamp(bytes.leastBytes(), 1, MAX_BYTES);
           case Split.Lines _, Split.Records _, Split.WholeFile _ -> MIN_BYTES;
         };
-    // Start from the program's minimum, and lower it to a quarter of one slot's share of the input.
-    // Never go below the size that is worth a task, unless a slot's whole share is even smaller.
+    // Choose the minimum piece size from `slotBytes`, which is one slot's share of the input. For
+    // example, suppose that the preferred minimum is 32 MiB, and that 4 MiB is still worth a task:
+    // - A share of 1 GiB keeps the preferred 32 MiB.
+    // - A share of 64 MiB gives 16 MiB, so that each slot gets four pieces.
+    // - A share of 8 MiB gives 4 MiB, because a quarter of the share wouldn't be worth a task.
+    // - A share of 2 MiB gives 2 MiB, so that each slot still gets a piece.
     long slotBytes = layout.totalBytes() / slots;
     long efficientBytes =
         Math.max(
@@ -147,7 +148,7 @@ public final class PieceCutter {
       task = piece.task() + 1;
     }
     if (layout.totalBytes() == 0 && done.isEmpty()) {
-      pieces.add(new Piece(0, 0, 0));
+      pieces.add(new Piece(/* task= */ 0, /* offset= */ 0, /* lengthBytes= */ 0));
     }
     cutFreely(pieces, at, task);
     return pieces;
@@ -156,8 +157,9 @@ public final class PieceCutter {
   /// Cuts the input that isn't covered by `done`, keeping as many of the `started` pieces as
   /// possible.
   ///
-  /// @param started pieces that have started but not finished. They may come from different cuts of
-  ///   the same input, and so may conflict. If two conflict, the first is kept
+  /// @param started pieces that have started but not finished. The input may have been cut more
+  ///   than once, so their byte ranges or task numbers may conflict. If two pieces conflict, the
+  ///   one that is listed first is kept
   public List<Piece> remainingPieces(List<Piece> done, List<Piece> started) {
     NavigableMap<Integer, Piece> fixed = new TreeMap<>();
     done.forEach(piece -> fixed.put(piece.task(), piece));
@@ -197,6 +199,7 @@ public final class PieceCutter {
     if (count <= 0 || to <= from) {
       return count == 0 && to == from;
     }
+    // Each piece needs at least one byte or, if inputs can't be cut, one non-empty input.
     return count
         <= (wholeInputs
             ? IntStream.range(layout.inputAt(from), layout.inputAt(to))
@@ -248,6 +251,7 @@ public final class PieceCutter {
     if (!withinRuns || layout.sizeBytes(input) < Limits.RUN_BYTES) {
       return end;
     }
+    // Find the end of the run that contains `at`. An input's last run ends with the input.
     long runs = (at - layout.start(input)) / Limits.RUN_BYTES + 1;
     long runEnd = layout.start(input) + Math.min(layout.sizeBytes(input), runs * Limits.RUN_BYTES);
     return runEnd - end < minPieceBytes / 2 ? runEnd : end;
@@ -276,6 +280,7 @@ public final class PieceCutter {
   /// Returns the first input boundary at or after `targetEnd`. If that would leave fewer than
   /// `remaining` non-empty inputs before `to`, returns the last boundary that leaves enough.
   private long nextInputBoundary(long at, long targetEnd, long to, int remaining) {
+    // Step back over `remaining` non-empty inputs, which the later pieces need.
     long latest = to;
     int left = remaining;
     for (int i = layout.inputAt(to) - 1; i >= 0 && left > 0; i--) {
@@ -305,8 +310,9 @@ public final class PieceCutter {
     return end;
   }
 
-  /// Returns an input boundary near the planned end of a piece, or 0 if there is none. Ending there
-  /// lets a later job with the same input reuse its pieces.
+  /// Returns an input boundary near the planned end of a piece, or 0 if there is none. A boundary
+  /// is near if it gives the piece 50% to 150% of `targetBytes`, within the maximum size. Ending
+  /// there lets a later job that shares an input file reuse the results for that file.
   ///
   /// @param input the input in which a piece of the wanted size would end
   private long inputBoundaryNear(long at, long targetBytes, int input) {
@@ -321,8 +327,9 @@ public final class PieceCutter {
     return 0;
   }
 
-  /// Returns the end of all input, or the start of the last input if the preceding bytes already
-  /// fill a piece. This keeps a tiny final input from sharing a piece with a large one.
+  /// Returns the end of a piece that could take all the remaining bytes. It normally does. However,
+  /// if the bytes before the last input already make up half of `targetBytes`, the piece ends
+  /// there. This keeps a tiny final input from sharing a piece with a large one.
   private long finalPieceEnd(long at, long targetBytes) {
     long before = layout.start(layout.inputAt(layout.totalBytes() - 1));
     return before - at >= Math.max(1, targetBytes / 2) ? before : layout.totalBytes();
@@ -357,6 +364,7 @@ public final class PieceCutter {
     if (packingLimit <= end) {
       return packingLimit;
     }
+    // Find the input in which the piece would end.
     int input = layout.inputAt(at);
     while (layout.start(input) + layout.sizeBytes(input) < end) {
       input++;

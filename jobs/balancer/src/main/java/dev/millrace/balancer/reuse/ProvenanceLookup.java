@@ -21,11 +21,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Explains where a job's result came from, using the provenance recorded in the catalog.
-/// Thread-safe.
+/// Explains where a job's result came from, using the provenance recorded in the catalog (the
+/// metadata store). A job doesn't always compute its own result: it can reuse all or part of an
+/// earlier job's. This class finds the job that did the computing, its inputs, and the chain of
+/// reuse. It also builds the request that computes a result again. Thread-safe.
 public final class ProvenanceLookup {
-  /// The maximum length of the chain of earlier jobs that an explanation lists, where each job
-  /// reused the result of the next.
+  /// The maximum number of ancestors that an explanation lists. If job C reused the result of B,
+  /// which reused that of A, then the ancestors of C are B and A.
   static final int MAX_ANCESTORS = 20;
 
   private final Catalog catalog;
@@ -56,8 +58,8 @@ public final class ProvenanceLookup {
         folder(spec.inputs()));
   }
 
-  /// Returns the folder that contains all inputs, or empty if there is none or if it is in a system
-  /// bucket, as with uploaded local files.
+  /// Returns the folder that contains all inputs. Returns empty if they have no common folder, or
+  /// if they are in a system bucket, where local files are uploaded to serve as a job's input.
   private static Optional<String> folder(List<ObjectRef> inputs) {
     return Optional.of(
             KeyPaths.commonParent(inputs.stream().map(ref -> ref.bucket() + "/" + ref.key())))
@@ -70,6 +72,7 @@ public final class ProvenanceLookup {
     return job.reusedFrom().flatMap(this::find).orElse(job);
   }
 
+  /// Returns the size of an input version, or empty if that version no longer exists.
   private Optional<Long> sizeBytes(ObjectRef ref) {
     try {
       return catalog.query(new CatalogQuery.GetVersion(ref)) instanceof StoredVersion version
@@ -89,8 +92,8 @@ public final class ProvenanceLookup {
         || e.code() == ErrorCode.NO_SUCH_BUCKET;
   }
 
-  /// Follows the chain of earlier jobs, newest first. Each job reused either the whole result of
-  /// the next one (`reusedFrom`), or some of its task results (`tookFrom`).
+  /// Returns the job's ancestors, newest first. Each step goes from a job to the earlier job that
+  /// supplied either its whole result (`reusedFrom`) or some of its task results (`tookFrom`).
   private List<Explanation.Ancestor> ancestors(Job job) {
     List<Explanation.Ancestor> ancestors = new ArrayList<>();
     Optional<Provenance> from = job.provenance();
@@ -110,9 +113,10 @@ public final class ProvenanceLookup {
         ErrorCode.NO_SUCH_JOB, () -> catalog.query(new CatalogQuery.GetJob(id)));
   }
 
-  /// Returns a request that reruns a job on the same input versions, and stores its result in the
-  /// results bucket. The rerun computes everything again, and later jobs don't reuse its result
-  /// (`Reuse.APART`).
+  /// Returns a request that reruns a job on the same input versions. The request has no output
+  /// location, so the result goes to the system bucket for temporary results. The rerun computes
+  /// everything again, and later jobs don't reuse its result (`Reuse.APART`). It doesn't use
+  /// volunteers, which are PCs that contribute spare CPU time.
   ///
   /// @throws MillraceException NO_SUCH_JOB, or NO_SUCH_VERSION if an input was destroyed
   public JobRequest rerunRequest(JobId id) {
@@ -130,11 +134,11 @@ public final class ProvenanceLookup {
         spec.program(),
         spec.inputs(),
         spec.labels(),
-        Optional.empty(),
-        Optional.empty(),
+        /* outputBucket= */ Optional.empty(),
+        /* outputKey= */ Optional.empty(),
         spec.options().with(VolunteerUse.NONE),
         JobRequest.Reuse.APART,
-        List.of(),
+        /* prefixes= */ List.of(),
         spec.owner());
   }
 }

@@ -38,9 +38,10 @@ import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Completes a job by reusing the recorded result of an earlier one. This costs a few lookups and
-/// one entry in the catalog's log, regardless of the number of inputs. Thread-safe. See decision
-/// 11.
+/// Completes a job without running it, by reusing the result of an earlier job that did the same
+/// work. The catalog (the metadata database) records each result under a hash of that work, the
+/// *result key*. Reuse costs a few lookups and one entry in the catalog's log, regardless of the
+/// number of inputs. Thread-safe. See `docs/decisions/0011-reuse-of-job-results.md`.
 public final class ResultReuse {
   private static final Logger LOG = LoggerFactory.getLogger(ResultReuse.class);
   private static final int ATTEMPTS = 4;
@@ -66,6 +67,8 @@ public final class ResultReuse {
         .isEmpty()) {
       return Optional.empty();
     }
+    // `IfReplaceable` makes the command fail if it would overwrite a file that the job's options
+    // protect.
     Optional<Job> job =
         execute(
             IfReplaceable.of(
@@ -93,6 +96,7 @@ public final class ResultReuse {
     if (!job.state().ended()) {
       return recorded;
     }
+    // The notes are stored in a job's `Provenance`, the record of how its result was produced.
     return JobViews.withNotes(
         recorded,
         () ->
@@ -110,9 +114,9 @@ public final class ResultReuse {
   /// Whether a recorded result can be reused in a bucket. A result that is lost, or has too few
   /// copies for that bucket, is recomputed.
   ///
-  /// The copies of a multi-file result aren't counted file by file. Instead, the result must have
-  /// been written under the same storage policy as the bucket's, and the bucket must accept writes
-  /// that lack a copy (`fullWrites` is off).
+  /// The copies of a multi-file result (`Many`) aren't counted file by file, so some may be
+  /// missing. Such a result is therefore reused only if the bucket tolerates missing copies
+  /// (`fullWrites` is off), and has the same storage policy as the result's original bucket.
   private boolean isReusableIn(RecordedResult recorded, BucketName bucket) {
     Bucket target = catalog.query(new CatalogQuery.GetBucket(bucket));
     try {
@@ -150,9 +154,9 @@ public final class ResultReuse {
               new ListRequest(
                   bucket.name(),
                   result.prefix() + "/",
-                  "",
-                  true,
-                  Optional.empty(),
+                  /* delimiter= */ "",
+                  /* allVersions= */ true,
+                  /* after= */ Optional.empty(),
                   Limits.PAGE_ENTRIES));
       while (next.isPresent() && !unseen.isEmpty()) {
         ListPage page = catalog.query(new CatalogQuery.ListObjects(next.get()));
@@ -174,6 +178,7 @@ public final class ResultReuse {
         .run(e -> e.code().kind() == ErrorCode.Kind.RETRYABLE, () -> catalog.execute(command));
   }
 
+  /// Returns the size of a job's result: the total of its files, or the size of its single output.
   private long sizeBytes(Job job) {
     if (job.files().isPresent()) {
       return job.files().get().sizeBytes();

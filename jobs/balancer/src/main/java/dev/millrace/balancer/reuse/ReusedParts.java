@@ -24,12 +24,15 @@ import java.util.function.Function;
 /// reuse. This class does no I/O. The catalog stores the description of a result's reusable parts
 /// as `AnswerParts`.
 ///
-/// A *piece* is the part of the input that one task processes. The unit of reuse is the *group*:
-/// the shortest sequence of pieces that covers only whole inputs. One large input is a group of
-/// many pieces, and a piece that packs a thousand small inputs is a group by itself. A group is
-/// reused if the new job has the same inputs in the same order, with the same names and no other
-/// inputs between them. The inputs between reused groups are cut into pieces and run as if they
-/// were the only ones.
+/// A job's input files are treated as one sequence of bytes, which is cut into *pieces*, one per
+/// task. The unit of reuse is the *group*: the shortest sequence of pieces that covers only whole
+/// inputs. One large input is a group of many pieces, and a piece that packs a thousand small
+/// inputs is a group by itself.
+///
+/// A group is reused if the new job has the same inputs in the same order, with the same names and
+/// no other inputs between them. The inputs between reused groups are cut into pieces and run as if
+/// they were the only ones. In this example, bars separate the groups. The large input `a` has
+/// three pieces, and the small inputs `b` to `e` share one:
 ///
 /// ```
 /// before   | a      a      a | b c d e | f    f |
@@ -43,8 +46,9 @@ import java.util.function.Function;
 /// @param remainingPieces the pieces that still have to run
 /// @param inputBytes the number of input bytes that don't need to be read
 public record ReusedParts(List<TaskResult> results, List<Piece> remainingPieces, long inputBytes) {
-  /// The maximum amount of task state stored with a result. More than this isn't worth the space in
-  /// the catalog.
+  /// The maximum amount of task state stored with a result, beyond which it isn't worth the space
+  /// in the catalog. A task's *state* is the value that it returns for combining the results, such
+  /// as a partial digest.
   static final long MAX_KEPT_STATE_BYTES = 2L << 20;
 
   /// The overhead that is counted for each stored piece, on top of its state.
@@ -57,7 +61,8 @@ public record ReusedParts(List<TaskResult> results, List<Piece> remainingPieces,
     remainingPieces = List.copyOf(remainingPieces);
   }
 
-  /// An input, and the label under which it appears in results.
+  /// An input, and the label under which it appears in results. Two jobs have the same input only
+  /// if both match.
   private record Token(ObjectRef ref, String label) {
     static List<Token> of(JobSpec spec) {
       List<Token> newInputs = new ArrayList<>(spec.inputs().size());
@@ -77,8 +82,11 @@ public record ReusedParts(List<TaskResult> results, List<Piece> remainingPieces,
 
   /// Describes the parts of a result that later jobs can reuse. Returns empty if the input has no
   /// bytes, if too much state would have to be stored, or if the program doesn't support partial
-  /// reuse. A program supports it if `stateForShiftedInputs` returns a value: that method adapts
-  /// the state that a task returned to a job in which the task's inputs are at other positions.
+  /// reuse.
+  ///
+  /// A reused task's inputs may be at other positions in the new job's list of inputs, and
+  /// `call.stateForShiftedInputs` adapts the task's state to that. It returns empty if it can't, so
+  /// calling it with an empty state and no shift tests whether the program supports reuse at all.
   ///
   /// @param relatedJobsDigest the digest shared by jobs that can reuse each other's parts
   /// @param call the job's program, bound to its arguments
@@ -113,7 +121,7 @@ public record ReusedParts(List<TaskResult> results, List<Piece> remainingPieces,
     }
     return keptBytes > MAX_KEPT_STATE_BYTES
         ? Optional.empty()
-        : Optional.of(new AnswerParts(relatedJobsDigest, groups, Optional.empty()));
+        : Optional.of(new AnswerParts(relatedJobsDigest, groups, /* apart= */ Optional.empty()));
   }
 
   /// Works out what a job can reuse from an earlier job with the same program and arguments.
@@ -247,7 +255,7 @@ public record ReusedParts(List<TaskResult> results, List<Piece> remainingPieces,
       sizes.add(layout.sizeBytes(i));
       labels.add(layout.label(i));
     }
-    return new InputLayout(sizes, labels, 1);
+    return new InputLayout(sizes, labels, /* groupSize= */ 1);
   }
 
   /// Converts a group's results into results of the new job's tasks. These tasks don't run, so they
@@ -265,16 +273,16 @@ public record ReusedParts(List<TaskResult> results, List<Piece> remainingPieces,
       List<Extent> extents = result.extents().subList(extent, extent + piece.extents());
       moved.add(
           new TaskResult(
-              new TaskId(0, firstTask + moved.size()),
+              new TaskId(/* stage= */ 0, firstTask + moved.size()),
               offset,
               piece.inputBytes(),
               new Manifest(extents, Optional.empty(), OptionalLong.empty()),
               piece.counters(),
               call.stateForShiftedInputs(piece.state(), input - group.firstInput()).orElseThrow(),
               piece.node(),
-              0,
-              0,
-              Optional.empty()));
+              /* elapsedMillis= */ 0,
+              /* slot= */ 0,
+              /* evidence= */ Optional.empty()));
       offset += piece.inputBytes();
       extent += piece.extents();
     }

@@ -27,16 +27,19 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
-/// The history of one job's task attempts (each execution of a task on a worker), used for display
-/// and by [MissingAttempts]. Changes are saved along with the job's other catalog commands, so that
-/// a balancer (job scheduler) that takes over can continue the history. That balancer may also
-/// *adopt* an attempt that a worker still holds, instead of running the task again. A *piece* is
-/// the part of the input that one task processes.
+/// The history of one job's task attempts. A task processes one *piece* of the input, and an
+/// *attempt* is one execution of a task on a worker. The history is displayed to users, and
+/// [MissingAttempts] uses it to find tasks that crash their workers.
 ///
-/// The log keeps the first [#ALWAYS_KEPT_ATTEMPTS] attempts. After that it keeps only
+/// Changes are saved in the catalog along with the job's other commands, so that a balancer (job
+/// scheduler) that takes over can continue the history. That balancer may also *adopt* an attempt
+/// that a worker still holds, instead of running the task again. An attempt is normally saved some
+/// time after it starts. An *announced* attempt is saved before it is sent to its worker, so that
+/// it is on record even if the balancer then crashes.
+///
+/// The log keeps the first [#ALWAYS_KEPT_ATTEMPTS] attempts. After that it keeps only announced and
 /// [unusual][TaskAttempt#unusual] ones (repeats, and those that ended without a result), up to
-/// [#MAX_ATTEMPTS] in all. The totals count every attempt. An attempt can also be *announced*,
-/// which means that it is saved before it is sent to its worker.
+/// [#MAX_ATTEMPTS] in all. The totals per node count every attempt.
 ///
 /// Not thread-safe. Times are nanoseconds of one monotonic clock.
 public final class AttemptLog {
@@ -44,8 +47,8 @@ public final class AttemptLog {
   static final int MAX_ATTEMPTS = 4000;
   static final int DETAIL_CHARS = 200;
 
-  /// The first this many attempts that a balancer starts for the job may be announced even if they
-  /// are brief. See `requestImmediateSave`.
+  /// How many of the first attempts that a balancer starts for the job are always worth announcing.
+  /// See `requestImmediateSave`.
   private static final int FIRST_ATTEMPTS = 256;
 
   /// How long a change waits to be saved along with another catalog command. After this delay, it
@@ -57,7 +60,10 @@ public final class AttemptLog {
   /// The attempts in the history, by index. Indexes number all of the job's attempts from 0.
   private final NavigableMap<Integer, TaskAttempt> kept = new TreeMap<>();
 
+  /// The kept attempts that have changed since they were last saved, by index.
   private final Map<Integer, TaskAttempt> unsaved = new TreeMap<>();
+
+  /// The totals of all attempts on each node.
   private final Map<NodeId, NodeWork> nodes = new TreeMap<>();
 
   /// The attempts from before [#begin], started by an earlier balancer, that left no result.
@@ -72,8 +78,12 @@ public final class AttemptLog {
   private int firstIndex;
 
   private int nextIndex;
+
+  // The time of `begin` on the wall clock and the monotonic clock, for converting between them.
   private long beganMillis;
   private long beganNanos;
+
+  /// When the log was last saved, had nothing to save, or was reported as due for saving.
   private long savedNanos;
 
   /// Sets the wall-clock reference time, and loads the history saved in the catalog. Call this
@@ -125,10 +135,10 @@ public final class AttemptLog {
             TaskAttempt.NO_SLOT,
             local,
             millis(now),
-            0,
+            /* elapsedMillis= */ 0,
             why,
             Outcome.RUNNING,
-            ""));
+            /* detail= */ ""));
   }
 
   /// Marks an earlier balancer's attempt as running again. Returns false if that balancer didn't
@@ -150,7 +160,7 @@ public final class AttemptLog {
   }
 
   /// Whether an unfinished earlier attempt overlaps a piece. Byte ranges are compared rather than
-  /// task numbers, because a job's remaining input is recut when it resumes.
+  /// task numbers, because a resumed job splits its remaining input into new pieces.
   private boolean triedBefore(TaskId task, Piece piece) {
     for (TaskAttempt earlier : unfinished) {
       if (earlier.task().stage() == task.stage()
@@ -162,8 +172,8 @@ public final class AttemptLog {
     return false;
   }
 
-  /// Requests that an attempt that has just started be saved in the catalog before it is sent to
-  /// its worker.
+  /// Announces an attempt that has just started, if that is worthwhile. If this returns true, the
+  /// caller holds the attempt back from its worker until it has been saved in the catalog.
   ///
   /// @param brief whether the attempt takes less time than saving it would
   /// @return false if the attempt isn't worth saving, or the log is full
@@ -189,7 +199,7 @@ public final class AttemptLog {
     return Collections.unmodifiableSet(announced);
   }
 
-  /// Records the slot that a worker has reported for a running attempt.
+  /// Records in which of its task slots, numbered from 1, a worker is running an attempt.
   public void recordSlot(AttemptId id, int slot) {
     TaskAttempt attempt = running.get(id);
     if (attempt != null && slot > 0 && slot != attempt.slot()) {
@@ -237,17 +247,28 @@ public final class AttemptLog {
     AttemptId id = item.held().attempt();
     if (nextIndex < ALWAYS_KEPT_ATTEMPTS
         && kept.values().stream().noneMatch(one -> one.id().equals(id))) {
-      started(id, item.held().task(), item.piece(), item.worker(), false, Cause.ADOPTED, now);
+      // Add the attempt as if it had been adopted, and end it at once.
+      started(
+          id,
+          item.held().task(),
+          item.piece(),
+          item.worker(),
+          /* local= */ false,
+          Cause.ADOPTED,
+          now);
       ended(id, Outcome.ABANDONED, "", now);
       unfinished.add(kept.lastEntry().getValue());
     }
   }
 
+  /// Records a new state of an attempt, after removing its old state from its node's totals.
   private void replace(TaskAttempt before, TaskAttempt after) {
     nodes.computeIfPresent(before.node(), (_, work) -> work.minus(before.work()));
     add(after);
   }
 
+  /// Adds an attempt to its node's totals, and to the history if the limits allow. An attempt that
+  /// is already in the history is always updated.
   private void add(TaskAttempt attempt) {
     nodes.merge(attempt.node(), attempt.work(), NodeWork::plus);
     if (attempt.outcome() == Outcome.RUNNING) {

@@ -23,15 +23,18 @@ import java.util.Set;
 ///   aside
 /// @param noProgramRetry whether to skip the retry when a task's program fails
 public record FailureRule(boolean clustered, int maxWorkerDeaths, boolean noProgramRetry) {
-  static final FailureRule ONE_MACHINE = new FailureRule(false, Integer.MAX_VALUE, false);
+  static final FailureRule ONE_MACHINE =
+      new FailureRule(/* clustered= */ false, Integer.MAX_VALUE, /* noProgramRetry= */ false);
 
   /// The rule for plug-ins, external workers and unsandboxed commands, all of which can crash their
   /// worker.
-  static final FailureRule UNCONFINED = new FailureRule(true, 2, false);
+  static final FailureRule UNCONFINED =
+      new FailureRule(/* clustered= */ true, /* maxWorkerDeaths= */ 2, /* noProgramRetry= */ false);
 
   /// The rule for Millrace's own instructions and sandboxed commands, which are almost never the
   /// reason why a worker dies.
-  static final FailureRule CONFINED = new FailureRule(true, 5, false);
+  static final FailureRule CONFINED =
+      new FailureRule(/* clustered= */ true, /* maxWorkerDeaths= */ 5, /* noProgramRetry= */ false);
 
   /// The maximum number of tries for a task whose attempts keep getting lost.
   static final int MAX_LOST_TRIES = 5;
@@ -52,8 +55,9 @@ public record FailureRule(boolean clustered, int maxWorkerDeaths, boolean noProg
   /// If this many tasks are set aside before any has finished, the program is considered broken.
   static final int HOPELESS_TASKS = 3;
 
-  /// The equivalent of `HOPELESS_TASKS` for `--each` jobs. It is higher because a repeated job
-  /// starts with the inputs that failed before, and must get past them.
+  /// The equivalent of `HOPELESS_TASKS` for `--each` jobs, which write one output per input. It is
+  /// higher because a repeated job starts with the inputs that failed before, and must get past
+  /// them.
   static final int HOPELESS_INPUTS = 100;
 
   /// The number of tasks that may be set aside without ending the job, or a tenth of all tasks if
@@ -84,13 +88,17 @@ public record FailureRule(boolean clustered, int maxWorkerDeaths, boolean noProg
   /// Returns a copy of this rule for a workflow step, which is not retried when its program fails,
   /// only when its worker is lost.
   public FailureRule forStep() {
-    return new FailureRule(clustered, maxWorkerDeaths, true);
+    return new FailureRule(clustered, maxWorkerDeaths, /* noProgramRetry= */ true);
   }
 
+  /// Whether the job's program can crash its worker. This compares only `maxWorkerDeaths`, so that
+  /// it also recognizes a copy of `UNCONFINED` from [#forStep].
   public boolean unconfined() {
     return maxWorkerDeaths == UNCONFINED.maxWorkerDeaths;
   }
 
+  /// Classifies an error. In a cluster, a worker-specific error counts as a lost attempt, because
+  /// the task may succeed on another worker.
   public FailureKind kind(ErrorCode code) {
     return clustered && WORKER_SPECIFIC_ERRORS.contains(code)
         ? FailureKind.LOST
@@ -112,10 +120,14 @@ public record FailureRule(boolean clustered, int maxWorkerDeaths, boolean noProg
         : OptionalLong.empty();
   }
 
-  /// Whether a task's final failure ends the whole job.
+  /// Whether the whole job ends, now that one of its tasks has failed and won't be retried.
   ///
-  /// @param stage the stage, in which the task has already been set aside
-  /// @param outputPerInput whether each input has its own output
+  /// After a program failure or an exceeded limit, the job ends in two cases: many tasks are set
+  /// aside before any has finished, or too many are set aside in total. Only the first case applies
+  /// to an `--each` job.
+  ///
+  /// @param stage the task's stage of the job, which already counts the task as set aside
+  /// @param outputPerInput whether this is an `--each` job
   static boolean endsJob(FailureKind kind, StageRun stage, boolean outputPerInput) {
     int aside = stage.setAsideTasks();
     return switch (kind) {

@@ -57,9 +57,9 @@ public final class JobRun {
   /// That allows time to learn which chunks are lost, so that their tasks can be rerun.
   public static final int UNEXPLAINED_REFUSALS = 8;
 
-  private final Combine combine;
+  private final Combine combine; // how the tasks' outputs are combined into the job's result
   private final AttemptLog attempts = new AttemptLog();
-  private final Optional<OutputFileSet> files;
+  private final Optional<OutputFileSet> files; // the files written, if the result is a set of files
   private final UnrecordedResults unrecorded = new UnrecordedResults();
   private final Backoff backoff = new Backoff(Duration.ofMillis(200), Duration.ofSeconds(2));
   private final JobMeter meter;
@@ -74,9 +74,9 @@ public final class JobRun {
 
   private FailureRule rule = FailureRule.ONE_MACHINE;
   private boolean outputsLost;
-  private int refusals;
+  private int refusals; // CHUNK_GONE rejections since the last progress
 
-  /// The stage shown to users. A reduction is shown as the end of the preceding stage.
+  /// The stage shown to users. A reduction (see [#reducing]) is shown as part of the stage before.
   private StageRun shownStage;
 
   private long revision;
@@ -100,14 +100,14 @@ public final class JobRun {
     this.phase = stage.complete() ? afterStage() : new Phase.Running(Optional.empty());
     files.ifPresent(fileSet -> done.forEach(fileSet::add));
     if (unpublishable().isPresent()) {
-      stop(unpublishable(), 0);
+      stop(unpublishable(), /* now= */ 0);
     }
   }
 
   private Phase afterStage() {
     boolean more =
         combine instanceof Combine.Stages || (combine instanceof Combine.Aggregate && !reducing());
-    return more ? new Phase.Planning() : new Phase.Publishing(false);
+    return more ? new Phase.Planning() : new Phase.Publishing(/* cancelled= */ false);
   }
 
   /// Whether the current stage is a reduction: the single task that merges the partial results.
@@ -216,7 +216,7 @@ public final class JobRun {
       return;
     }
     if (combine instanceof Combine.Stages && stage.differsFromLostResult(result)) {
-      // Later stages were planned from the lost result, and may have finished tasks.
+      // A rerun task's result differs from its lost one, on which later stages may have been built.
       if (!stopping()) {
         stop(Optional.of(JobViews.notRepeatable(result.id())), now);
       }
@@ -233,7 +233,7 @@ public final class JobRun {
     revision++;
   }
 
-  /// Requeues a piece that a volunteer has finished, so that it is verified by computing it again.
+  /// Requeues a piece that a volunteer (a PC outside the cluster) has finished, to verify it.
   public void requeueForVerification(Piece piece) {
     stage.stopped(piece.task());
     if (phase instanceof Phase.Running) {
@@ -274,7 +274,7 @@ public final class JobRun {
   }
 
   private void setAside(Phase.Running running, TaskFailure how, long now) {
-    // If a reduction rejects its input, such as unsorted lines, no single piece is at fault.
+    // If a reduction fails for good (FINAL), as on unsorted lines, no single piece is at fault.
     boolean ofWholeJob = reducing() && how.kind() == FailureKind.FINAL;
     if (failures.size() < Job.FAILURES && !ofWholeJob) {
       failures.add(how);
@@ -375,7 +375,7 @@ public final class JobRun {
   /// Records that no stage follows, so the current stage's output is the job's result.
   public void planned() {
     Check.that(phase instanceof Phase.Planning, "planned in %s", phase);
-    enter(new Phase.Publishing(false));
+    enter(new Phase.Publishing(/* cancelled= */ false));
     revision++;
   }
 
@@ -396,7 +396,7 @@ public final class JobRun {
   public void cancel(long now) {
     switch (phase) {
       case Phase.Running _, Phase.Planning _ -> stop(Optional.empty(), now);
-      case Phase.Publishing _ -> phase = new Phase.Publishing(true);
+      case Phase.Publishing _ -> phase = new Phase.Publishing(/* cancelled= */ true);
       case Phase.Stopping _, Phase.Ended _ -> {
         return;
       }
@@ -411,7 +411,7 @@ public final class JobRun {
       return await;
     }
     return switch (phase) {
-      // An announced attempt is one that must be saved before it is sent to its worker.
+      // Save if results are due, or if an attempt must be saved before it is sent (`announced`).
       case Phase.Running _ ->
           unrecorded.due(now) || !attempts.announced().isEmpty()
               ? new CatalogAction.Save(batch())
@@ -458,7 +458,7 @@ public final class JobRun {
     return new CatalogAction.End(JobState.FAILED, message, List.copyOf(failures), keep);
   }
 
-  /// Whether the job failed because of tasks that may succeed when they are run again alone.
+  /// Whether the user may rerun just the failed tasks: each failed in its program or at a limit.
   private boolean tasksCanRunAgain() {
     return !failures.isEmpty()
         && unpublishable().isEmpty()
@@ -474,7 +474,7 @@ public final class JobRun {
 
   /// Asks for a finished task to be recorded at once, because a reader is waiting for it.
   ///
-  /// @return whether this is a new request, which the driver must be told about
+  /// @return whether this is a new request, so that the caller of [#nextAction] must be woken
   public boolean expedite(int task) {
     return stage.result(task).isPresent() && unrecorded.expedite();
   }
@@ -529,7 +529,7 @@ public final class JobRun {
     revision++;
   }
 
-  /// Handles a failure to end the job in the catalog, retrying if it may be temporary.
+  /// If recording the job's end fails temporarily, retries. Otherwise ends the job in memory only.
   public void endFailed(MillraceException why, long now) {
     if (why.code().kind() == ErrorCode.Kind.RETRYABLE
         || why.code().kind() == ErrorCode.Kind.EXHAUSTED) {
@@ -557,7 +557,7 @@ public final class JobRun {
     revision++;
   }
 
-  /// Recuts the part of the input that hasn't been started.
+  /// Divides the part of the input that hasn't been started into new pieces.
   ///
   /// @param cut returns new pieces, starting at the piece that it is given
   public void recut(Function<Piece, List<Piece>> cut) {

@@ -21,15 +21,18 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/// Builds the progress reports of jobs that aren't running on this balancer, and the error messages
-/// that explain why a job ended.
+/// Builds the progress reports of jobs that aren't running on this balancer (job scheduler), and
+/// the error messages that explain why a job ended.
+///
+/// A job runs in stages, and each task of stage 0 processes one *piece* of the input. A task that
+/// has failed for good is *set aside*.
 public final class JobViews {
   /// The revision (the change counter of a progress report) of every ended job. It is larger than
   /// any that a running job reaches, but still exact as a double for JSON clients.
   static final long ENDED_REVISION = (1L << 53) - 1;
 
-  /// The attempt number in the failure that `suspectedCrashFailure` builds, which is recorded after
-  /// the node has crashed for the second time.
+  /// The attempt number that `suspectedCrashFailure` reports. It is 2 because a job is blamed only
+  /// after the node has crashed twice while running it.
   private static final int SUSPECT_ATTEMPT = 2;
 
   private JobViews() {}
@@ -37,29 +40,29 @@ public final class JobViews {
   /// Returns the progress of a job that is known only from its catalog record.
   public static JobProgress progressFromRecord(Job job, long outputBytes) {
     long revision = job.state().ended() ? ENDED_REVISION : 0;
-    // The zeros are the stage, the byte and task counts and the speed, which the record lacks.
+    // The record has no progress figures, so they are all zero or empty.
     return new JobProgress(
         JobInfo.of(job),
         revision,
-        0,
-        0,
-        0,
-        0,
-        0,
-        0,
-        0,
-        Optional.empty(),
-        Optional.empty(),
+        /* stage= */ 0,
+        /* inputBytesDone= */ 0,
+        /* inputBytesTotal= */ 0,
+        /* piecesDone= */ 0,
+        /* piecesFailed= */ 0,
+        /* piecesTotal= */ 0,
+        /* bytesPerSecond= */ 0,
+        /* remaining= */ Optional.empty(),
+        /* stall= */ Optional.empty(),
         outputBytes,
-        Optional.empty(),
-        List.of());
+        /* spread= */ Optional.empty(),
+        /* notes= */ List.of());
   }
 
-  /// Adds the notes of an ended job: those from its program's processes, and any about changed
-  /// files that it overwrote.
+  /// Fills in an ended job's *notes*, which are remarks for the user. If the program starts
+  /// processes, the notes about how they ran replace those in `ended`. Any notes in the job's
+  /// record about changed files that it overwrote are then appended.
   ///
-  /// @param ofTasks supplies the notes from the processes. It is called only if the program starts
-  ///   processes
+  /// @param ofTasks supplies the notes about the processes. It is called only for such a program
   public static JobProgress withNotes(JobProgress ended, Supplier<List<String>> ofTasks) {
     Program program = ended.job().spec().program();
     List<String> notes =
@@ -86,9 +89,9 @@ public final class JobViews {
         last.piecesDone(),
         last.piecesFailed(),
         last.piecesTotal(),
-        0,
-        Optional.empty(),
-        Optional.empty(),
+        /* bytesPerSecond= */ 0,
+        /* remaining= */ Optional.empty(),
+        /* stall= */ Optional.empty(),
         last.outputBytes(),
         last.spread(),
         last.notes());
@@ -108,10 +111,10 @@ public final class JobViews {
     return failure.with("failedTasks", stage.setAsideTasks()).with("tasks", stage.tasks());
   }
 
-  /// Returns the error for a failed `--each` job, which runs its command once for each input and
-  /// that input's companion files. The message speaks of "inputs" if each task had exactly one, and
-  /// otherwise of "tasks".
+  /// Returns the error for a failed `--each` job, which runs its command once for each input. The
+  /// message speaks of "inputs" if each task had exactly one, and otherwise of "tasks".
   static ErrorMessage inputsFailed(Job job, StageRun stage, ErrorMessage first) {
+    // The spec also lists each input's companion files, such as its index. Count each group once.
     int inputs =
         job.spec().inputs().size() / job.spec().program().settings().companions().groupSize();
     String text =
@@ -142,6 +145,7 @@ public final class JobViews {
   /// Returns the failure to record for a job that is suspected of crashing the node. The task at
   /// fault is unknown, so the failure covers the first range of input that isn't finished.
   ///
+  /// @param done the results of the job's finished tasks
   /// @param inputBytes the job's total input size
   public static TaskFailure suspectedCrashFailure(
       List<TaskResult> done, long inputBytes, NodeId node, ErrorMessage why) {
@@ -164,14 +168,14 @@ public final class JobViews {
       offset = piece.inputOffset() + piece.inputBytes();
     }
     return new TaskFailure(
-        new TaskId(0, first),
+        new TaskId(/* stage= */ 0, first),
         SUSPECT_ATTEMPT,
         node,
         offset,
         Math.max(0, end - offset),
         FailureKind.FINAL,
         why.text(),
-        "",
+        /* log= */ "",
         why.info());
   }
 

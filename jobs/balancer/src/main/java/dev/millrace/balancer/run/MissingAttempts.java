@@ -22,6 +22,8 @@ import java.util.function.Predicate;
 /// running or already blamed. A missing attempt is *blamed*: it is assumed to have crashed its
 /// worker. The blame is cleared if that worker has been running the whole time, or reports the
 /// attempt late.
+///
+/// A job runs in stages, each with its own tasks. A task's crash count is called `deaths`.
 public final class MissingAttempts {
   /// How long a slow worker has to show that it still holds an attempt.
   public static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -33,6 +35,8 @@ public final class MissingAttempts {
   private record CrashedAttempt(TaskAttempt attempt, StageRun stage) {}
 
   private final Map<AttemptId, CrashedAttempt> missing = new LinkedHashMap<>();
+
+  /// When an attempt was last blamed, which is the start of the grace period.
   private long blamedNanos;
 
   /// Notes which earlier attempts may turn out to be missing.
@@ -60,6 +64,7 @@ public final class MissingAttempts {
     return new Piece(attempt.task().task(), attempt.inputOffset(), attempt.inputBytes());
   }
 
+  /// Whether the attempt's task is waiting to be started in this stage, with the same piece.
   private static boolean isWaitingIn(TaskAttempt attempt, StageRun stage) {
     return attempt.task().stage() == stage.stage() && stage.waits(piece(attempt));
   }
@@ -79,6 +84,7 @@ public final class MissingAttempts {
         if (attempt.cause() == TaskAttempt.Cause.TRIAL && stage.history(task).deaths() == 0) {
           stage.updateHistory(task, history -> history.plusDeaths(1));
         }
+        // If no worker holds the attempt, blame it. The task's next attempt gets the cause RESUMED.
         if (held.stream().noneMatch(item -> item.held().attempt().equals(attempt.id()))) {
           stage.updateHistory(
               task, history -> history.plusDeaths(1).next(TaskAttempt.Cause.RESUMED));
@@ -116,7 +122,8 @@ public final class MissingAttempts {
         .forEach(attempt -> clearBlame(run, attempt.id()));
   }
 
-  /// Once the grace period is over, sets aside the tasks that have crashed too many workers.
+  /// Once the grace period is over, sets aside the tasks that have crashed too many workers. Does
+  /// nothing while the job has returned to an earlier stage to recompute lost outputs.
   public void setAsideCrashingTasks(JobRun run, long now) {
     if (missing.isEmpty() || now - blamedNanos < GRACE_NANOS || run.redoingStage()) {
       return;
@@ -134,13 +141,13 @@ public final class MissingAttempts {
             piece,
             new TaskFailure(
                 attempt.task(),
-                deaths,
+                /* attempt= */ deaths,
                 attempt.node(),
                 piece.offset(),
                 piece.lengthBytes(),
                 FailureKind.PROGRAM,
                 error.text(),
-                "",
+                /* log= */ "",
                 error.info()),
             now);
       }

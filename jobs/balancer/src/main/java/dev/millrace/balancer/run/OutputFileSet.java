@@ -28,8 +28,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /// Collects the output files of a job as its tasks finish, and checks that they can be published
-/// together: their names must be unique, and their list must fit into one entry of the catalog's
-/// log. Not thread-safe. See decision 12.
+/// together. Their names must be unique, and their list must fit into one log entry of the catalog
+/// (the metadata database). Not thread-safe. See `docs/decisions/0012-multi-file-job-results.md`.
 ///
 /// A task's result describes its files in two parts. `output()` lists the *extents* (ranges of
 /// stored chunks) that hold the contents of all files, in order. `state()` holds the *file table*,
@@ -55,7 +55,7 @@ public final class OutputFileSet {
     return refusal;
   }
 
-  /// Adds the files that a task wrote.
+  /// Adds the files that a task wrote. A problem isn't thrown, but is recorded for [#refusal].
   void add(TaskResult result) {
     try {
       addOrThrow(result);
@@ -116,6 +116,9 @@ public final class OutputFileSet {
     Manifest output = result.output();
     Set<VersionId> versions = new HashSet<>();
     int next = 0;
+    // `next` is the index of the file's first extent. Each file needs a unique version id that
+    // belongs to this task, and its extents must exist and add up to its size. No extent may be
+    // left over at the end.
     for (TaskFile file : files) {
       if (!JobVersions.isFileOf(job, result.id(), file.version())
           || !versions.add(file.version())
@@ -140,6 +143,7 @@ public final class OutputFileSet {
         Check.that(file.extents() <= extents.size() - next, "task %s lacks extents", result.id());
         Manifest manifest = result.output().part(next, file.extents());
         next += file.extents();
+        // The job's output is encrypted with its `sessionKey`, so that becomes each file's key.
         files.add(
             new PublishedFile(
                 key(job.spec().outputKey(), file),

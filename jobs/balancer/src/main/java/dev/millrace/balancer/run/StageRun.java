@@ -24,8 +24,8 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// Tracks the tasks of one stage of a job. Each task processes one *piece*, which is a part of the
-/// stage's input. A *pace* is a measured speed, used to estimate durations. See decision 9. Each
-/// task is in one of these states:
+/// stage's input. This class also measures the tasks' speed (*pace*), to estimate durations. See
+/// decision 9. Each task is in one of these states:
 ///
 /// ```
 ///             ┌──────── failed, and is tried again ───────┐
@@ -91,7 +91,10 @@ public final class StageRun {
 
   private int finished;
   private int setAside;
+
+  /// The number of tasks before the first unfinished one. See `extendFinishedPrefix`.
   private int finishedPrefixTasks;
+
   private long finishedBytes;
   private long finishedPrefixOutputBytes;
 
@@ -200,7 +203,8 @@ public final class StageRun {
     return now - notBeforeNanos.getOrDefault(task, now) < 0;
   }
 
-  /// Returns the task's running try or, if the task is waiting, its next try.
+  /// Returns the task's running try or, if the task is waiting, its next try. A `Try` has a number,
+  /// starting at 1, and the factor by which the task's resource limits have been raised.
   public Try currentTry(int task) {
     return history(task).currentTry();
   }
@@ -270,8 +274,8 @@ public final class StageRun {
     updateHistory(piece.task(), before -> before.next(cause));
   }
 
-  /// Requeues a task that didn't crash its latest worker, and resets the count of workers that died
-  /// while running it.
+  /// Requeues a task through no fault of its own. The task's history counts the workers that died
+  /// while running it. Its latest worker survived it, so that count is reset to 0.
   private void requeueWithoutBlame(Piece piece, TaskAttempt.Cause cause) {
     updateHistory(piece.task(), before -> before.plusDeaths(-before.deaths()));
     waitAgain(piece, cause);
@@ -309,9 +313,9 @@ public final class StageRun {
     return gone;
   }
 
-  /// Whether a recomputed result differs from the original in its state or output size, either of
-  /// which could affect how later stages are planned. Returns false unless the original was lost
-  /// after the stage had completed.
+  /// Whether a recomputed result differs from the original in a way that could affect how later
+  /// stages are planned: in its output size, or in its `state`, a value that is used to combine the
+  /// tasks' results. Returns false unless the original was lost after the stage had completed.
   boolean differsFromLostResult(TaskResult result) {
     TaskResult lost = lostWhenComplete.get(result.task());
     return lost != null
@@ -334,6 +338,7 @@ public final class StageRun {
   Optional<Piece> firstUnstartedPiece() {
     Optional<Piece> first = Optional.empty();
     int expectedTask = results.length - 1;
+    // Walk back from the last task until one isn't waiting, or has a history of earlier tries.
     for (Piece piece : waiting.descendingMap().values()) {
       if (piece.task() != expectedTask || history.containsKey(piece.task())) {
         break;
@@ -350,6 +355,7 @@ public final class StageRun {
   ///   the input
   void recut(List<Piece> pieces) {
     Piece from = firstUnstartedPiece().orElseThrow();
+    // The old pieces' bytes minus the new pieces' bytes, which must come to 0.
     long bytes = 0;
     for (Piece piece : waiting.tailMap(from.task(), true).values()) {
       bytes += piece.lengthBytes();
@@ -421,7 +427,8 @@ public final class StageRun {
     return hasMeasuredPace() && expectedNanos(piece) < SHORT_PIECE_NANOS;
   }
 
-  /// How long a piece takes at the mean pace.
+  /// How long a piece takes at this stage's mean pace or, until that is measured, at the pace of
+  /// earlier jobs.
   public long expectedNanos(Piece piece) {
     return (hasMeasuredPace() ? Optional.of(paceSum) : earlierJobsPace)
         .map(pace -> pace.nanosFor(piece.lengthBytes()))
@@ -438,10 +445,9 @@ public final class StageRun {
         .toArray()[paces.size() / 2];
   }
 
-  /// The remaining time is estimated only once there are enough speed samples, and this method
-  /// returns an upper limit on how many to wait for. Each task gives one sample, so a stage of two
-  /// tasks can never give more than two. If the speed is known from earlier jobs, that one sample
-  /// is enough.
+  /// Returns the most speed samples that the caller should wait for before it estimates the
+  /// remaining time. Each task gives one sample, so a stage of two tasks can never give more than
+  /// two. If the speed is known from earlier jobs, that one sample is enough.
   int expectedPaceSamples() {
     return earlierJobsPace.isPresent() ? 1 : results.length;
   }

@@ -37,6 +37,8 @@ import java.util.function.Consumer;
 /// until the worker reports that the attempt has finished computing or ended. A *slot* is the
 /// capacity to compute one task, and a worker may have more places than slots.
 ///
+/// Each task processes one *piece* of the job's input, and `piece.task()` is the task's number.
+///
 /// Each new balancer has a higher `epoch`, so an attempt with a lower epoch was started by an
 /// earlier balancer. The epoch is 0 on a standalone node.
 ///
@@ -45,9 +47,9 @@ import java.util.function.Consumer;
 ///
 /// Not thread-safe. Times are nanoseconds of one monotonic clock.
 final class AttemptTable {
-  /// A worker is suspected of having failed only after it has been silent for longer than this. An
-  /// attempt that is younger than this when the worker becomes suspect started after the silence
-  /// began, so it can't be the cause.
+  /// A worker becomes *suspect* (unresponsive, but not yet lost) only after it has been silent for
+  /// longer than this. An attempt that is younger than this at that moment was started when the
+  /// worker was already silent, so it can't have crashed the worker.
   static final long SILENCE_NANOS = 500_000_000L;
 
   private final Map<AttemptId, LiveAttempt> attempts = new LinkedHashMap<>();
@@ -66,6 +68,7 @@ final class AttemptTable {
     return attempts.values();
   }
 
+  /// The number of worker reports that were rejected as invalid, or as no longer needed.
   long refusedReports() {
     return refusedReports;
   }
@@ -110,7 +113,7 @@ final class AttemptTable {
     LiveJob job = choice.live();
     WorkerLoad worker = choice.worker();
     int task = choice.piece().task();
-    // If the task already has an attempt, it stays in the running state and only gets a new try.
+    // If the task already has an attempt, it is already running, so only its history is updated.
     if (job.attempts.containsKey(task)) {
       job.run.stage().updateHistory(task, history -> history.next(choice.cause()));
     } else {
@@ -129,6 +132,8 @@ final class AttemptTable {
     worker.attemptsOnTrial += attempt.onTrial ? 1 : 0;
     worker.countAttempts(job, 1);
     boolean local = job.inputNodes(choice.piece()).contains(worker.node());
+    // A job briefly holds back remote input from a worker, in the hope of finding input that the
+    // worker stores itself. Starting such a local piece resets that wait.
     if (local) {
       job.placement.resetLocalityWait(worker.node());
     }
@@ -162,9 +167,11 @@ final class AttemptTable {
     }
     attempt.live.run.stage().read(attempt.piece.task(), status.bytesRead(), now);
     attempt.live.run.attempts().recordSlot(attempt.id, status.slot());
+    // An attempt that was expected to wait for resources stops counting as such once it has a slot.
     attempt.expectedToWait &= status.slot() == 0;
     if (attempt.waitsForResources != status.waitsForRoom()) {
       attempt.waitsForResources = status.waitsForRoom();
+      // Users can see this state, so advance the job's revision.
       attempt.live.run.touch();
     }
   }
@@ -236,6 +243,7 @@ final class AttemptTable {
       refusedReports++;
       return Optional.empty();
     }
+    // The worker has completed a task, which ends its series of consecutive lost attempts.
     attempt.worker.losses.reset();
     job.run.attempts().recordSlot(attempt.id, result.slot());
     Optional<TaskResult> verified = job.verifier.verify(result, attempt.worker.offer);
@@ -312,6 +320,8 @@ final class AttemptTable {
   /// task.
   void onWorkerLost(WorkerLoad worker, long now) {
     for (LiveAttempt attempt : attemptsOn(worker)) {
+      // If the worker was suspect before it was lost, `setSuspect` has already assigned the blame.
+      // Otherwise, every attempt that was computing is blamed.
       boolean blamed =
           !worker.volunteer() && (worker.suspect ? attempt.blamed : attempt.computing());
       remove(attempt);
@@ -323,6 +333,7 @@ final class AttemptTable {
               .stage()
               .updateHistory(attempt.piece.task(), history -> history.plusDeaths(1));
         }
+        // The attempt log shows the blame only for an unconfined task (see `start`).
         boolean recordBlame = blamed && attempt.live.run.rule().unconfined();
         fail(attempt, workerLostFailure(attempt), recordBlame ? Outcome.BLAMED : Outcome.LOST, now);
       }
@@ -352,8 +363,8 @@ final class AttemptTable {
     return attempts.values().stream().filter(attempt -> attempt.worker.equals(worker)).toList();
   }
 
-  /// Asks the attempts of a job to stop. Attempts on unresponsive (suspect) workers are discarded
-  /// at once, so that the job doesn't wait for them.
+  /// Asks the attempts of a job to stop. An attempt whose worker is suspect, or whose order is
+  /// still held back, is discarded at once, so that the job doesn't wait for it.
   void cancel(LiveJob job, long now) {
     for (LiveAttempt attempt : job.allAttempts()) {
       if (attempt.worker.suspect || !attempt.isOrderSent()) {

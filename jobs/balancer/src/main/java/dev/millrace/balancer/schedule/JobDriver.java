@@ -69,7 +69,7 @@ final class JobDriver implements Runnable {
   private final JobId id;
   private final Catalog catalog;
 
-  /// The current stage, or empty during the first stage.
+  /// The current stage of a `Combine.Stages` job after its first stage, and otherwise empty.
   private Optional<Stage> stage = Optional.empty();
 
   /// Whether the catalog refused to publish the result because of the job's overwrite policy or,
@@ -139,7 +139,7 @@ final class JobDriver implements Runnable {
     }
   }
 
-  /// Saves the history of the job's task attempts when no task results are due to be saved with it.
+  /// Saves the history of the job's task attempts by itself. It is usually saved with task results.
   private void saveAttemptHistory() {
     try {
       save(List.of());
@@ -384,8 +384,8 @@ final class JobDriver implements Runnable {
   /// already ended in the catalog. After an output conflict, the error is reworded to tell the user
   /// how to recover.
   private void handlePublishRefused(MillraceException why) {
-    // The second branch detects an output conflict: a step has exceeded a quota, or another kind
-    // of job would replace a file that its overwrite policy protects.
+    // The `else if` detects an *output conflict*. For a workflow step, that is an exceeded quota.
+    // For any other job, it is an attempt to replace a file that its overwrite policy protects.
     if (why.code() == ErrorCode.CANCELLED) {
       loadEndedJob();
     } else if (live.job.spec().program().isStep()
@@ -418,8 +418,8 @@ final class JobDriver implements Runnable {
   }
 
   /// Describes the parts of the result that a later job can reuse if only some of its inputs have
-  /// changed. Returns empty if the job runs without reuse, in which case its provenance has no
-  /// result key.
+  /// changed. Returns empty if there are none, or if the job runs without reuse. Such a job has no
+  /// `Provenance.result`, the key under which later jobs would look up its result.
   private Optional<AnswerParts> reusableParts(CatalogAction.Publish action) {
     if (action.job().provenance().flatMap(Provenance::result).isEmpty()) {
       return Optional.empty();
@@ -510,8 +510,8 @@ final class JobDriver implements Runnable {
             .formatted(EachNames.listed(labels));
   }
 
-  /// Ends the job as failed or cancelled. If a job with one output per input (`--each`) fails and
-  /// keeps its finished tasks, their outputs are stored first.
+  /// Ends the job as failed or cancelled. With `keepTasks`, its finished tasks are kept for a
+  /// retry, and a failed job with one output per input (`--each`) first stores their outputs.
   private void end(CatalogAction.End action) {
     boolean keepTasks = action.keepTasks() || (outputConflict && action.state() == JobState.FAILED);
     try {

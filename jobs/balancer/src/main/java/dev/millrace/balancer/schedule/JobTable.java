@@ -43,12 +43,13 @@ import java.util.stream.Stream;
 /// which task runs where, and reacts when workers report, join or leave. It receives events and
 /// emits [WorkerDirective]s. After any event, [#place] starts the tasks that can start.
 ///
-/// A *piece* is the part of a job's input that one task processes, and to *cut* an input is to
-/// divide it into pieces. An *attempt* is one execution of a task. A worker is *suspect* while it
-/// isn't responding but hasn't been declared lost.
+/// A job runs in *stages*. For stage 0, its input is *cut* (divided) into *pieces*, one per task.
+/// Later stages combine the results. An *attempt* is one execution of a task, and it computes in
+/// one of a worker's task *slots*. Progress is saved in the *catalog*, the metadata database.
 ///
 /// When this balancer takes over from an earlier one, workers may still hold the earlier balancer's
-/// attempts. These *inherited* attempts are adopted if they are still useful.
+/// attempts. If such an *inherited* attempt is still useful, it is *adopted*: it continues as if
+/// this balancer had started it.
 ///
 /// Not thread-safe. Times are nanoseconds of one monotonic clock.
 final class JobTable {
@@ -76,10 +77,12 @@ final class JobTable {
 
   private long lastStatusPollNanos;
 
-  /// Whether the next [#place] looks for tasks that need [SpeculativeAttempts].
+  /// Whether the next [#place] looks for slow or stalled attempts to duplicate on another worker.
   private boolean speculationCheckDue;
 
+  /// True while the earlier balancer's jobs are still being added, until [#finishResuming].
   private boolean acceptsInheritedAttempts = true;
+
   private boolean closed;
 
   /// Creates a table with no jobs or workers.
@@ -87,6 +90,7 @@ final class JobTable {
   /// @param epoch a number that is higher for each new balancer of a cluster, or 0 on a standalone
   ///   node
   /// @param here the node on which the balancer runs
+  /// @param trust the reputations of *volunteers*, which are untrusted PCs that donate CPU time
   JobTable(
       long epoch,
       Optional<NodeId> here,
@@ -109,6 +113,9 @@ final class JobTable {
     return epoch > 0;
   }
 
+  /// Adds a new or resumed job. If its program has run before, the speed measured then is used to
+  /// estimate the job's duration. The job's failure rule decides which failed tasks are retried: it
+  /// differs in a cluster, and a workflow step isn't retried when its own program fails.
   void add(LiveJob live, long now) {
     costs.pace(OwnedProgram.of(live.job.spec()).costName()).ifPresent(live.run::expect);
     if (clustered()) {
@@ -148,6 +155,7 @@ final class JobTable {
     return pool.problems(now);
   }
 
+  /// The number of worker reports that were rejected, such as those about an unknown attempt.
   long refusedReports() {
     return attempts.refusedReports();
   }
@@ -165,8 +173,9 @@ final class JobTable {
     int share = Math.min(slots, Math.max(1, pool.slots() / Math.max(1, jobs.size())));
     JobProgress progress = live.run.progress(now, share);
     Optional<String> resourceWaitReason = ResourceRule.waitReason(live, pool);
-    // Add the per-node statistics, and the first reason for waiting that applies. A standalone node
-    // adds them only while the job is waiting for memory or cores.
+    // Add the job's *spread*: its per-node statistics, the slots that it can expect, the first
+    // reason for waiting that applies, and a note if only some workers can run it. A standalone
+    // node adds the spread only while the job is waiting for memory or cores.
     return clustered() || resourceWaitReason.isPresent()
         ? progress.with(
             live.run
@@ -185,8 +194,9 @@ final class JobTable {
   /// provides) has changed.
   ///
   /// An attempt from an earlier balancer is kept for adoption if jobs are still being resumed and
-  /// its job hasn't been added yet. The worker is told to drop any other attempt that it holds.
-  /// Such an attempt evidently didn't crash the worker, so any blame for a crash is cleared.
+  /// its job hasn't been added yet. The worker is told to drop any other attempt that it holds. A
+  /// dropped attempt may have been blamed for a crash while no worker reported it (see
+  /// [#missingAttempts]). The worker evidently survived it, so that blame is cleared.
   ///
   /// @param held the attempts that the worker already had when it joined or returned
   void onWorkerOffer(WorkerOffer offer, List<HeldAttempt> held, long now) {
@@ -207,12 +217,14 @@ final class JobTable {
     workersChanged(now);
   }
 
+  /// Records whether a worker is *suspect*: it isn't responding, but hasn't been declared lost.
   void suspected(NodeId node, boolean suspect, long now) {
     pool.find(node).ifPresent(worker -> attempts.setSuspect(worker, suspect, now));
     workersChanged(now);
   }
 
   void onWorkerLost(NodeId node, long now) {
+    // Forget the inherited attempts that were lost with the worker.
     inherited.take(item -> item.worker().equals(node));
     pool.remove(node, now).ifPresent(worker -> attempts.onWorkerLost(worker, now));
     workersChanged(now);
@@ -226,24 +238,26 @@ final class JobTable {
       if (pool.slots(live.program) > live.cutForSlots) {
         cutAgain(live);
       }
+      // Mark the job as changed, because the progress that users see depends on the workers.
       live.run.touch();
       changed(live, now);
     }
   }
 
   /// Returns a tracker for the attempts that earlier balancers left unfinished. If no worker holds
-  /// such an attempt, it is blamed for having crashed its worker. The tracker is empty unless this
-  /// is a cluster and the job is *unconfined*, which means that its tasks are able to crash a
-  /// worker.
+  /// such an attempt, it is blamed for having crashed its worker. Attempts are tracked only in a
+  /// cluster, and only for an *unconfined* job, whose tasks can crash a worker (for example,
+  /// because they run without a sandbox). Otherwise the tracker is empty.
   ///
+  /// @param admitted the job's specification and inputs, as checked when the job was accepted
   /// @param earlier the job's history as saved in the catalog
   MissingAttempts missingAttempts(Admitted admitted, JobHistory earlier) {
     return new MissingAttempts(
         clustered() && FailureRule.inCluster(admitted).unconfined() ? earlier : JobHistory.NONE);
   }
 
-  /// Returns the pieces of a job that earlier balancers started, in order of preference. Those that
-  /// workers still hold come first.
+  /// Returns the pieces that earlier balancers started, so that the resumed job can keep their
+  /// boundaries. They are in order of preference: pieces that workers still hold come first.
   List<Piece> inheritedPieces(JobId job, MissingAttempts missing) {
     return Stream.concat(inherited.pieces(job).stream(), missing.pieces().stream()).toList();
   }
@@ -380,7 +394,7 @@ final class JobTable {
     statuses.forEach(status -> attempts.recordProgress(from, status, now));
   }
 
-  /// Processes a worker's report.
+  /// Processes a worker's report about an attempt. After [#close], failures are ignored.
   ///
   /// @return the job for which [#changed] must be called, if there is one
   Optional<LiveJob> report(NodeId from, TaskReport report, long now) {
@@ -391,8 +405,8 @@ final class JobTable {
     return attempts.report(from, report, this::learn, now);
   }
 
-  /// Maintains a job between catalog actions. It gives up tasks that have crashed too many workers,
-  /// and stops a workflow step whose lease has expired because no client is waiting for it. It also
+  /// Does a job's housekeeping between its catalog operations (see [#action]). Gives up tasks that
+  /// have crashed too many workers, and stops a workflow step that no client is waiting for. Also
   /// reruns the tasks whose results came from distrusted volunteers, or whose outputs are lost.
   ///
   /// @param locations the current locations of the volumes that hold the data
@@ -411,6 +425,8 @@ final class JobTable {
     live.locality.updateLocations(locations);
     if (locations.anyLost()) {
       int stage = live.run.stage().stage();
+      // Rerun the tasks whose outputs are lost, and stop tracking their results. (`unreleased`
+      // results are those that workers must keep until the catalog has recorded them.)
       live.run.repeat(locations::isOutputLost);
       live.unreleasedResults.removeIf(accepted -> locations.isOutputLost(accepted.result()));
       // If the job went back to an earlier stage, the running attempts have lost their input.
@@ -434,8 +450,8 @@ final class JobTable {
   }
 
   /// Recomputes the pieces whose results were never checked and came from volunteer PCs that have
-  /// since been suspended or revoked. If a later stage was already combining those results, its
-  /// attempts are discarded.
+  /// since been suspended or revoked. All results of later stages are dropped too, because they
+  /// build on those pieces. If the final merge (the reduction) was running, it is discarded.
   private void repeatDistrustedPieces(LiveJob live, long now) {
     boolean reducing = live.run.reducing();
     if (live.run.withdraw(trust::distrusts)) {
@@ -466,9 +482,9 @@ final class JobTable {
     }
   }
 
-  /// Learns the program's cost from a result, and cuts the job's remaining input again if different
-  /// piece sizes would be better. Nothing is cut again while `probe()` is true, which means that
-  /// the cost is still being measured.
+  /// Learns the program's cost (its startup time and time per byte) from a result, and cuts the
+  /// job's remaining input again if different piece sizes would be better. Nothing is cut again
+  /// while `probe()` is true, which means that the cost is still being measured.
   private void learn(LiveJob live, TaskResult result) {
     OwnedProgram program = OwnedProgram.of(live.job.spec());
     if (result.stage() == 0) {
@@ -481,6 +497,9 @@ final class JobTable {
     }
   }
 
+  /// Cuts the input that no task has started into new pieces, for the current number of slots. A
+  /// job begins with small pieces, for quick first output and to measure the cost. The new pieces
+  /// begin small only if the cost is still being measured.
   private void cutAgain(LiveJob live) {
     live.cutForSlots = pool.slots(live.program);
     PieceCutter cutter =
@@ -505,31 +524,34 @@ final class JobTable {
 
   private PieceCutter cutter(InputLayout layout, Admitted job, int slots, PieceSizes sizes) {
     Call call = job.call();
-    // Present inputs that must stay in one task to the cutter as a single input: either all of
-    // them, or each group of inputs.
+    // Inputs that one task must read together look like a single input to the cutter. Some programs
+    // need all inputs together, and others need them in fixed-size groups (usually of one).
     InputLayout cut =
         call.readsInputsTogether()
-            ? new InputLayout(List.of(layout.totalBytes()), List.of(""), 1)
+            ? new InputLayout(
+                List.of(layout.totalBytes()), /* labels= */ List.of(""), /* groupSize= */ 1)
             : layout.groups();
+    // With several workers, the cutter tries to keep each piece within data that one node holds.
     return new PieceCutter(
         cut,
         call.split(),
         Math.max(1, slots),
         sizes,
-        pool.size() > 1,
+        /* withinRuns= */ pool.size() > 1,
         InputPackingLimit.inputsPerPiece(job));
   }
 
-  /// Returns the piece sizes for a program, based on its measured costs. An instruction (a built-in
-  /// or plug-in program) has a negligible startup cost, so the measurement is mostly noise and is
-  /// ignored. Otherwise the noise would move the piece boundaries, and a result that depends on
-  /// them would differ between runs.
+  /// Returns the piece sizes for a program, based on its measured costs.
+  ///
+  /// The minimum size comes from the startup cost. An instruction (a built-in or plug-in program)
+  /// gets no minimum, because its startup cost is so small that the measurement is mostly noise.
+  /// The noise would move the piece boundaries, and so change any result that depends on them.
   PieceSizes sizes(OwnedProgram program) {
     PieceSizes sizes = costs.sizes(program.costName());
     return switch (program.program()) {
       case Program.Instruction _ -> sizes.withoutMinimum();
-      // Use fewer, larger pieces when the output is grouped by key. Each piece writes a sorted run
-      // that contains most of the keys, and each reducer reads from every run.
+      // Use fewer, larger pieces when the output is grouped by key. Each piece's sorted output
+      // contains most of the keys, so every task of the next stage reads from every piece.
       case Program.Executable command when command.settings().byKey() -> sizes.coarser();
       case Program.Executable _ -> sizes;
     };

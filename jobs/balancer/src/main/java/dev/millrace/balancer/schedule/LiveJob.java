@@ -60,9 +60,11 @@ final class LiveJob {
   /// The program with its arguments, which also says how the tasks' results are combined.
   final Call call;
 
+  /// Maps each piece to the ranges of the input files that it covers.
   final InputLayout layout;
 
-  /// The size of the program's text.
+  /// The size of the program's text. This and `nameBytes` count towards the limits on how many jobs
+  /// the balancer accepts.
   final long programBytes;
 
   /// The approximate total size of the input names and labels.
@@ -80,12 +82,16 @@ final class LiveJob {
   /// The number of task slots that was assumed when the input was split into pieces.
   int cutForSlots;
 
+  /// The program and options, in the form that is sent to workers with each order.
   final JobProgram program;
 
   /// If the job is a workflow step, this detects that no client is waiting for it any more.
   final StepLease lease;
 
+  /// Knows which nodes store each piece.
   final Locality locality = new Locality();
+
+  /// Decides which piece a worker gets next.
   final TaskPlacement placement = new TaskPlacement(this);
 
   /// The live attempts of the current stage's running tasks, by task number.
@@ -102,8 +108,8 @@ final class LiveJob {
   /// the table.
   MissingAttempts missingAttempts = new MissingAttempts(JobHistory.NONE);
 
-  /// Tracks the verification of results from volunteers. This is set when the job is added to the
-  /// table.
+  /// Tracks the verification of results from volunteers (untrusted PCs that contribute CPU time).
+  /// The initial value is a placeholder, which is replaced when the job is added to the table.
   VolunteerResultVerifier verifier =
       new VolunteerResultVerifier(VolunteerUse.NONE, new VolunteerTrust(() -> 0));
 
@@ -127,6 +133,7 @@ final class LiveJob {
   /// begins.
   private List<TaskResult> reductionInputs = List.of();
 
+  // The last revision (change counter) of `run` that `quietNanos` saw, and when it first saw it.
   private long seenRevision = -1;
   private long seenRevisionNanos;
 
@@ -151,6 +158,7 @@ final class LiveJob {
     this.changed = changed;
     this.sizes = sizes;
     this.recorded = List.copyOf(recorded);
+    // Stage 0 writes the job's result, unless the program combines its outputs in further stages.
     this.isFinalStage = !(call.combine() instanceof Combine.Stages);
     this.program = admitted.program(job.id());
   }
@@ -172,7 +180,7 @@ final class LiveJob {
   }
 
   /// Returns the workers in `among` that may run this piece in the current stage. Only jobs that
-  /// use volunteers (untrusted PCs that contribute CPU time) have restrictions.
+  /// use volunteers have restrictions.
   List<WorkerLoad> eligibleWorkers(Piece piece, List<WorkerLoad> among) {
     TaskId task = new TaskId(run.stage().stage(), piece.task());
     return usesVolunteers()
@@ -196,9 +204,10 @@ final class LiveJob {
 
   /// Returns how many more workers may die while running a task before the task fails.
   ///
-  /// Each attempt that is running now counts as one death already, because its worker may still
-  /// die. The exception is an attempt on a suspect (unresponsive) worker that isn't `blamed`: that
-  /// attempt wasn't computing when the worker stopped responding, so it can't be the cause.
+  /// The limit exists because the task itself may be what kills its workers. Each running attempt
+  /// is counted as a death in advance, because its worker may still die. There is one exception:
+  /// the worker is already unresponsive (`suspect`), and the attempt wasn't computing when that
+  /// began (it isn't `blamed`), so it can't be the cause.
   int deathsLeft(int task) {
     int left = run.rule().maxWorkerDeaths() - run.stage().history(task).deaths();
     for (LiveAttempt attempt : attemptsOf(task)) {
@@ -229,8 +238,9 @@ final class LiveJob {
     // Even after the final stage has begun, the job can go back to an earlier stage to recompute
     // lost outputs. Such tasks write intermediate output.
     boolean writesJobResult = isFinalStage && !run.redoingStage();
-    // The last four arguments are the output limit, whether this task writes the end of the result,
-    // the input of a reduction (none), and the encryption keys (not filled in here).
+    // Only in stage 0 does the order list the input ranges to read. The output limit is based on
+    // the piece's size in stage 0, and on the size of the job's whole input in later stages. The
+    // encryption keys aren't filled in here.
     return new TaskOrder(
         attempt,
         program,
@@ -240,13 +250,13 @@ final class LiveJob {
         piece.lengthBytes(),
         inStageZero ? parts(piece) : List.of(),
         writesJobResult
-            ? ResultAssembler.resultWriteSpec(job, piece.task(), false)
+            ? ResultAssembler.resultWriteSpec(job, piece.task(), /* isEntireResult= */ false)
             : ResultAssembler.stageWriteSpec(job, task),
         TaskOutputLimit.of(
             admitted.spec(), inStageZero ? piece.lengthBytes() : layout.totalBytes()),
-        writesJobResult && piece.task() == run.stage().tasks() - 1,
-        Optional.empty(),
-        Bytes.EMPTY);
+        /* last= */ writesJobResult && piece.task() == run.stage().tasks() - 1,
+        /* reduction= */ Optional.empty(),
+        /* keys= */ Bytes.EMPTY);
   }
 
   /// Builds the order for the task that merges the pieces' partial results. Small results are sent
@@ -263,16 +273,17 @@ final class LiveJob {
         program,
         task,
         run.stage().currentTry(0),
-        0,
-        0,
-        List.of(),
-        ResultAssembler.resultWriteSpec(job, reductionInputs.size(), true),
-        Long.MAX_VALUE,
-        true,
+        /* inputOffset= */ 0,
+        /* inputBytes= */ 0,
+        /* parts= */ List.of(),
+        ResultAssembler.resultWriteSpec(job, reductionInputs.size(), /* isEntireResult= */ true),
+        /* mostBytes= */ Long.MAX_VALUE,
+        /* last= */ true,
         Optional.of(input),
-        Bytes.EMPTY);
+        /* keys= */ Bytes.EMPTY);
   }
 
+  /// Returns the ranges of input files that make up a piece of stage 0.
   private List<InputPart> parts(Piece piece) {
     List<InputPart> parts = new ArrayList<>();
     for (Segment segment : layout.segments(piece)) {
@@ -293,7 +304,7 @@ final class LiveJob {
   /// the job's result.
   void beginReduction(List<TaskResult> pieces) {
     reductionInputs = pieces;
-    begin(1, true, pieces);
+    begin(/* tasks= */ 1, /* lastStage= */ true, pieces);
   }
 
   /// Starts the next stage.
@@ -324,11 +335,12 @@ final class LiveJob {
     run.begin(number, rest, done);
   }
 
-  /// Describes a finished task's encrypted output as readable content.
+  /// Describes a finished task's output like the content of a stored file, so that it can be read
+  /// like one. Until the result is published, it is encrypted with the job's session key.
   Stored outputContent(TaskResult result) {
     return Stored.plain(
         result.output().sizeBytes(),
-        "",
+        /* etag= */ "",
         new Content.Chunked(result.output()),
         job.sessionKey(),
         Optional.of(job.id()));

@@ -52,11 +52,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// The thread-safe front end of the job scheduler (balancer). It adds locking, waiting and threads
-/// to [JobTable]. Each job has one virtual thread for its catalog operations ([JobDriver]), and its
-/// tasks run on the workers. `epoch` is higher for each new balancer of a cluster and 0 on a
-/// standalone node, so `epoch > 0` means "in a cluster". Each task of stage 0 processes one *piece*
-/// of the input. A task is *recorded* once its result is in the catalog. A job's *revision* counts
-/// its changes, so that a client can wait for the next one. See decision 34.
+/// to [JobTable]. Tasks run on the workers, and each job has a *driver* ([JobDriver]): a virtual
+/// thread that performs its operations on the catalog (the metadata database). See decision 34.
+///
+/// A job runs in stages, and each task of stage 0 processes one *piece* of the input. An *attempt*
+/// is one execution of a task. A task is *recorded* once its result is in the catalog.
 public final class LiveJobs implements AutoCloseable {
   private static final long CANCEL_WAIT_NANOS = 10_000_000_000L;
 
@@ -65,24 +65,24 @@ public final class LiveJobs implements AutoCloseable {
   private static final int QUIET_TICK_DIVISOR = 10;
 
   private static final long MAX_QUIET_TICK_NANOS = 1_000_000_000L;
-  private static final int REVISIONS_PER_MILLI_SHIFT = 10;
 
-  /// In a cluster, a job's progress revision is the epoch, followed by a counter of this many bits.
+  // A job's *revision* counts its changes, so that a client can wait for the next one. It starts at
+  // the time in milliseconds (standalone) or the epoch (cluster), shifted left by this many bits.
+  private static final int REVISIONS_PER_MILLI_SHIFT = 10;
   static final int REVISION_COUNTER_BITS = 29;
 
   private final Catalog catalog;
-
   private final Workers workers;
   private final Map<NodeId, Worker> connected = new ConcurrentHashMap<>();
   private final Registration watch;
   private final VolumeMapRefresher volumes;
   private final SlotQuotaCache slotLimits;
-  private final ReputationSync volunteers;
-  private final long epoch;
+  private final ReputationSync volunteers; // how far to trust outside PCs that donate CPU time
+  private final long epoch; // 0 if standalone; in a cluster, higher for each new balancer
   private final IdSource ids;
   private final OutputPublisher outputs;
   private final Clock clock;
-  private final Outbox outbox = new Outbox();
+  private final Outbox outbox = new Outbox(); // messages for workers, sent after unlocking
   private final Set<Thread> drivers = ConcurrentHashMap.newKeySet();
   private final ReentrantLock lock = new ReentrantLock();
 
@@ -145,8 +145,8 @@ public final class LiveJobs implements AutoCloseable {
     }
   }
 
-  /// Waits up to a second for the workers to list the attempts that they hold. Jobs that start
-  /// before [#resumed] adopt those attempts.
+  /// After a takeover, waits up to a second for the workers to list the earlier balancer's attempts
+  /// that they still hold. Jobs that begin before [#resumed] continue (adopt) those attempts.
   public void askWorkers() {
     workers.awaitLiveWorkers();
   }
@@ -250,6 +250,7 @@ public final class LiveJobs implements AutoCloseable {
     }
   }
 
+  /// Learns how fast a program is from attempts that an earlier balancer ran.
   public void recall(OwnedProgram program, List<TaskAttempt> pieces) {
     update(jobs -> jobs.learnCostsFromHistory(program, pieces));
   }
@@ -270,9 +271,8 @@ public final class LiveJobs implements AutoCloseable {
         cutter(job.id(), admitted, admitted.layout()).remainingPieces(List.of(), List.of()));
   }
 
-  /// Continues a job that may have run before.
-  ///
-  /// @param done its recorded tasks
+  /// Continues a job that may have run before, and whose recorded tasks are `done`. The remaining
+  /// input is split so that the pieces that were already begun keep their boundaries.
   public JobProgress begin(Job job, Admitted admitted, List<TaskResult> done) {
     List<Piece> finished =
         done.stream()
@@ -291,10 +291,7 @@ public final class LiveJobs implements AutoCloseable {
         earlier);
   }
 
-  /// Starts a job that is recorded in the catalog.
-  ///
-  /// @param done the job's recorded tasks
-  /// @param rest the remaining pieces
+  /// Starts a job that is in the catalog, given its recorded tasks and its remaining pieces.
   public JobProgress begin(Job job, Admitted admitted, List<TaskResult> done, List<Piece> rest) {
     return begin(job, admitted, done, rest, JobHistory.NONE);
   }
@@ -306,10 +303,10 @@ public final class LiveJobs implements AutoCloseable {
     if (withVolunteers) {
       volunteers.refresh();
     }
-    // With volunteer PCs, redo the later stages: they may rest on results that must be recomputed.
+    // Keep the later stages' results, unless they may rest on a volunteer's untrustworthy result.
     List<TaskResult> later =
         done.stream().filter(task -> task.stage() > 0 && !withVolunteers).toList();
-    // Start the job's change counter above any earlier balancer's, even if the clock was set back.
+    // Start the job's revision above any earlier balancer's, even if the clock was set back.
     long revision =
         epoch > 0
             ? epoch << REVISION_COUNTER_BITS
@@ -385,6 +382,8 @@ public final class LiveJobs implements AutoCloseable {
     return locked(jobs -> jobs.progress(id, clock.nanoTime()));
   }
 
+  /// Waits until a job has ended or its revision exceeds `revision`, and returns its progress. This
+  /// also renews the lease that keeps a workflow step running only while a client waits for it.
   public Optional<JobProgress> await(JobId id, long revision, Duration atMost) {
     return locked(jobs -> {
       Optional<LiveJob> live = jobs.find(id);
@@ -422,13 +421,12 @@ public final class LiveJobs implements AutoCloseable {
     });
   }
 
-  /// Returns the job's final record if it has ended.
   Optional<Job> ended(LiveJob live) {
     return locked(_ -> live.run.ended() ? Optional.of(live.run.job()) : Optional.empty());
   }
 
-  /// Returns the recorded results of consecutive tasks of the current stage. Waits until the first
-  /// is recorded or the job ends.
+  /// Returns the recorded results of up to `most` consecutive tasks of the current stage. Waits
+  /// until task `first` is recorded or the job ends, and has the driver record it without delay.
   List<TaskResult> awaitRecorded(LiveJob live, int first, int most, Duration atMost) {
     return locked(jobs -> {
       JobRun run = live.run;
@@ -465,7 +463,9 @@ public final class LiveJobs implements AutoCloseable {
     }
   }
 
-  /// Waits for the next action of a job's driver. Returns nothing when the node stops.
+  /// Waits until a job's driver has something other than `Await` to do, or returns empty when the
+  /// node stops. It rechecks on each change, and otherwise after `tickNanos` or more. It wakes up
+  /// earlier if a worker's *locality wait* (for a piece whose data it holds) ends before that.
   Optional<CatalogAction> nextAction(LiveJob live, long tickNanos) {
     Optional<CatalogAction> next = action(live);
     while (next.isPresent() && next.get() instanceof CatalogAction.Await) {
@@ -540,7 +540,7 @@ public final class LiveJobs implements AutoCloseable {
     update(_ -> live.run.attempts().saved(change, clock.nanoTime()));
   }
 
-  /// Queries the workers for a job's running tasks, and waits for their responses. If logs are
+  /// Asks the workers for a job's running tasks, and waits for their responses. If logs are
   /// requested, the tasks of an ended job that are still stopping are included.
   public List<RunningTask> running(JobInfo job, LogRequest logs) {
     boolean stopping =

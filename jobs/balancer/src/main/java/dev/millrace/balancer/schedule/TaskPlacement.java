@@ -33,18 +33,19 @@ final class TaskPlacement {
   /// covers several 64 MiB sections of the input.
   static final int LOOK_AHEAD = 256;
 
-  /// The longest wait for a slot on a worker that stores the piece.
+  /// The longest locality wait.
   static final long LOCAL_WAIT_NANOS = 500_000_000L;
 
   /// How long a job avoids a worker.
   static final long AVOID_NANOS = 2_000_000_000L;
 
-  /// The wait for a local slot is also limited to the piece's expected duration divided by this.
+  /// The locality wait is also limited to the piece's expected duration divided by this.
   private static final int LOCAL_WAIT_DIVISOR = 10;
 
   /// A decision to start an attempt of a piece on a worker.
   record Choice(LiveJob live, Piece piece, WorkerLoad worker, TaskAttempt.Cause cause) {}
 
+  /// The job whose tasks are placed.
   private final LiveJob live;
 
   /// The time since which each worker has found only remote pieces.
@@ -70,11 +71,13 @@ final class TaskPlacement {
     List<WorkerLoad> capable = pool.workersThatCanRun(live.program);
     List<WorkerLoad> firstAttemptWorkers =
         ResourceRule.eligible(live, preferred(capable, RetryHistory.NONE, now));
-    // While the job's speed is still being measured, run the pieces in order. The input will be
-    // split again once the speed is known, and only the part beyond the last started piece can be
-    // split again.
+    // `left` is the number of pieces still to search. A job may begin with small `probe` pieces to
+    // measure its speed. Once the speed is known, the input after the last started piece is split
+    // into pieces of a better size. Until then, search only one piece, so that pieces start in
+    // order and as much input as possible can still be split.
     int left = live.sizes.probe() && !stage.hasMeasuredPace() ? 1 : LOOK_AHEAD;
-    // The fallback if no local piece is found: the first remote piece whose holders are all busy.
+    // The fallback if no local piece is found: the first remote piece whose holders (the workers
+    // that store its input) are all busy.
     Piece remote = null;
     for (Iterator<Piece> pieces = stage.waiting().iterator(); left > 0 && pieces.hasNext(); ) {
       Piece piece = pieces.next();
@@ -117,6 +120,8 @@ final class TaskPlacement {
         : among.stream().filter(worker -> nodes.contains(worker.node())).toList();
   }
 
+  /// Returns the workers that may run a piece, given its task's earlier failures. The list is empty
+  /// during the pause before a retry.
   private List<WorkerLoad> workersForRetry(
       Piece piece, List<WorkerLoad> capable, WorkerPool pool, long now) {
     StageRun stage = live.run.stage();
@@ -147,7 +152,8 @@ final class TaskPlacement {
   ///
   /// If more than one crash is left, all the given workers qualify. If exactly one is left, the
   /// attempt is *on trial*: it must not share a worker with another attempt that is on trial, and
-  /// it avoids the balancer's node if possible. If none is left, no worker qualifies.
+  /// it avoids the node of the balancer (the job scheduler) if possible. If no crash is left, no
+  /// worker qualifies.
   private List<WorkerLoad> workersForRiskyTask(
       Piece piece, List<WorkerLoad> workers, WorkerPool pool) {
     int crashesLeft = live.deathsLeft(piece.task());
@@ -166,7 +172,8 @@ final class TaskPlacement {
   }
 
   /// Chooses the worker for an additional attempt of a running task, preferring first a free slot
-  /// and then local input. It is never a volunteer.
+  /// and then local input. The worker is never a volunteer, nor one on which the task is running or
+  /// has failed.
   ///
   /// @param workersWithCapacity the workers that can accept another task, least loaded first
   Optional<WorkerLoad> workerForExtraAttempt(

@@ -22,28 +22,31 @@ import java.util.Set;
 ///
 /// When a result needs checking, only its digest is kept, as a *vote*, and the piece is queued
 /// again. The piece is settled by one of the cluster's own workers, or by matching votes from two
-/// volunteers with different tokens, at least one of them trusted. After a mismatch or a failure,
-/// only the cluster's own workers get the piece, so volunteers can delay it at most twice.
+/// different volunteers. At least one of them must be *trusted*, which means that enough of its
+/// earlier results have been confirmed. After a mismatch or a failure, only the cluster's own
+/// workers get the piece, so volunteers can delay it at most twice.
 ///
 /// For example, a new volunteer A returns digest X, and the piece then goes to a trusted volunteer
 /// B. If B also returns X, its result is accepted. If B returns Y, one of the cluster's workers
 /// computes the piece. If that gives Y too, B is recorded as having agreed, and A as wrong.
 ///
-/// A volunteer is *accepted* unless it is suspended or revoked, and becomes *trusted* once enough
-/// of its results have been confirmed. A settled result carries `Evidence`: its digest, the
-/// volunteer that computed it, and a flag that is true if it went unchecked.
+/// A settled result carries `Evidence`: its digest, the volunteer that computed it, and whether it
+/// went unchecked.
 final class VolunteerResultVerifier {
   private record Vote(VolunteerId volunteer, Sha256 digest) {}
 
   /// The job's setting for whether volunteers are used, and how many of their results are checked.
   private final VolunteerUse use;
 
+  /// The volunteers' track records. It `accepts` any volunteer that isn't suspended or revoked.
   private final VolunteerTrust trust;
 
   /// The votes on each unsettled piece. A piece is identified by the number of its task.
   private final Map<Integer, Set<Vote>> votes = new HashMap<>();
 
   private final Set<Integer> withheldFromVolunteers = new HashSet<>();
+
+  /// The value of `trust.revision()` at the last call of [#pollReviewDue].
   private long seenRevision = -1;
 
   VolunteerResultVerifier(VolunteerUse use, VolunteerTrust trust) {
@@ -52,8 +55,8 @@ final class VolunteerResultVerifier {
   }
 
   /// Whether a worker may get a task. The cluster's own workers always may. A volunteer gets only
-  /// first-stage pieces that aren't withheld, and may check another volunteer's vote only if it is
-  /// trusted itself.
+  /// pieces of the job's input (stage 0) that aren't withheld. If the piece already has a vote, the
+  /// volunteer must also be trusted, and must not be the one that cast the vote.
   boolean mayAssign(TaskId task, WorkerOffer worker) {
     if (worker.volunteer().isEmpty()) {
       return true;
@@ -85,7 +88,8 @@ final class VolunteerResultVerifier {
           votesOn(result.task()).stream()
               .filter(vote -> digest.equals(Optional.of(vote.digest)))
               .findFirst()
-              .map(vote -> new Evidence(vote.digest, Optional.of(vote.volunteer), false));
+              .map(vote ->
+                  new Evidence(vote.digest, Optional.of(vote.volunteer), /* unchecked= */ false));
       digest.ifPresent(correctDigest -> recordVerdicts(result.task(), correctDigest));
       return Optional.of(confirmed.map(result::with).orElse(result));
     }
@@ -108,19 +112,23 @@ final class VolunteerResultVerifier {
         && trust.trusts(vote.volunteer)
         && !trust.selectsForCheck()) {
       trust.addVerdict(vote.volunteer, Kind.UNCHECKED);
-      return Optional.of(new Evidence(vote.digest, Optional.of(vote.volunteer), true));
+      return Optional.of(
+          new Evidence(vote.digest, Optional.of(vote.volunteer), /* unchecked= */ true));
     }
     votes.computeIfAbsent(task, _ -> new LinkedHashSet<>()).add(vote);
     if (earlier.size() == 1 && confirm(earlier.getFirst(), vote)) {
       recordVerdicts(task, vote.digest);
-      return Optional.of(new Evidence(vote.digest, Optional.of(vote.volunteer), false));
+      return Optional.of(
+          new Evidence(vote.digest, Optional.of(vote.volunteer), /* unchecked= */ false));
     }
+    // If a second vote didn't settle the piece, leave it to the cluster's own workers.
     if (!earlier.isEmpty()) {
       withhold(task);
     }
     return Optional.empty();
   }
 
+  /// Whether two votes together settle a piece.
   private boolean confirm(Vote first, Vote second) {
     return first.digest.equals(second.digest)
         && !first.volunteer.equals(second.volunteer)

@@ -25,18 +25,20 @@ import java.util.function.Predicate;
 /// accepts no new tasks. External ("foreign") workers aren't cluster members, and connect through a
 /// gateway. They include *volunteers*, which are PCs that contribute spare CPU time.
 final class WorkerPool {
-  /// The time to allow, after a node is lost, for the volume map to show which volumes were lost
-  /// with the node.
+  /// How long a lost node is remembered. This gives the balancer's map of where data is stored (the
+  /// volume map) time to show which data was lost with the node.
   static final long SETTLE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-  /// The maximum number of problems to report. They are sent to the leader with the balancer's
-  /// lease request, which must stay small.
+  /// The maximum number of problems to report. They are sent to the cluster's leader with the
+  /// request in which the balancer renews its lease on its role, and that request must stay small.
   private static final int MAX_PROBLEMS = 16;
 
   private static final Comparator<WorkerLoad> BY_LOAD =
       Comparator.comparingDouble(WorkerLoad::tasksPerSlot);
 
   private final Map<NodeId, WorkerLoad> workers = new LinkedHashMap<>();
+
+  /// The time at which each recently lost node was removed.
   private final Map<NodeId, Long> lostNanos = new HashMap<>();
 
   /// The node on which the balancer runs, or an empty set if it has no node.
@@ -65,8 +67,8 @@ final class WorkerPool {
     return Optional.ofNullable(workers.remove(node));
   }
 
-  /// Returns a problem report for each worker whose task attempts keep getting lost. Volunteers and
-  /// external workers are skipped.
+  /// Returns a problem report for each usable worker whose task attempts keep getting lost.
+  /// Volunteers and external workers are skipped.
   List<Problem> problems(long now) {
     List<Problem> problems = new ArrayList<>();
     for (WorkerLoad worker : workers.values()) {
@@ -100,7 +102,8 @@ final class WorkerPool {
   /// workers can run it, or if none can.
   Optional<String> describeRestriction(JobProgram program) {
     List<NodeId> able = workersThatCanRun(program).stream().map(WorkerLoad::node).toList();
-    // An external worker runs only its own program, so it isn't counted as unable.
+    // An external worker is only meant to run its own program, so leave it out of the total unless
+    // it can run this job.
     int all = usable(worker -> !worker.offer.foreign() || worker.offer.canRun(program)).size();
     return able.isEmpty() || able.size() == all
         ? Optional.empty()

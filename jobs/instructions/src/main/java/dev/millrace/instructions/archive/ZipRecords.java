@@ -15,21 +15,32 @@ import java.util.zip.ZipEntry;
 /// Encodes the headers and end records of a ZIP archive, as specified in sections 4.3 and 4.5.3 of
 /// PKWARE's APPNOTE. ZIP64 is used only where a value needs it. Names are UTF-8, and Info-ZIP's
 /// extended timestamp gives each time in UTC.
+///
+/// Each file in the archive (a *member*) has a local header before its data, and another header in
+/// the central directory at the end. The `Fragment` parameters here describe whole members.
 final class ZipRecords {
+  // The signatures with which the records begin.
   private static final int LOCAL_HEADER = 0x04034b50;
   private static final int CENTRAL_HEADER = 0x02014b50;
   private static final int END = 0x06054b50;
   private static final int ZIP64_END = 0x06064b50;
   private static final int ZIP64_LOCATOR = 0x07064b50;
+
+  /// The size of the ZIP64 end record, without its signature and the size field itself.
   private static final long ZIP64_END_REST_BYTES = 44;
 
+  // The ids of two extra fields, and the flag that says which time the timestamp field holds.
   private static final short ZIP64_FIELD = 0x0001;
   private static final short TIMESTAMP_FIELD = 0x5455;
   private static final byte HAS_MODIFICATION_TIME = 1;
 
+  // The ZIP versions that a reader needs: 2.0 and 4.5.
   private static final short DEFLATE_VERSION = 20;
   private static final short ZIP64_VERSION = 45;
+
+  /// The "version made by" field. Its high byte is the operating system, where 3 means Unix.
   private static final short MADE_ON_UNIX = 3 << 8 | ZIP64_VERSION;
+
   private static final short UTF8_NAME = 1 << 11;
   private static final int DOS_FOLDER = 0x10;
   private static final int DOS_FIRST_YEAR = 1980;
@@ -65,19 +76,27 @@ final class ZipRecords {
     putCommonFields(header, file, zip64);
     header.putShort((short) name.length).putShort((short) extra.length);
     header.put(new byte[3 * Short.BYTES]); // no comment, the first disk, no internal attributes
+    // The external attributes: the Unix mode in the high half, and MS-DOS flags in the low half.
     header.putInt(member.mode() << 16 | (member.isFolder() ? DOS_FOLDER : 0));
     return bytes(header.putInt((int) (zip64 ? MAX_32 : offset)).put(name).put(extra));
   }
 
-  /// Returns the end records that follow a central directory of `count` headers.
+  /// Returns the end records that follow a central directory of `count` headers. The format allows
+  /// an archive to span several disks. This one is a single disk with the number 0, so the count
+  /// appears twice: for this disk, and in total.
+  ///
+  /// @param offset the position of the central directory in the archive
+  /// @param sizeBytes the size of the central directory
   static byte[] end(long count, long offset, long sizeBytes) {
     ByteBuffer end = buffer(0);
     if (count >= MAX_16 || offset + sizeBytes >= MAX_32) {
       end.putInt(ZIP64_END).putLong(ZIP64_END_REST_BYTES).putShort(MADE_ON_UNIX);
       end.putShort(ZIP64_VERSION).putLong(0); // two disk numbers, both 0
       end.putLong(count).putLong(count).putLong(sizeBytes).putLong(offset);
+      // The locator gives the disk and position of the ZIP64 end record, and the number of disks.
       end.putInt(ZIP64_LOCATOR).putInt(0).putLong(offset + sizeBytes).putInt(1);
     }
+    // The classic end record. Its zeros are the two disk numbers and the length of the comment.
     short entries = (short) Math.min(count, MAX_16);
     end.putInt(END).putInt(0).putShort(entries).putShort(entries);
     end.putInt((int) Math.min(sizeBytes, MAX_32)).putInt((int) Math.min(offset, MAX_32));
@@ -92,6 +111,8 @@ final class ZipRecords {
     if (time.getYear() < DOS_FIRST_YEAR) {
       time = LocalDate.of(DOS_FIRST_YEAR, 1, 1).atStartOfDay(ZoneOffset.UTC);
     }
+    // From the highest bit down: years since 1980 (7 bits), month (4), day (5), hour (5),
+    // minute (6), and seconds divided by two (5).
     int date =
         (time.getYear() - DOS_FIRST_YEAR) << 9 | time.getMonthValue() << 5 | time.getDayOfMonth();
     return date << 16 | time.getHour() << 11 | time.getMinute() << 5 | time.getSecond() / 2;
@@ -101,6 +122,8 @@ final class ZipRecords {
     return Math.max(file.plainBytes(), file.deflatedBytes()) >= MAX_32;
   }
 
+  /// Writes the fields that local and central headers share: the version needed, flags, compression
+  /// method, time, CRC and the two sizes.
   private static void putCommonFields(ByteBuffer header, Fragment file, boolean zip64) {
     header.putShort(zip64 ? ZIP64_VERSION : DEFLATE_VERSION).putShort(UTF8_NAME);
     header.putShort((short) (file.plainBytes() == 0 ? ZipEntry.STORED : ZipEntry.DEFLATED));
@@ -109,6 +132,8 @@ final class ZipRecords {
     header.putInt((int) (zip64 ? MAX_32 : file.plainBytes()));
   }
 
+  /// Returns a header's extra fields, each as an id, a length and data: the ZIP64 field if there
+  /// are `zip64Values`, and then the timestamp.
   private static byte[] extra(Fragment file, long... zip64Values) {
     ByteBuffer extra = buffer(0);
     if (zip64Values.length > 0) {

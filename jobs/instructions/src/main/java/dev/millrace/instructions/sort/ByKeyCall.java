@@ -32,10 +32,11 @@ import java.util.StringJoiner;
 record ByKeyCall(SortCall sort, String chosenSeparator, KeySorter.Reducer reducer)
     implements Call, StagePlan {
   /// A task sets this counter if every line in its output contains the separator. If all tasks set
-  /// it, any key can be a boundary between the next stage's key ranges. Otherwise some boundaries
-  /// must be shortened (see `CountedLines.keyStart`). For example, with a comma as the separator,
-  /// the lines `a`, `a b,1` and `a,1` sort in this order, so a boundary at `a b` would split the
-  /// key `a` between two reducers.
+  /// it, any key can be a boundary between the next stage's key ranges.
+  ///
+  /// Otherwise, the lines of one key may not be adjacent. With a comma as the separator, the lines
+  /// `a`, `a b,1` and `a,1` sort in this order. A boundary at the key `a b` would then split the
+  /// key `a` between two reducers, so `CountedLines.keyStart` shortens such boundaries.
   private static final String ALL_SEPARATED = "all lines separated";
 
   private byte separator() {
@@ -52,6 +53,8 @@ record ByKeyCall(SortCall sort, String chosenSeparator, KeySorter.Reducer reduce
     return new Combine.Stages(this);
   }
 
+  /// Runs a first-stage task, which sorts its share of the input into one run. As the lines are
+  /// written, `survey` counts those that lack the separator.
   @Override
   public Bytes run(PieceInput input, OutputStream output, TaskContext context) throws IOException {
     var survey = new SeparatorSurvey(separator());
@@ -67,9 +70,8 @@ record ByKeyCall(SortCall sort, String chosenSeparator, KeySorter.Reducer reduce
               sort.write(entries, run);
               return run.finish();
             });
-    // The `ALL_SEPARATED` counter affects the key ranges, but workers of release 0.5 ignore it. It
-    // is therefore not set for the default separator, so that old and new workers compute the same
-    // ranges.
+    // Set the counter only if the user chose a separator. A job with the default separator may also
+    // run on workers of release 0.5, which ignore the counter and so would compute other ranges.
     if (!chosenSeparator.isEmpty() && survey.allSeparated()) {
       context.addToCounter(ALL_SEPARATED, 1);
     }
@@ -91,6 +93,7 @@ record ByKeyCall(SortCall sort, String chosenSeparator, KeySorter.Reducer reduce
     return new KeyStage(merge, reducer, separator(), allSeparated);
   }
 
+  /// Estimates how many more times the later stages will read the data.
   @Override
   public int passes() {
     return 1;
@@ -131,6 +134,8 @@ record ByKeyCall(SortCall sort, String chosenSeparator, KeySorter.Reducer reduce
       return Bytes.EMPTY;
     }
 
+    /// Describes a task's range for messages, such as `keys from 'a' and before 'm'`. The last
+    /// stage has one group of runs, whose `splitters` are the boundaries between the tasks' ranges.
     private String describeKeyRange(int task) {
       List<LinePrefix> splitters = merge.groups().getFirst().splitters();
       var bounds = new StringJoiner(" and ", "keys ", "").setEmptyValue("all keys");

@@ -10,7 +10,8 @@ import java.util.List;
 import java.util.Optional;
 
 /// Writes a run (a sorted sequence of lines) in which adjacent equal lines are stored once,
-/// prefixed by a repeat count. Used by a single task.
+/// prefixed by a repeat count. The lines are a map command's output, and a line's *key* is its text
+/// before the separator. Used by a single task.
 ///
 /// ```
 /// 1nnnnnnn 1nnnnnnn  text  line feed
@@ -31,8 +32,8 @@ final class CountedLines implements LineSink {
   private static final int DIGIT_BITS = 7;
   private static final int HIGH_BIT = 1 << DIGIT_BITS;
 
-  /// The maximum total size of the repeated lines that one counted line represents. This also
-  /// bounds the repeat count.
+  /// The size up to which repeats of a line are combined into one counted line. Every line has at
+  /// least one byte, its line feed, so this limit also keeps the count within its 14 bits.
   private static final int MAX_REPEATED_BYTES = HIGH_BIT * HIGH_BIT - 1;
 
   private final RunWriter writer;
@@ -41,10 +42,14 @@ final class CountedLines implements LineSink {
   /// The most recent line, preceded by space for its repeat count.
   private byte[] pendingLine = new byte[COUNT_BYTES];
 
+  /// The length of the pending line in bytes, including its line feed but not its repeat count.
   private int length;
+
+  /// How often the pending line has occurred in a row, or 0 if no line is pending.
   private int count;
 
   /// @param writer a writer that uses [#ORDER]
+  /// @param survey receives every line, and counts those that lack the separator
   CountedLines(RunWriter writer, SeparatorSurvey survey) {
     this.survey = survey;
     this.writer = writer;
@@ -52,7 +57,7 @@ final class CountedLines implements LineSink {
 
   private static LineOrder order(int skippedBytes) {
     LineEnds ends = new LineEnds((byte) '\n');
-    var key = new LineOrder.Directed(new LineKey(ends, skippedBytes), false);
+    var key = new LineOrder.Directed(new LineKey(ends, skippedBytes), /* descending= */ false);
     return new LineOrder(ends, List.of(key), LineOrder.Ties.SAME);
   }
 
@@ -81,10 +86,10 @@ final class CountedLines implements LineSink {
     }
   }
 
-  /// Ends the run, as [RunWriter#finish] does.
+  /// Ends the run and returns its description, or empty if no line was written.
   Optional<SortedPart> finish() throws IOException {
     flush();
-    return writer.finish(SortedPart.NO_GROUP, pendingLine, 0);
+    return writer.finish(SortedPart.NO_GROUP, pendingLine, /* lastStart= */ 0);
   }
 
   /// Returns the repeat count of the counted line at `start`.
@@ -103,15 +108,25 @@ final class CountedLines implements LineSink {
   /// Suppose that the separator is a comma and the key is `a`. All lines that begin with `a,` are
   /// adjacent, so the boundary is normally the line's text before the separator.
   ///
-  /// However, the line `a`, which has no separator, also has that key. The order is then `a`, `a
-  /// b,1`, `a,1`, because a space is lower than a comma, and a boundary at `a b` would split the
-  /// key `a`. If lines without a separator may exist, the boundary is therefore also cut before the
-  /// first byte that is lower than the separator.
+  /// However, the line `a`, which has no separator, also has that key. A space sorts before a
+  /// comma, so a line with another key can come between the lines with the key `a`:
   ///
+  /// ```
+  /// a
+  /// a b,1
+  /// a,1
+  /// ```
+  ///
+  /// A boundary at `a b` would split the key `a`. So if lines without a separator may exist, the
+  /// boundary also ends before the first byte that is lower than the separator. Here it is `a`.
+  ///
+  /// @param line the beginning of the line at which the ranges would otherwise be divided
   /// @param allSeparated whether every line is known to contain the separator
   static LinePrefix keyStart(LinePrefix line, byte separator, boolean allSeparated) {
     byte[] text = text(line);
     int end = 0;
+    // The boundary ends at the separator, or at the first byte that is `stopAtOrBelow` or lower.
+    // Zeros follow the text, so the loop always ends.
     int stopAtOrBelow = allSeparated ? 0 : separator;
     while (text[end] != separator && Byte.toUnsignedInt(text[end]) > stopAtOrBelow) {
       end++;

@@ -3,7 +3,8 @@ package dev.millrace.instructions.sort;
 import dev.millrace.base.Check;
 import dev.millrace.program.TaskContext;
 
-/// Sorts a block of lines in memory, by moving their [Entries]. Used by a single task.
+/// Sorts a block of lines in memory. The lines themselves stay in place. What is sorted is an array
+/// of [Entries], each of which holds a line's start offset. Used by a single task.
 ///
 /// [LineOrder] encodes each line as a sequence of 64-bit *words* that sort in the same order as the
 /// lines, and a *position* identifies one word in that sequence. This class is a
@@ -21,10 +22,12 @@ import dev.millrace.program.TaskContext;
 /// - A small group is sorted with an insertion sort.
 ///
 /// Entries whose words are equal then form a new group, and load their next word. There are two
-/// shortcuts. If the new group is tiny, it is finished with an insertion sort that compares whole
-/// lines. Once the first eight words of a key have been compared, the sort skips all text that the
-/// group's lines have in common. Lines that share megabytes of text therefore cost one comparison,
-/// not one step for each word.
+/// shortcuts:
+///
+/// - If the new group is tiny, it is finished with an insertion sort that compares whole lines.
+/// - If the lines agree in the first eight words of a sort key, the sort jumps straight to the
+///   first word in which they differ. Lines that share megabytes of text therefore cost one
+///   comparison, not one step for each word.
 ///
 /// Each step reads each of a group's lines once. A new group is either at most half as large as the
 /// group that it came from, or its lines are known to agree in one more byte. The largest part of a
@@ -35,10 +38,13 @@ final class EntrySort {
   private static final int SMALL_GROUP = 16;
   private static final int LARGE_GROUP = 2048;
 
-  /// From this word of a key on, the sort skips all text that a group's lines have in common.
+  /// From the word with this index in a sort key on, the sort skips all words that a group's lines
+  /// have in common.
   private static final int DEEP_INDEX = 8;
 
+  /// The number of values of a radix *digit*, which is one byte of a word.
   private static final int DIGITS = 256;
+
   private static final int DIGIT_MASK = DIGITS - 1;
 
   /// A special position that is used to break ties. At this position, each entry's word is its
@@ -59,8 +65,8 @@ final class EntrySort {
     this.context = context;
   }
 
-  /// Sorts all entries. If the order keeps only the first of equal lines, the others are marked as
-  /// [#LEFT_OUT].
+  /// Sorts all entries. If the order keeps only the first of equal lines (`sort -u`), the others
+  /// are marked as [#LEFT_OUT].
   void sort() {
     sort(0, entries.count(), LineOrder.FIRST);
   }
@@ -109,6 +115,7 @@ final class EntrySort {
       to = newTo;
     }
 
+    /// Empties the group, because nothing is left to sort.
     void end() {
       to = from;
     }
@@ -136,6 +143,8 @@ final class EntrySort {
       while (to < group.to && entries.word(to) == word) {
         to++;
       }
+      // If the run is the whole group, continue with the next word in `sort`'s loop, not by
+      // recursion.
       if (to - from == group.to - group.from) {
         advanceToNextWord(group);
         return;
@@ -148,6 +157,7 @@ final class EntrySort {
     group.end();
   }
 
+  /// Sorts entries that have the same word at `position` by their following words.
   private void sortDeeper(int from, int to, int position) {
     int next = nextPosition(from, to, position);
     if (next != LineOrder.END) {
@@ -193,8 +203,8 @@ final class EntrySort {
     return next;
   }
 
-  /// Sorts lines that agree in all words before `position` with an insertion sort that does not use
-  /// the entries' words.
+  /// Finishes sorting lines that agree in all words before `position`, with an insertion sort that
+  /// compares the lines themselves. The cached words aren't needed any more, and are set to 0.
   private void sortByComparison(int from, int to, int position) {
     for (int i = from + 1; i < to; i++) {
       int start = entries.start(i);
@@ -205,6 +215,8 @@ final class EntrySort {
       }
       entries.set(at, 0, start);
     }
+    // Omit each line that equals the one before it. Go backwards, so that no line is compared after
+    // its start offset has been replaced by `LEFT_OUT`.
     if (order.unique()) {
       for (int i = to - 1; i > from; i--) {
         if (firstDifferenceOfPair(entries.start(i - 1), entries.start(i), position)
@@ -215,8 +227,8 @@ final class EntrySort {
     }
   }
 
-  /// Whether line `one` comes before `other`. Lines that agree in all words are in the order of the
-  /// input.
+  /// Whether the line that starts at offset `one` sorts before the line at `other`. Lines that
+  /// agree in all words are in the order of the input.
   private boolean isBefore(int one, int other, int position) {
     int found = firstDifferenceOfPair(one, other, position);
     return found == LineOrder.END
@@ -228,7 +240,8 @@ final class EntrySort {
     return order.firstDifference(entries.memory(), one, other, position);
   }
 
-  /// The first position from `position` on at which not all entries agree.
+  /// Returns the first position, from `position` on, at which any of the lines differ, or
+  /// [LineOrder#END] if they are all equal.
   private int firstDifference(int from, int to, int position) {
     int first = LineOrder.END;
     for (int i = from + 1; i < to && first > position; i++) {
@@ -238,7 +251,11 @@ final class EntrySort {
     return first;
   }
 
-  /// Applies the order's tie rule to lines that agree in all words.
+  /// Applies the order's tie rule to lines that agree in all words. With `SAME`, the lines are
+  /// identical, so their order doesn't matter. With `FIRST_ONLY`, only the earliest line is kept.
+  ///
+  /// @return [#INPUT_ORDER] if the lines must still be sorted by their start offsets, which have
+  ///   been loaded as their words. Otherwise, [LineOrder#END]
   private int breakTies(int from, int to) {
     switch (order.ties()) {
       case SAME -> {}
@@ -330,7 +347,10 @@ final class EntrySort {
       return;
     }
     int highestBit = Long.SIZE - 1 - Long.numberOfLeadingZeros(differing);
+    // Round the bit's index down to the start of its byte.
     int[] bounds = distributeByDigit(group.from, group.to, highestBit / Byte.SIZE * Byte.SIZE);
+    // Sort all buckets but the largest recursively, and leave the largest in `group`. The position
+    // stays the same, because the words in a bucket may still differ in their lower bytes.
     int largest = 0;
     for (int digit = 1; digit < DIGITS; digit++) {
       if (size(bounds, digit) > size(bounds, largest)) {
@@ -354,6 +374,7 @@ final class EntrySort {
   ///
   /// @return the start index of each digit's entries, followed by the end of all entries
   private int[] distributeByDigit(int from, int to, int shift) {
+    // Count the entries with each digit, and then turn the counts into start indexes.
     int[] bounds = new int[DIGITS + 1];
     for (int i = from; i < to; i++) {
       bounds[digit(entries.word(i), shift) + 1]++;
@@ -363,7 +384,8 @@ final class EntrySort {
       bounds[digit + 1] += bounds[digit];
     }
     // `next` holds each bucket's first unfilled index. Pick up the entry there, put it into its own
-    // bucket, and continue with the entry that it displaced, until one belongs in the first gap.
+    // bucket, and continue with the entry that it displaced. Stop when an entry belongs in the
+    // bucket `digit`, and put it where the first one was picked up.
     int[] next = bounds.clone();
     for (int digit = 0; digit < DIGITS; digit++) {
       while (next[digit] < bounds[digit + 1]) {

@@ -17,7 +17,10 @@ final class KeyText {
   /// @param lastField zero-based; [KeyRange#LINE_END] if none was given
   /// @param lastBytes how many bytes of the last field belong to the key; 0 for all
   record Typed(int firstField, int firstByte, int lastField, int lastBytes, KeyOptions options) {
+    /// Returns the part of a line that this key selects.
+    ///
     /// @param separator the byte between fields, or a negative number if blanks separate them
+    /// @param effective the options that apply to this key once the global ones are considered
     KeyRange range(int separator, KeyOptions effective) {
       return new KeyRange(
           separator,
@@ -31,8 +34,13 @@ final class KeyText {
   }
 
   private final String text;
+
+  /// The index of the next character to parse.
   private int at;
+
   private KeyOptions options = KeyOptions.NONE;
+
+  /// Empty until there is an error. Parsing continues after one, but later errors are ignored.
   private String firstError = "";
 
   private KeyText(String text) {
@@ -53,15 +61,16 @@ final class KeyText {
   }
 
   private Optional<Typed> key() {
-    int firstField = number("field", 1);
-    int firstByte = consume('.') ? number("byte", 1) : 1;
-    letters(false);
+    // The user counts fields and bytes from 1. A `lastField` of 0 means that there is no `POS2`.
+    int firstField = number("field", /* minimum= */ 1);
+    int firstByte = consume('.') ? number("byte", /* minimum= */ 1) : 1;
+    letters(/* afterComma= */ false);
     int lastField = 0;
     int lastBytes = 0;
     if (consume(',')) {
-      lastField = number("field", 1);
-      lastBytes = consume('.') ? number("byte", 0) : 0;
-      letters(true);
+      lastField = number("field", /* minimum= */ 1);
+      lastBytes = consume('.') ? number("byte", /* minimum= */ 0) : 0;
+      letters(/* afterComma= */ true);
     }
     if (at < text.length()) {
       fail("'" + text.charAt(at) + "' is not one of the letters b, d, f, g, h, i, n, r");

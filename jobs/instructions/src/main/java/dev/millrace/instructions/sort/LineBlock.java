@@ -13,6 +13,13 @@ import java.util.Optional;
 /// large as possible: the lines and their [Entries] fill the memory, whatever the lines' length.
 /// Every line ends with the terminator of [LineEnds], which is added if an input's last line lacks
 /// it. Used by a single task.
+///
+/// One array holds both the lines, from its start, and an index entry for each line, from its end:
+///
+/// ```
+/// | lines with an entry | read, but no entry yet | free | entries |
+/// 0                indexedBytes                filled
+/// ```
 final class LineBlock {
   private static final int READ_BYTES = (int) ByteUnits.MIB;
 
@@ -21,7 +28,10 @@ final class LineBlock {
   private final LineOrder order;
   private final int maxLineBytes;
   private final PieceInput input;
+
+  /// The unread parts of the task's input. Each *segment* comes from one input file.
   private final Iterator<Segment> segments;
+
   private Optional<Segment> segment = Optional.empty();
   private long position; // the offset in `segment` of the next byte to read
   private int indexedBytes; // the index after the last line that has an entry
@@ -63,13 +73,13 @@ final class LineBlock {
       if (filled - indexedBytes > maxLineBytes) {
         throw tooLong();
       }
-      int freeBytes =
-          entries.lineCapacityWithOneMoreEntry() - filled - 1; // 1 for a missing line terminator
+      // Leave space for one more entry, and one byte for a line terminator that may be missing.
+      int freeBytes = entries.lineCapacityWithOneMoreEntry() - filled - 1;
       if (freeBytes <= 0) {
         return true;
       }
-      // At the end of a segment (one input's part of the task's input), terminate any unfinished
-      // line, and then move to the next segment.
+      // A count of 0 means the end of a segment. If its last line is unfinished, terminate it.
+      // Otherwise move to the next segment.
       int count = read(Math.min(freeBytes, READ_BYTES));
       if (count > 0) {
         filled += count;
@@ -98,6 +108,7 @@ final class LineBlock {
       if (entries.lineCapacityWithOneMoreEntry() < filled) {
         return false;
       }
+      // The line's first `word` is the first 64 bits of its sort key.
       entries.add(order.word(memory, indexedBytes, LineOrder.FIRST), indexedBytes);
       indexedBytes = end + 1;
     }

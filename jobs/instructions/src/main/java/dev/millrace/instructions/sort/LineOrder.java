@@ -8,9 +8,11 @@ import java.util.List;
 ///
 /// Each `SortKey` encodes part of a line as 64-bit numbers called *words*, and a line is compared
 /// as the sequence of the words of all its keys. At the first word in which two lines differ, the
-/// line with the smaller word comes first. A *position* identifies a word by packing the key's
-/// number and the word's index within that key into one `int`. If two lines agree in all words
-/// before a position, either both or neither have a word there.
+/// line with the smaller word comes first.
+///
+/// A *position* identifies a word: word `i` of key `k` has the position `(k << INDEX_BITS) | i`.
+/// Keys vary in length, but a word's value shows whether it is the last of its key. Two lines whose
+/// words have been equal so far therefore always continue at the same position.
 ///
 /// Words are computed from the line each time. This class stores none of them, but its callers may
 /// cache a few.
@@ -35,7 +37,7 @@ final class LineOrder {
 
   /// How to treat lines that compare equal on all keys.
   enum Ties {
-    /// Ties need no rule, because such lines are identical byte for byte.
+    /// The keys are equal only for identical lines, so the order of such lines doesn't matter.
     SAME,
     /// Equal lines keep their input order.
     INPUT_ORDER,
@@ -43,7 +45,9 @@ final class LineOrder {
     FIRST_ONLY
   }
 
+  /// Finds the line terminators. It is only kept here for callers.
   private final LineEnds ends;
+
   private final Ties ties;
   private final SortKey[] keys;
 
@@ -88,12 +92,14 @@ final class LineOrder {
     return ties == Ties.FIRST_ONLY;
   }
 
-  /// Whether each line begins with a repeat count that isn't compared (see [CountedLines]).
+  /// Whether each line begins with a count of how often it occurs (see [CountedLines]). The count
+  /// must not be compared, so in that case the first key skips those bytes.
   boolean hasRepeatCounts() {
     return keys[0] instanceof LineKey key && key.skippedBytes() > 0;
   }
 
-  /// The word at `position` of the line at `start`, as a signed number.
+  /// Returns the word at `position` of the line that begins at `bytes[start]`. The key's flip mask
+  /// has been applied, so the result can be compared with `<`.
   long word(byte[] bytes, int start, int position) {
     int key = position >>> INDEX_BITS;
     return keys[key].word(bytes, start, position & INDEX_MASK) ^ flipMasks[key];
@@ -102,6 +108,7 @@ final class LineOrder {
   /// Returns the position that follows `position`, or [#END]. `word` is the word at `position`.
   int next(int position, long word) {
     int key = position >>> INDEX_BITS;
+    // Undo the flip, because the key recognises its last word only in the original form.
     if (!keys[key].isLast(word ^ flipMasks[key])) {
       return position + 1;
     }
@@ -132,8 +139,8 @@ final class LineOrder {
     return END;
   }
 
-  /// Returns up to `maxWords` of a line's first words. For each key, this takes time proportional
-  /// to the length of the line.
+  /// Returns up to `maxWords` of a line's first words. The prefix is `complete` if it has all of
+  /// the line's words. For each key, this takes time proportional to the length of the line.
   LinePrefix prefix(byte[] bytes, int start, int maxWords) {
     long[] words = new long[maxWords];
     int count = 0;
@@ -149,8 +156,10 @@ final class LineOrder {
     return new LinePrefix(Arrays.copyOf(words, count), complete);
   }
 
-  /// Whether the line comes before all lines that begin with `prefix`, which is not empty.
+  /// Whether the line at `start` comes before all lines whose words begin with `prefix`. The prefix
+  /// must not be empty.
   boolean isBefore(byte[] bytes, int start, LinePrefix prefix) {
+    // Compute the line's other words only if the first one doesn't decide.
     long first = word(bytes, start, FIRST);
     return first == prefix.word(0)
         ? prefix(bytes, start, prefix.length()).isBefore(prefix)

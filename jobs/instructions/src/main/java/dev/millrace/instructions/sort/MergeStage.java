@@ -12,8 +12,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// A stage of a distributed sort that merges groups of sorted runs, as planned by `MergePlan`. Each
-/// group is divided into key ranges, and one task merges each range.
+/// A stage of a distributed sort that merges groups of *runs*, as planned by `MergePlan`. A run is
+/// a sequence of sorted lines that the previous stage wrote. Each group is divided into key ranges,
+/// and one task merges each range. A stage with only one group is the last.
 ///
 /// A task reads its range of each run once, plus one or two frames (the units in which stored data
 /// is read) at each end to find the boundaries. It takes at least [SortLimits#runBytes] of memory
@@ -23,7 +24,7 @@ record MergeStage(LineOrder order, SortLimits limits, SortMemory memory, List<Gr
   /// Runs that are merged into one.
   ///
   /// @param runs in the order of the input
-  /// @param splitters the start of each range except the first
+  /// @param splitters the key at which each range starts, except for the first range
   record Group(List<SortedRun> runs, List<LinePrefix> splitters) {
     Group {
       runs = List.copyOf(runs);
@@ -60,6 +61,7 @@ record MergeStage(LineOrder order, SortLimits limits, SortMemory memory, List<Gr
       if (range < ranges) {
         Task run = new Task(group, range, input, context);
         try (SortMemory.Grant grant = run.takeMemory()) {
+          // Return a description of the merged lines, from which the next stage is planned.
           return PartCodec.encode(run.merge(grant.bytes(), output).stream().toList());
         }
       }
@@ -76,7 +78,7 @@ record MergeStage(LineOrder order, SortLimits limits, SortMemory memory, List<Gr
   /// Passes the merged lines of one range of the last stage to `reader`, unless the range is empty.
   void read(int range, StageInput input, TaskContext context, RangeReader reader)
       throws IOException {
-    Task task = new Task(0, range, input, context);
+    Task task = new Task(/* groupIndex= */ 0, range, input, context);
     try (SortMemory.Grant grant = task.takeMemory()) {
       byte[] bytes = grant.bytes();
       List<Task.Source> sources = task.sources(bytes);
@@ -86,6 +88,8 @@ record MergeStage(LineOrder order, SortLimits limits, SortMemory memory, List<Gr
     }
   }
 
+  /// Merges one key range of one group. It works in a single array, `bytes`, whose last
+  /// `LineEnds.SPARE_BYTES` are padding, because the search for a line's end may read past it.
   private final class Task {
     private final int groupIndex;
     private final Group group;
@@ -108,8 +112,8 @@ record MergeStage(LineOrder order, SortLimits limits, SortMemory memory, List<Gr
         minBytes += limits.runBytes(run.longestLineBytes());
         total += run.sizeBytes();
       }
-      // The sizes of the ranges are not known yet, because finding them needs memory: assume twice
-      // the average.
+      // More memory is useful only up to the size of this task's range. That isn't known yet,
+      // because finding the range needs memory too, so assume twice the average size.
       long usefulBytes = minBytes + 2 * total / group.ranges();
       return memory.take(minBytes, usefulBytes, context);
     }
@@ -127,7 +131,9 @@ record MergeStage(LineOrder order, SortLimits limits, SortMemory memory, List<Gr
       // needs no samples, so if only one run has lines in this range, it copies them unparsed.
       if (last && sources.size() == 1) {
         copy(sources.getFirst(), bytes, output);
-        return Optional.of(new SortedPart(groupIndex, size, 0, List.of(), LinePrefix.NONE));
+        return Optional.of(
+            new SortedPart(
+                groupIndex, size, /* longestLineBytes= */ 0, List.of(), LinePrefix.NONE));
       }
       // The last argument is the distance between samples, which is unlimited in the last stage.
       RunWriter writer =
@@ -139,6 +145,9 @@ record MergeStage(LineOrder order, SortLimits limits, SortMemory memory, List<Gr
     }
 
     /// The part of a run that this task merges.
+    ///
+    /// @param slices byte ranges in the outputs of the previous stage's tasks
+    /// @param longestBytes the length of the run's longest line
     private record Source(List<Slice> slices, int longestBytes) {
       long sizeBytes() {
         return slices.stream().mapToLong(Slice::sizeBytes).sum();
@@ -156,6 +165,7 @@ record MergeStage(LineOrder order, SortLimits limits, SortMemory memory, List<Gr
               : Optional.of(group.splitters().get(range));
       RunReader reader =
           new RunReader(input, order.ends(), bytes, 0, bytes.length - LineEnds.SPARE_BYTES);
+      // The search bisects down to half of one read (`stepBytes`), and scans the rest.
       RunSearch search = new RunSearch(reader, bytes, order, Math.max(2, limits.stepBytes() / 2));
       List<Source> sources = new ArrayList<>();
       for (SortedRun run : group.runs()) {

@@ -5,11 +5,15 @@ package dev.millrace.instructions.sort;
 /// which can be missing. Text without a number counts as 0. The comparison is exact for any number
 /// of digits.
 ///
-/// The number is encoded as 64-bit words that compare in numeric order. The first word begins with
-/// a 1 bit, followed by the count of digits before the point in 7 bits. A count of 127 or more is
-/// written as 127, followed by the real count in 24 bits. Each digit then takes four bits, which
-/// hold its value plus 1. All bits after the last non-zero digit are zero. The words of a negative
-/// number are complemented. For example, in hexadecimal:
+/// The number is encoded as unsigned 64-bit words that compare in numeric order. They contain:
+///
+/// 1. A 1 bit, as the sign.
+/// 2. The count of digits before the point, in 7 bits. A count of 127 or more is written as 127,
+///    followed by the real count in 24 bits.
+/// 3. The digits, without zeros at the end. Each takes four bits, which hold its value plus 1.
+/// 4. Zero bits, at least four, up to the end of a word.
+///
+/// For a negative number, all bits are then inverted. For example, in hexadecimal:
 ///
 /// ```
 /// 0        80 00000000000000
@@ -18,10 +22,15 @@ package dev.millrace.instructions.sort;
 /// -1500    7b d9ffffffffffff
 /// ```
 ///
-/// The byte 0x80 ends a number here. GNU `sort` does the same, except on processors where C's
-/// `char` is signed. There it skips 0x80 between digits, because it happens to use that value to
-/// mean "no thousands separator". This doesn't affect UTF-8 text, in which the byte before 0x80 has
-/// already ended the number.
+/// There is one difference from GNU `sort`. On processors where C's `char` is signed, GNU skips an
+/// input byte 0x80 between digits, because it happens to use that value to mean "no thousands
+/// separator". Here, that byte ends the number like any other non-digit. This doesn't affect UTF-8
+/// text, in which 0x80 never follows a digit.
+///
+/// In all methods, `bytes` holds the lines, and `start` is the offset at which a line begins.
+///
+/// @param ends finds the end of a line
+/// @param range the part of the line to compare, as given by `-k`
 record NumberKey(LineEnds ends, KeyRange range) implements SortKey {
   private static final int DIGIT_BITS = 4;
   private static final int DIGIT_MASK = 15;
@@ -32,13 +41,19 @@ record NumberKey(LineEnds ends, KeyRange range) implements SortKey {
   /// bits.
   private static final int LONG_COUNT_MARKER = 127;
 
+  /// The number of digits that fit into the first word after such a long count.
   private static final int LARGE_FIRST_WORD_DIGITS = 8;
+
+  /// The size of the long count.
   private static final int LARGE_BITS = 24;
+
+  /// The sign bit, within the first byte of the encoding.
   private static final long POSITIVE = 0x80;
 
   /// The position of the digits in the line.
   ///
-  /// @param first the first digit that is not a leading zero, or the point
+  /// @param first the offset of the first digit after any leading zeros, or of the point if the
+  ///   integer part is zero
   /// @param integerDigits the number of digits before the point
   /// @param count the number of all digits, without zeros at the end; 0 for the number 0
   private record Digits(boolean negative, int first, int integerDigits, int count) {
@@ -61,6 +76,8 @@ record NumberKey(LineEnds ends, KeyRange range) implements SortKey {
       if (index == 0 && count == 0) {
         return POSITIVE << (FIRST_WORD_DIGITS * DIGIT_BITS);
       }
+      // The word holds `digitLimit` digits, starting with the digit `from`. Only the first word has
+      // the sign and the count in front of them.
       long word = 0;
       int from = 0;
       int digitLimit = firstWordDigits();
@@ -96,6 +113,8 @@ record NumberKey(LineEnds ends, KeyRange range) implements SortKey {
     int first = at;
     at = afterDigits(bytes, at, to);
     int integerDigits = at - first;
+    // `at` is now the end of the integer part. `last` becomes the end of the fraction without its
+    // trailing zeros, or stays at `at` if there is no fraction or it is all zeros.
     int last = at;
     if (at < to && bytes[at] == '.') {
       last = afterDigits(bytes, at + 1, to);
@@ -112,6 +131,7 @@ record NumberKey(LineEnds ends, KeyRange range) implements SortKey {
     while (last > first && bytes[last - 1] == '0') {
       last--;
     }
+    // `-0` has no digits left, and counts as 0 rather than as negative.
     return new Digits(minus && last > first, first, integerDigits, last - first);
   }
 
@@ -128,6 +148,8 @@ record NumberKey(LineEnds ends, KeyRange range) implements SortKey {
     return number(bytes, start).word(bytes, index);
   }
 
+  /// Appends the line's words to `target`, which already holds `count` words, until the last word
+  /// or until `target` is full. Returns the new count.
   @Override
   public int words(byte[] bytes, int start, long[] target, int count) {
     Digits number = number(bytes, start);
@@ -149,7 +171,8 @@ record NumberKey(LineEnds ends, KeyRange range) implements SortKey {
   }
 
   /// Returns the index of the first word in which the numbers of two lines differ, or -1 if they
-  /// are equal. `one` and `other` are the offsets at which the lines start.
+  /// are equal. `one` and `other` are the offsets at which the lines start. The words before
+  /// `index` are known to be equal, but this implementation doesn't need that hint.
   @Override
   public int difference(byte[] bytes, int one, int other, int index) {
     Digits a = number(bytes, one);

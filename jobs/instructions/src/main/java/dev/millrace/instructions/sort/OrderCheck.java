@@ -35,7 +35,9 @@ final class OrderCheck {
   private final PieceInput input;
   private final Segment segment;
   private byte[] memory = {};
-  private long position; // within the input
+
+  /// The offset, within the whole input file, of the next byte to read.
+  private long position;
 
   // Indexes in `memory`: the start of the previous line, the start of the current line, and the end
   // of the bytes that have been read.
@@ -66,9 +68,11 @@ final class OrderCheck {
     }
   }
 
+  /// Checks the lines from the input offset `from` to the end of the segment.
   private Result check(long from) {
     position = from;
-    long lines = from == segment.offset() ? 0 : -1; // the line before the segment is not counted
+    // If the first line read is the one before the segment, start at -1 so that it isn't counted.
+    long lines = from == segment.offset() ? 0 : -1;
     boolean hasPreviousLine = false;
     for (int end = next(0); end >= 0; end = next(end + 1)) {
       lines++;
@@ -82,7 +86,8 @@ final class OrderCheck {
   }
 
   /// Compares the current line with the previous one. [LineOrder] encodes a line's sort keys as a
-  /// sequence of 64-bit words, so the first word that differs decides. `END` means that none does.
+  /// sequence of 64-bit words, so the first word that differs decides. `END` means that no word
+  /// differs, and equal lines are out of order only with `-u` (`unique`).
   private boolean outOfOrder() {
     int found = order.firstDifference(memory, previous, start, LineOrder.FIRST);
     if (found == LineOrder.END) {
@@ -124,6 +129,7 @@ final class OrderCheck {
       return false;
     }
     requireLength(filled - start);
+    // Keep the padding free, and one more byte for a terminator that the last line may lack.
     int freeBytes = memory.length - LineEnds.SPARE_BYTES - 1 - filled;
     if (freeBytes < READ_BYTES && previous > 0) {
       System.arraycopy(memory, previous, memory, 0, filled - previous);
@@ -155,9 +161,11 @@ final class OrderCheck {
     }
   }
 
-  /// The start of the last line that begins before the segment.
+  /// Returns the input offset of the line that precedes the segment, or 0 if the segment starts the
+  /// input. It searches backwards for a line terminator, one buffer at a time.
   private long lineBefore() {
-    long to = segment.offset() - 1; // the line feed before the segment belongs to the line
+    // Skip the byte just before the segment, which is that line's own terminator.
+    long to = segment.offset() - 1;
     byte[] step = new byte[BACKWARD_READ_BYTES];
     while (to > 0) {
       long from = Math.max(0, to - step.length);

@@ -12,7 +12,9 @@ import java.util.List;
 
 /// Encodes the state that a sorting task returns to the balancer (job scheduler). The state
 /// describes each `SortedPart` (sequence of sorted lines) that the task wrote, with samples of its
-/// keys. A *prefix* is the start of a line's sort key, as 64-bit words. Numbers are big-endian and
+/// keys. The next stage uses these to plan its merges without reading the lines.
+///
+/// A *prefix* is the start of a line's sort key, as 64-bit words. Numbers are big-endian and
 /// unpadded, and their sizes in bytes are in parentheses:
 ///
 /// ```
@@ -35,7 +37,10 @@ final class PartCodec {
 
   private static final byte PLAIN = 1;
   private static final byte COUNTED = 2;
+
+  /// The fixed fields of a part in format 1: group, size, longest line and number of samples.
   private static final int PART_HEADER_BYTES = 20;
+
   private static final int PREFIX_HEADER_BYTES = 3;
 
   private PartCodec() {}
@@ -75,6 +80,7 @@ final class PartCodec {
   }
 
   private static int size(List<SortedPart> parts, boolean counted) {
+    // Start with the format byte. Format 2 adds 8 bytes for each part and for each sample.
     long size = 1;
     for (SortedPart part : parts) {
       size += PART_HEADER_BYTES + (counted ? Long.BYTES * (1L + part.samples().size()) : 0);
@@ -143,6 +149,7 @@ final class PartCodec {
     for (int i = 0; i < count; i++) {
       long offset = buffer.getLong();
       long textOffset = counted ? buffer.getLong() : offset;
+      // This sample's prefix is also the one that the next prefix shares its first words with.
       before = prefix(buffer, before);
       samples.add(new Sample(offset, before, textOffset));
     }

@@ -3,9 +3,12 @@ package dev.millrace.instructions.sort;
 import java.io.IOException;
 import java.util.List;
 
-/// Merges sorted runs of lines, whose readers share one array. It uses a tree of losers with
-/// offset-value codes (Knuth, *The Art of Computer Programming*, vol. 3, section 5.4.1; Conner
-/// 1977, Graefe and Do 2022). Used by a single task.
+/// Merges several *runs* (sorted sequences of lines) into one sorted output. Used by a single task.
+///
+/// The runs' current lines play a knockout tournament, in which the line that sorts first wins each
+/// *match*. The overall winner is written, its run moves on to the next line, and only that run's
+/// matches are replayed. This is a tree of losers with offset-value codes (Knuth, *The Art of
+/// Computer Programming*, vol. 3, section 5.4.1; Conner 1977, Graefe and Do 2022).
 ///
 /// Lines are compared as sequences of 64-bit words, and a *position* identifies one of those words
 /// (see `LineOrder`). The *last winner* is the line that the merge chose most recently, so no
@@ -18,22 +21,28 @@ import java.util.List;
 /// `abc`. Then `abd` comes before `acc`, because it differs from the winner at a later position.
 /// And `abd` comes before `abe`, because it has the smaller word at the same position.
 ///
-/// Only if two codes are equal are the lines themselves compared, from that position on. The loser
-/// then gets a new code, relative to the line that beat it. That line will be the last winner by
-/// the time the loser is next compared.
+/// Only if two codes are equal are the lines themselves compared, after that position. The loser
+/// then gets a new code, relative to the line that beat it. This keeps the codes comparable: the
+/// loser plays again only after that line has been written, and has become the last winner.
 final class RunMerge {
   /// The position that marks an exhausted run. It is lower than any real position, so the run
   /// always loses.
   private static final int NO_LINE = -1;
 
   private final LineOrder order;
+
+  /// The buffer that all readers share. A line is identified by its start offset in this array.
   private final byte[] memory;
+
   private final RunReader[] runs;
 
   /// The first word of each run's current line.
   private final long[] firstWords;
 
+  /// For each run, the position in its code, or [#NO_LINE].
   private final int[] differsAt;
+
+  /// For each run, the word in its code.
   private final long[] words;
 
   /// The tree of losers: for each inner node, the index of the run that lost the match there. Node
@@ -52,15 +61,16 @@ final class RunMerge {
     this.losers = new int[runs.size()];
   }
 
-  /// Writes all lines in merged order.
+  /// Writes the lines in merged order. If the order is `unique`, duplicates are left out.
   ///
-  /// @return the start in memory of the last line, or of a line with an equal key
+  /// @return the offset in `memory` of the last merged line. That may be a duplicate that was left
+  ///   out, but it then has the same key as the last line written
   int writeTo(LineSink writer) throws IOException {
     for (int i = 0; i < runs.length; i++) {
       begin(i);
     }
     boolean unique = order.unique();
-    int winner = playMatches(1);
+    int winner = playMatches(/* node= */ 1);
     int last = 0;
     while (differsAt[winner] != NO_LINE) {
       RunReader run = runs[winner];
@@ -74,6 +84,8 @@ final class RunMerge {
     return last;
   }
 
+  /// Reads a run's first line. There is no last winner yet, so the line counts as differing at its
+  /// first word.
   private void begin(int index) {
     RunReader run = runs[index];
     differsAt[index] = run.next() ? LineOrder.FIRST : NO_LINE;
@@ -97,6 +109,8 @@ final class RunMerge {
       words[index] = word;
       return;
     }
+    // The first words are equal, so compare the rest. `order.next` returns the position after a
+    // word, or `END` if that word was the line's last.
     int next = order.next(LineOrder.FIRST, word);
     int position =
         next == LineOrder.END
@@ -133,13 +147,16 @@ final class RunMerge {
     return winner;
   }
 
+  /// Plays the runs `one` and `other` against each other, stores the loser at `node`, and returns
+  /// the winner.
   private int match(int node, int one, int other) {
     boolean first = isFirst(one, other);
     losers[node] = first ? other : one;
     return first ? one : other;
   }
 
-  /// Whether the line of run `one` comes before that of `other`.
+  /// Whether the line of run `one` comes before that of `other`. Of two equal lines, the one from
+  /// the earlier run comes first, which keeps the sort stable.
   private boolean isFirst(int one, int other) {
     int position = differsAt[one];
     if (position != differsAt[other]) {
@@ -155,6 +172,8 @@ final class RunMerge {
     return compareFrom(order.next(position, word), one, other);
   }
 
+  /// Completes [#isFirst] for two lines with equal codes, by comparing their words from position
+  /// `from` on. Also gives the loser its new code.
   private boolean compareFrom(int from, int one, int other) {
     int oneStart = runs[one].start();
     int otherStart = runs[other].start();

@@ -5,11 +5,15 @@ import dev.millrace.base.Limits;
 import dev.millrace.program.StageInput;
 import java.util.List;
 
-/// Reads the sorted lines that an earlier stage of a sort job wrote, one at a time, into a region
-/// of a shared array. The previous line stays in memory too, so that the two can be compared. Used
-/// by a single task.
+/// Reads a *run*, a sequence of sorted lines that the previous stage of a sort job wrote, one line
+/// at a time. A run consists of one or more slices of that stage's task outputs. Used by a single
+/// task.
+///
+/// The reader's buffer is a region of an array, `memory`, that it may share with other readers. The
+/// caller reads the current line directly from there, between [#start] and [#end]. The previous
+/// line stays in the buffer too, so that the two can be compared.
 final class RunReader {
-  /// A range of bytes in a task's output.
+  /// A range of bytes in the output of one task of the previous stage.
   record Slice(int task, long from, long to) {
     long sizeBytes() {
       return to - from;
@@ -38,8 +42,11 @@ final class RunReader {
   private int start;
   private int end;
 
-  /// @param memoryFrom the start of the region of `memory` that this reader may use. At least
-  ///   [LineEnds#SPARE_BYTES] must follow the region
+  /// @param input the outputs of the previous stage's tasks
+  /// @param ends finds the line terminators
+  /// @param memoryFrom the start of the region of `memory` that this reader may use
+  /// @param memoryTo the end of that region. At least [LineEnds#SPARE_BYTES] of the array must
+  ///   follow it, because the search for a terminator can read past the end
   RunReader(StageInput input, LineEnds ends, byte[] memory, int memoryFrom, int memoryTo) {
     this.input = input;
     this.ends = ends;
@@ -102,11 +109,13 @@ final class RunReader {
   /// Returns the offset of the current line in the task's output. Valid only if the reader has a
   /// single slice.
   long position() {
+    // The field `position` corresponds to `filled`, so go back by the bytes buffered since `start`.
     return position - (filled - start);
   }
 
   /// Appends more bytes at `filled`. Returns false if all slices have been read.
   private boolean read() {
+    // Move past any slices that are empty or have been read completely.
     while (slice < slices.size() && position == slices.get(slice).to()) {
       slice++;
       position = slice < slices.size() ? slices.get(slice).from() : position;
@@ -140,6 +149,9 @@ final class RunReader {
   /// Returns the size of the next read: as much as fits, shortened where possible to end at the
   /// boundary of a storage frame (a block of `Limits.FRAME_BYTES`). The last read of a slice is not
   /// shortened, and neither is a read that wouldn't cross a boundary.
+  ///
+  /// For example, if frames were 100 bytes, a read of up to 250 bytes at offset 30 would be
+  /// shortened to 170 bytes, so that it ends at offset 200.
   ///
   /// @param left the number of unread bytes in the current slice
   private int nextReadBytes(long left) {

@@ -16,8 +16,13 @@ final class SortArguments {
   private static final LineEnds NULS = new LineEnds((byte) 0);
 
   private final List<KeyText.Typed> keys = new ArrayList<>();
+
+  /// The ordering options, such as `-n` or `-r`, that were given outside any `-k` key.
   private KeyOptions globalOptions = KeyOptions.NONE;
+
+  /// The byte between fields (`-t`), or `BLANKS` if blanks separate them.
   private int separator = KeyRange.BLANKS;
+
   private boolean stable;
   private boolean unique;
   private LineEnds ends = LINE_FEEDS;
@@ -45,16 +50,19 @@ final class SortArguments {
   private void applyOption(Given option) {
     String value = option.value();
     switch (option.option().name()) {
+      // Skip leading blanks both in a key's first field and in its last.
       case "ignore-leading-blanks" ->
           globalOptions = globalOptions.withFirstBlanks().withLastBlanks();
       case "check" -> applyCheckOption(value);
       case "key" -> addKey(value);
+      // `--check` takes precedence over `--merge`, in whichever order they are given.
       case "merge" -> work = work == Work.CHECK ? work : Work.MERGE;
       case "stable" -> stable = true;
       case "sort" -> globalOptions = globalOptions.with(optionLetterFor(value));
       case "field-separator" -> setSeparator(value);
       case "unique" -> unique = true;
       case "zero-terminated" -> ends = NULS;
+      // The remaining options, such as `-n` and `-r`, set the order and are stored by letter.
       default -> globalOptions = globalOptions.with(option.option().letter().charAt(0));
     }
   }
@@ -95,6 +103,7 @@ final class SortArguments {
   }
 
   private void setSeparator(String value) {
+    // The two characters `\0` stand for the NUL byte.
     byte[] bytes = value.equals("\\0") ? new byte[1] : value.getBytes(UTF_8);
     if (bytes.length != 1) {
       throw SortInstruction.INFO.invalid(
@@ -118,9 +127,16 @@ final class SortArguments {
     }
     // Without -k, options such as -n apply to the whole line as the only key.
     if (order.isEmpty() && !globalOptions.comparesUnchangedText()) {
-      KeyText.Typed line = new KeyText.Typed(0, 0, KeyRange.LINE_END, 0, globalOptions);
+      KeyText.Typed line =
+          new KeyText.Typed(
+              /* firstField= */ 0,
+              /* firstByte= */ 0,
+              /* lastField= */ KeyRange.LINE_END,
+              /* lastBytes= */ 0,
+              globalOptions);
       order.add(directedKey(line, globalOptions));
     }
+    // Compare whole lines if there is no key, and otherwise as the last resort.
     boolean keyed = !order.isEmpty();
     if (!keyed || !(stable || unique)) {
       order.add(new Directed(new LineKey(ends), globalOptions.descending()));
@@ -131,6 +147,7 @@ final class SortArguments {
     return new LineOrder(ends, order, ties);
   }
 
+  /// Turns a key as the user typed it into a comparison and its direction.
   private Directed directedKey(KeyText.Typed key, KeyOptions options) {
     if (!options.conflictingLetters().isEmpty()) {
       throw SortInstruction.INFO.invalid(
@@ -139,6 +156,9 @@ final class SortArguments {
     return new Directed(sortKey(key.range(separator, options), options), options.descending());
   }
 
+  /// Chooses the comparison from GNU's option letters: `n` for decimal numbers, `h` for sizes such
+  /// as `2K`, and `g` for floating-point numbers. For text, `d` compares only letters, digits and
+  /// blanks, `i` compares only printable characters, and `f` ignores (folds) case.
   private SortKey sortKey(KeyRange range, KeyOptions options) {
     boolean fold = options.has('f');
     if (options.has('n')) {

@@ -13,24 +13,23 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
-/// The memory pool that all sorting tasks in a process share, so that the same heap size works for
-/// any number of slots. A task acquires all its memory at once, and holds none while it waits.
-/// Thread-safe.
+/// The memory pool that all sorting tasks in a process share. A worker runs one task per *slot*,
+/// and the pool makes the same heap size work for any number of slots. A task acquires all its
+/// memory at once and holds none while it waits, so tasks can't deadlock over it. Thread-safe.
 ///
-/// Released arrays are cached for later tasks, using soft references. Allocating a new array for
-/// each task would fill the old generation, and strong references would withhold the memory from
-/// other programs. The JVM frees the arrays when it needs the memory, or when they have been unused
-/// for a long time.
+/// Released arrays are cached for later tasks, because allocating a new one for each task would
+/// fill the garbage collector's old generation. The cache uses soft references, so that the JVM can
+/// free the arrays when other work needs the memory, or when they have been unused for a long time.
 final class SortMemory {
-  /// Sorting may use the heap size divided by this number. Readers and writers take three eighths
-  /// of the heap, and the rest is left for the node.
+  /// Sorting may use a quarter of the heap. The buffers for reading and writing files take another
+  /// three eighths, and the rest is left for the node.
   private static final int HEAP_DIVISOR = 4;
 
   /// How often a waiting task checks whether it was cancelled, or must give its slot to another
   /// task.
   private static final long CHECK_MILLIS = 10;
 
-  /// The request of a waiting task. Compared by identity. The memory's lock guards it.
+  /// The request of a waiting task. It is compared by identity, and guarded by the pool's `lock`.
   private static final class Request {
     private final int sizeBytes;
     private boolean granted;
@@ -40,6 +39,8 @@ final class SortMemory {
     }
   }
 
+  /// The shared pool, with one share per slot. Even on a small heap, it is large enough for one
+  /// task that merges sorted data.
   private static final SortMemory OF_THIS_PROCESS =
       new SortMemory(
           Math.max(
@@ -68,7 +69,7 @@ final class SortMemory {
   ///
   /// @param totalBytes the total memory for all tasks
   /// @param shares the number of equal shares into which the memory is divided. A task gets at most
-  ///   one share, unless it needs more
+  ///   one share, unless its `minBytes` is larger than that
   SortMemory(long totalBytes, int shares) {
     this.totalBytes = totalBytes;
     this.shareBytes = (int) Math.min(totalBytes / shares, Integer.MAX_VALUE / 2);
@@ -90,9 +91,9 @@ final class SortMemory {
     request(request);
     boolean taken = false;
     try {
-      // `context.check()` checks for cancellation, and must be called without the lock. It can
-      // block until other tasks release the slot, and those tasks may need the lock to return their
-      // memory.
+      // `context.check()` throws if the task is cancelled. It may also lend this task's slot to
+      // another task, and block until the slot is returned. It must therefore be called without the
+      // lock, which that other task may need to give back its memory.
       while (!awaitGrant(request)) {
         context.check();
       }

@@ -12,16 +12,20 @@ import java.util.List;
 import java.util.function.IntConsumer;
 import java.util.function.IntUnaryOperator;
 
-/// A Landlock ruleset that denies every kind of access that its ABI version can control, unless a
-/// rule explicitly allows it. Landlock is the Linux feature with which an unprivileged process can
-/// restrict itself. See landlock(7) and `linux/landlock.h`.
+/// A Landlock ruleset that denies access to files, unless a rule explicitly allows it. Landlock is
+/// the Linux feature with which an unprivileged process can restrict itself. Later versions of its
+/// interface (*ABI*) can restrict more, so where possible the ruleset also denies TCP, and signals
+/// and abstract sockets that leave the sandbox. See landlock(7) and `linux/landlock.h`.
 final class Landlock implements AutoCloseable {
   // The numbers of the three Landlock system calls.
   private static final int CREATE_RULESET = 444;
   private static final int ADD_RULE = 445;
   private static final int RESTRICT_SELF = 446;
 
+  /// The flag that makes `CREATE_RULESET` return the ABI version instead of a ruleset.
   private static final int GET_VERSION = 1;
+
+  /// The type of a rule that applies to a file, or to a folder and everything in it.
   private static final int PATH_BENEATH = 1;
 
   /// The first ABI version with *scopes*, which block signals and abstract Unix sockets to
@@ -30,6 +34,9 @@ final class Landlock implements AutoCloseable {
 
   private static final int O_PATH = 010000000;
 
+  // The `LANDLOCK_ACCESS_FS_*` rights. `MAKE_DEVICES` combines the creation of character and block
+  // devices, and `REFER` allows linking or moving a file to another folder. `FOR_FILES` lists the
+  // rights that apply to a file rather than a folder.
   private static final long EXECUTE = 1;
   private static final long WRITE_FILE = 1 << 1;
   private static final long READ_FILE = 1 << 2;
@@ -39,10 +46,12 @@ final class Landlock implements AutoCloseable {
   private static final long REFER = 1 << 13;
   private static final long TRUNCATE = 1 << 14;
   private static final long FOR_FILES = EXECUTE | WRITE_FILE | READ_FILE | TRUNCATE;
+
+  // Both network rights, and both scopes.
   private static final long TCP_BIND_AND_CONNECT = 0b11;
   private static final long ABSTRACT_SOCKETS_AND_SIGNALS = 0b11;
 
-  /// The file access rights that this ABI version controls. Each is denied unless a rule allows it.
+  /// The file access rights that this ruleset controls. Each is denied unless a rule allows it.
   private final long handled;
 
   /// The file descriptor of the ruleset.
@@ -100,6 +109,8 @@ final class Landlock implements AutoCloseable {
     return ruleset == -Native.EINVAL || ruleset == -Native.E2BIG ? SCOPES_ABI - 1 : reported;
   }
 
+  /// Adds rules for the paths that a program may use. In writable paths, it may do everything
+  /// except create devices.
   void allow(Launch launch) throws IOException {
     for (String path : launch.readable()) {
       allow(path, EXECUTE | READ_FILE | READ_DIR);
@@ -119,6 +130,7 @@ final class Landlock implements AutoCloseable {
     // with a right that applies only to folders.
     long allowed = access & handled & (Files.isDirectory(Path.of(path)) ? handled : FOR_FILES);
     try (Arena arena = Arena.ofConfined()) {
+      // `struct landlock_path_beneath_attr`: the allowed rights, and the file's descriptor.
       MemorySegment rule = arena.allocateFrom(JAVA_LONG, allowed, file);
       Native.check(
           "landlock_add_rule for " + path,

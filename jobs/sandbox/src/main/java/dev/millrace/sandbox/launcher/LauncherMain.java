@@ -18,13 +18,15 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /// The main class of the *launcher*, a small helper JVM that starts sandboxed programs for the node
-/// on machines without namespaces. It runs one program after another, each in a domain of its own
-/// in Landlock, the Linux feature with which a process restricts its own access to files. See
-/// decision 212.
+/// on machines where Linux namespaces aren't available. It runs one program after another. Each is
+/// confined separately with Landlock, the Linux feature with which a process restricts its own
+/// access to files. See decision 212.
 ///
-/// The launcher adopts orphans, so its descendants are exactly the processes of the current
-/// program. It kills them when the program exits, and when its own standard input closes because
-/// the node has stopped or crashed.
+/// The launcher adopts orphaned processes (`PR_SET_CHILD_SUBREAPER`), so its descendants are
+/// exactly the processes of the current program. It kills them when the program exits, and when its
+/// own standard input closes because the node has stopped or crashed.
+///
+/// The node and the launcher exchange these messages over the launcher's standard input and output:
 ///
 /// ```
 /// launcher → node   the Landlock ABI version, once
@@ -33,6 +35,7 @@ import org.jspecify.annotations.Nullable;
 /// launcher → node   the exit status, when no process of the program is left
 /// ```
 public final class LauncherMain {
+  /// Sent instead of a process id if the program couldn't be started.
   public static final int FAILED = -1;
 
   private static final int PR_SET_DUMPABLE = 4;
@@ -53,8 +56,10 @@ public final class LauncherMain {
   private LauncherMain() {}
 
   public static void main(String[] arguments) throws IOException, InterruptedException {
-    Native.call("setsid"); // Ctrl-C is meant for the node alone.
-    // Other processes of the same user can't read the memory of a process that isn't dumpable.
+    // Leave the terminal's session, so that Ctrl-C reaches only the node.
+    Native.call("setsid");
+    // Mark this process as not dumpable, so that other processes of the same user can't read its
+    // memory.
     if (!procHidesProcesses()) {
       Native.check("prctl", Native.call("prctl", PR_SET_DUMPABLE, 0));
     }
@@ -74,9 +79,9 @@ public final class LauncherMain {
     }
   }
 
-  /// Whether `/proc` is mounted with `hidepid`. The node then can't see a launcher that isn't
-  /// dumpable, and so couldn't measure its descendants. In that case only Landlock protects the
-  /// launcher's memory, as it does the node's.
+  /// Whether `/proc` is mounted with `hidepid`. That option would hide a non-dumpable launcher from
+  /// the node, which then couldn't measure the launcher's descendants. The launcher therefore stays
+  /// dumpable, and relies on Landlock alone to protect its memory, just as the node does.
   private static boolean procHidesProcesses() throws IOException {
     return Files.readAllLines(Path.of("/proc/self/mounts"), ISO_8859_1).stream()
         .anyMatch(mount -> mount.contains(" /proc proc ") && mount.contains("hidepid="));
@@ -85,6 +90,7 @@ public final class LauncherMain {
   /// Starts a program. A failure is reported to the node, and ends the launcher.
   private void start(Launch launch) throws IOException, InterruptedException {
     try {
+      // The ABI version 0 requests a launch without Landlock.
       Landlock landlock = launch.landlockAbi() == 0 ? null : new Landlock(launch.landlockAbi());
       if (landlock != null) {
         landlock.allow(launch);
@@ -100,6 +106,8 @@ public final class LauncherMain {
     }
   }
 
+  /// Waits for the program with the process id `program` to exit, kills the processes that it left
+  /// behind, and sends its exit status to the node.
   private void finish(int program, @Nullable Landlock landlock) {
     int status = await(program);
     killAll();
@@ -113,7 +121,8 @@ public final class LauncherMain {
     }
   }
 
-  /// Reaps orphans until the program exits, and returns its status as a shell would.
+  /// Reaps orphans until the program exits. Returns its status as a shell would: the exit code, or
+  /// 128 plus the number of the signal that killed it.
   private static int await(int program) {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment word = arena.allocate(JAVA_INT);
@@ -138,12 +147,14 @@ public final class LauncherMain {
     // there are no children.
     while ((reaped = Native.call("waitpid", ANY_CHILD, 0, WALL | WNOHANG)) >= 0) {
       if (reaped == 0) {
-        // A child keeps its process ID until it is reaped, so no signal can hit an unrelated
-        // process. The launcher adopts the children of a killed process, and kills them in the next
-        // round. Signalling the whole process group stops a program from escaping by forking
-        // quickly.
+        // Kill the direct children. A child keeps its process ID until it is reaped, so no signal
+        // can hit an unrelated process. The launcher then adopts their children, and kills those in
+        // the next round.
         for (long child : ProcessTree.children(ProcessHandle.current().pid())) {
           int group = Native.call("getpgid", child);
+          // A negative id signals the whole process group, so that a program can't escape by
+          // forking quickly. Signal only the child if `getpgid` failed, or if the group is 1,
+          // because -1 means every process.
           Native.call("kill", group > 1 ? -group : child, SIGKILL);
         }
         // NOLINT: this has to poll until the killed processes are gone

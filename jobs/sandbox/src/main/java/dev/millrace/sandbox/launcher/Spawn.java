@@ -17,19 +17,24 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
-/// Starts one process from a short-lived thread that first gives up its privileges.
+/// Starts one sandboxed process for the launcher, a helper JVM that must itself stay unrestricted.
 ///
-/// Credentials, Landlock and seccomp all belong to a thread and pass to its children. While the
-/// thread lives, it shares a Landlock domain with its child and memory with the launcher's
-/// unrestricted threads, so the child could use it to escape. For that reason, [#start] returns
-/// only when the kernel has removed the thread, and the child must be a trusted program that waits
-/// until then. `ProcessBuilder` can't be used, because it would create its long-lived reaper thread
-/// inside the domain.
+/// On Linux, user ids, Landlock rules (file access) and seccomp filters (system calls) belong to a
+/// thread, and the processes that it starts inherit them. This class therefore creates a
+/// short-lived thread, which restricts itself and then starts the process.
+///
+/// While that thread lives, the child could use it to escape. The two are in the same Landlock
+/// *domain* (set of restrictions), so the child may access the thread, and the thread shares its
+/// memory with the launcher's unrestricted threads. For that reason, [#start] returns only when the
+/// kernel has removed the thread, and the child must be a trusted program that waits until then.
+///
+/// `ProcessBuilder` can't be used, because it would create its long-lived reaper thread inside the
+/// domain.
 final class Spawn {
   private static final boolean X86 = "amd64".equals(System.getProperty("os.arch"));
 
-  // These are invoked as raw system calls, because the C library's wrappers would change every
-  // thread.
+  // System call numbers, for x86-64 or else for ARM64. The calls are made directly, because the C
+  // library's wrappers would change the user and groups of every thread.
   private static final int SETGROUPS = X86 ? 116 : 159;
   private static final int SETRESGID = X86 ? 119 : 149;
   private static final int SETRESUID = X86 ? 117 : 147;
@@ -37,7 +42,10 @@ final class Spawn {
   private static final int GETTID = X86 ? 186 : 178;
 
   private static final int CAPABILITY_VERSION_3 = 0x2008_0522;
+
+  /// The size of the data for `capset`: three capability sets, each of two 32-bit words.
   private static final int CAPABILITY_WORDS = 6;
+
   private static final int PR_SET_SECCOMP = 22;
   private static final int PR_SET_NO_NEW_PRIVS = 38;
   private static final int SECCOMP_MODE_FILTER = 2;
@@ -45,12 +53,15 @@ final class Spawn {
   private static final int O_WRONLY = 1;
   private static final int F_SETFD = 2;
   private static final int FD_CLOEXEC = 1;
+
+  /// The number of standard streams: input, output and error.
   private static final int STREAMS = 3;
+
   private static final long EXIT_POLL_NANOS = 20_000;
   private static final int POSIX_SPAWN_SETSIGMASK = 0x08;
   private static final int POSIX_SPAWN_SETSID = 0x80;
 
-  /// Enough words for the opaque structures of posix_spawn(3).
+  /// Enough 64-bit words for each of the opaque structures of posix_spawn(3).
   private static final int STRUCTURE_WORDS = 128;
 
   private final Launch launch;
@@ -75,6 +86,7 @@ final class Spawn {
       markDescriptorsCloseOnExec();
       FutureTask<Integer> spawned = new FutureTask<>(this::restrictAndSpawn);
       Thread.ofPlatform().name("spawn").start(spawned).join();
+      // `join` can return before the kernel has removed the thread.
       while (Files.exists(Path.of("/proc/self/task", Integer.toString(threadId)))) {
         // NOLINT: this has to poll until the thread has exited
         LockSupport.parkNanos(EXIT_POLL_NANOS);
@@ -89,6 +101,7 @@ final class Spawn {
     }
   }
 
+  /// Keeps the child from inheriting the launcher's open files.
   private static void markDescriptorsCloseOnExec() throws IOException {
     try (DirectoryStream<Path> open = Files.newDirectoryStream(Path.of("/proc/self/fd"))) {
       for (Path entry : open) {
@@ -100,6 +113,8 @@ final class Spawn {
     }
   }
 
+  /// Runs on the short-lived thread, and returns the id of the new process. A launch without
+  /// Landlock gets no seccomp filter either.
   private int restrictAndSpawn() throws IOException {
     threadId = Native.check("gettid", Native.call("syscall", GETTID));
     try (Arena arena = Arena.ofConfined()) {
@@ -119,6 +134,8 @@ final class Spawn {
     }
   }
 
+  /// Switches this thread to the requested user, clears its capabilities, and forbids gaining new
+  /// privileges. `Native.call` passes 0 for omitted arguments, so `SETGROUPS` sets an empty list.
   private void dropPrivileges(Arena arena) throws IOException {
     int user = launch.user();
     if (user != Launch.SAME_USER) {
@@ -133,12 +150,14 @@ final class Spawn {
   }
 
   private int spawn(Arena arena) throws IOException {
+    // The extra element stays 0, as the null pointer that ends the array.
     long[] argv = new long[launch.command().size() + 1];
     for (int i = 0; i < launch.command().size(); i++) {
       argv[i] = arena.allocateFrom(launch.command().get(i)).address();
     }
     long attributes = arena.allocate(JAVA_LONG, STRUCTURE_WORDS).address();
     posix("posix_spawnattr_init", attributes);
+    // Start the process in a new session, with no signals blocked.
     posix("posix_spawnattr_setflags", attributes, POSIX_SPAWN_SETSID | POSIX_SPAWN_SETSIGMASK);
     long actions = arena.allocate(JAVA_LONG, STRUCTURE_WORDS).address();
     posix("posix_spawn_file_actions_init", actions);
@@ -147,6 +166,7 @@ final class Spawn {
         posix("posix_spawn_file_actions_adddup2", actions, streams.get(i), i);
       }
       MemorySegment id = arena.allocate(JAVA_INT);
+      // An empty environment: an array that holds only the final null pointer.
       long noVariables = arena.allocate(JAVA_LONG).address();
       posix(
           "posix_spawn",

@@ -14,7 +14,8 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Recognizes and converts the values of individual CSV cells. All methods are pure.
+/// Recognizes numbers, dates and times in individual CSV cells, and converts them to the syntax of
+/// DuckDB, the engine that runs SQL queries. No method has side effects.
 final class Cells {
   /// The strings that mean NULL in a column that is not text.
   static final List<String> NULL_MARKERS =
@@ -31,7 +32,9 @@ final class Cells {
   /// A DOUBLE holds every integer with up to this many digits exactly.
   private static final int DOUBLE_DIGITS = 15;
 
+  /// A cell that is longer than this is never given a numeric type.
   private static final int MAX_CHARS = 64;
+
   private static final Pattern WITH_POINT = numbers("\\.", ",");
   private static final Pattern WITH_COMMA = numbers(",", ".");
   private static final Pattern INFINITE = Pattern.compile("[-+]?(?:[Ii]nf|Infinity)");
@@ -44,6 +47,8 @@ final class Cells {
   /// Builds the pattern for numbers with the given decimal mark. It accepts an exponent and
   /// consistent groups of three digits, as in `1,234.5` or `1 234.5`, but not a leading zero as in
   /// `007`.
+  ///
+  /// @param group the thousands separator that is allowed besides spaces and apostrophes
   private static Pattern numbers(String decimalMark, String group) {
     // The parts are a sign, a lookahead that requires a digit, the integer part, the fraction and
     // the exponent. Group 1 is the first thousands separator, which all later ones must repeat.
@@ -58,6 +63,7 @@ final class Cells {
   }
 
   static boolean isMissing(String cell) {
+    // The tests of the length and first character only spare most cells the search of the list.
     return cell.isEmpty()
         || (cell.length() <= 4
             && !Character.isDigit(cell.charAt(0))
@@ -73,8 +79,9 @@ final class Cells {
     if (isInfinite(cell)) {
       return cell;
     }
-    // The other mark can only be a thousands separator, which needs three digits after it. Checking
-    // that first rejects cells such as `1,5` without running the regular expression.
+    // If the decimal mark is `.`, a `,` can only be a thousands separator, and vice versa. It then
+    // needs three digits after it. Checking that first rejects cells such as `1,5` without running
+    // the regular expression.
     int group = cell.indexOf(decimalMark == '.' ? ',' : '.');
     boolean shortGroup = group >= 0 && cell.length() - group <= 3;
     if (shortGroup
@@ -90,7 +97,7 @@ final class Cells {
 
   /// Whether the cell is infinity, as R, Python or Java write it.
   static boolean isInfinite(String cell) {
-    // The first two tests only spare ordinary numbers, which end in a digit, the pattern match.
+    // The first two tests are a shortcut. Ordinary numbers end in a digit, and skip the pattern.
     return cell.length() > 2
         && cell.charAt(cell.length() - 1) > '9'
         && INFINITE.matcher(cell).matches();
@@ -151,6 +158,7 @@ final class Cells {
     return TIME.matcher(cell).matches();
   }
 
+  /// Converts a time such as `1:30 pm` to `13:30`. `timeOfDay` returns microseconds since midnight.
   static String normalizeTime(String cell) {
     return LocalTime.ofNanoOfDay(DateText.timeOfDay(cell) * 1000).toString();
   }
@@ -159,7 +167,8 @@ final class Cells {
     return ISO.matcher(date).matches();
   }
 
-  /// A fast path that recognizes the most common date formats. Returns UNKNOWN for all other cells.
+  /// A fast path that recognizes the most common date formats, `2027-03-15` and
+  /// `2027-03-15T22:00:00` with an optional fraction and `Z`. Returns UNKNOWN for all other cells.
   static CellType typeOfCommonDate(String cell) {
     boolean day = cell.length() == "2027-03-15".length();
     if (DateText.parseIso(day ? cell + "T00:00:00" : cell) == DateText.NONE) {
@@ -168,8 +177,10 @@ final class Cells {
     return day ? CellType.DATE : cell.endsWith("Z") ? CellType.TIMESTAMPTZ : CellType.TIMESTAMP;
   }
 
-  /// Converts a date to DuckDB's syntax, or returns null if it is not valid in the given field
-  /// order.
+  /// Converts a date, with its time of day if it has one, to DuckDB's syntax. Returns null if it is
+  /// not valid in the given order.
+  ///
+  /// @param order whether the day, month or year comes first in a date such as `03/04/05`
   static @Nullable String normalizeDate(String cell, TimeFormat order) {
     if (typeOfCommonDate(cell) != CellType.UNKNOWN) {
       return cell;

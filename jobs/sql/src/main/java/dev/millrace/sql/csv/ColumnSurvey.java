@@ -15,7 +15,10 @@ import java.util.regex.Pattern;
 
 /// Infers the type and format of a column from its cells in one CSV file or workbook. If the cells
 /// are ambiguous, as `1,234` or `01/02/2024` can be, the resulting [ColumnFormat] carries a
-/// question for the user. Not thread-safe.
+/// question for the user. The user answers with a setting such as `decimal=comma`, which
+/// `file.answer` then returns.
+///
+/// Call [#add] for each cell, and then [#decide]. Not thread-safe.
 final class ColumnSurvey {
   /// After this many text values, further cells can't change the column's type or notes.
   private static final int ENOUGH_TEXTS = 20;
@@ -42,7 +45,10 @@ final class ColumnSurvey {
 
   private long textCellCount;
   private long firstTextLine;
+
+  /// The most recent placeholder for a missing value, such as `NA`, or empty if there was none.
   private String nullMarker = "";
+
   private boolean hasNoEmptyCells = true;
   private boolean allDatesAreIso = true;
   private boolean hasTwoDigitYears;
@@ -68,6 +74,9 @@ final class ColumnSurvey {
     this.numbers = new NumberSurvey(file.separator());
   }
 
+  /// Records one cell.
+  ///
+  /// @param written the cell as it appears in the file, including any padding
   void add(long line, String written) {
     String cell = Rows.trim(written);
     if (!written.isEmpty()) {
@@ -95,7 +104,9 @@ final class ColumnSurvey {
     }
   }
 
+  /// Returns the cell's type, and records what the cell shows about the column's format.
   private CellType typeOf(long line, String cell) {
+    // A fast path for ISO dates, such as `2027-03-15`.
     CellType common = Cells.typeOfCommonDate(cell);
     if (common != CellType.UNKNOWN) {
       return common;
@@ -160,8 +171,8 @@ final class ColumnSurvey {
       return dateFormat();
     }
     List<String> notes = new ArrayList<>();
-    // Explain why a column is text only if the user may have expected another type: at least half
-    // of its values have one, or its first text is a number with a unit.
+    // Explain why a column is text only if the user may have expected another type: at most half
+    // of its values are text, or its first text is a number with a unit.
     if (type == CellType.VARCHAR && (typedCellCount >= textCellCount || firstTextHasUnit)) {
       notes.add(
           "read as text, because "
@@ -177,7 +188,12 @@ final class ColumnSurvey {
     if (type == CellType.TIME && hasAmPmTimes) {
       notes.add("times with am and pm are converted");
     }
-    return format(type, '.', TimeFormat.YEAR_FIRST, !hasAmPmTimes || type != CellType.TIME, notes);
+    return format(
+        type,
+        '.',
+        TimeFormat.YEAR_FIRST,
+        /* needsNoConversion= */ !hasAmPmTimes || type != CellType.TIME,
+        notes);
   }
 
   static String commaNote(String column) {
@@ -189,10 +205,13 @@ final class ColumnSurvey {
     if (numbers.reasonToKeepAsText().isPresent()) {
       return textFormat(numbers.reasonToKeepAsText().get());
     }
+    // A workbook's numeric cells arrive with a decimal point and no thousands separators, so a
+    // number in any other form must have been stored as text.
     if (file.isWorkbook()
         && (hasNumbersStoredAsText || numbers.hasGroups('.') || !numbers.type('.').numeric())) {
       return textFormat("the workbook mixes text and numbers in this column");
     }
+    // In a CSV file, use the decimal mark that the user specified, or else infer it from the cells.
     Optional<Character> mark =
         file.isWorkbook()
             ? Optional.of('.')
@@ -221,13 +240,18 @@ final class ColumnSurvey {
       notes.add("a + is read as a sign");
     }
     return format(
-        numbers.type(chosen), chosen, TimeFormat.YEAR_FIRST, !numbers.hasGroups(chosen), notes);
+        numbers.type(chosen),
+        chosen,
+        TimeFormat.YEAR_FIRST,
+        /* needsNoConversion= */ !numbers.hasGroups(chosen),
+        notes);
   }
 
   private ColumnFormat dateFormat() {
     Optional<String> answer = file.answer(Question.DATES);
     if (answer.equals(Optional.of("text"))) {
-      return format(CellType.VARCHAR, '.', TimeFormat.YEAR_FIRST, true, List.of());
+      return format(
+          CellType.VARCHAR, '.', TimeFormat.YEAR_FIRST, /* needsNoConversion= */ true, List.of());
     }
     // `DateOrder` warns if it had to assume that two-digit years come last, as in `25/04/24`. A
     // query doesn't accept that assumption, and asks the user instead.
@@ -260,12 +284,18 @@ final class ColumnSurvey {
         CellType.VARCHAR,
         '.',
         TimeFormat.YEAR_FIRST,
-        true,
+        /* needsNoConversion= */ true,
         List.of("read as text, because " + why));
   }
 
   /// Builds the column's format. Text values are trimmed only if the padding was evidently added by
   /// the program that wrote the file: every cell is padded, or all cells have the same width.
+  /// Values of other types are always trimmed.
+  ///
+  /// @param mark the decimal mark. Callers pass `.` if the column isn't numeric
+  /// @param dateOrder the order of day, month and year. Callers pass `YEAR_FIRST` if the column
+  ///   isn't read as dates
+  /// @param needsNoConversion whether DuckDB, the SQL engine, can parse the values as written
   private ColumnFormat format(
       CellType found,
       char mark,
@@ -297,14 +327,16 @@ final class ColumnSurvey {
         List.copyOf(notes));
   }
 
+  /// Builds the format of an ambiguous column. A query that uses the column fails with a message
+  /// that asks `question` and lists the possible `answers`.
   private ColumnFormat withQuestion(CellType likely, String question, String answers) {
     return new ColumnFormat(
         likely,
         '.',
         TimeFormat.YEAR_FIRST,
-        false,
+        /* directlyReadable= */ false,
         hasNoEmptyCells,
-        false,
+        /* trimmed= */ false,
         numbers.hasLongIntegers(),
         Optional.ofNullable(
             file.ambiguityError("column " + name + ": " + question, answers).getMessage()),

@@ -23,14 +23,16 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
-/// Reads the header and rows of one delimited text file or workbook for a SQL query. No data row is
-/// skipped unless the user's `--answer` options ([Answers]) request it. Not thread-safe.
+/// Reads the header and rows of one delimited text file or workbook for a SQL query, which DuckDB
+/// runs. Empty rows and repeated headers are skipped. No other data row is skipped unless the
+/// user's `--answer` options ([Answers]) request it. Not thread-safe.
 ///
-/// Any ambiguity is reported as a question for the user. The exception type is
-/// [UnreadableTableException], because the table reader is shared with the analysis of recordings.
+/// If the file is ambiguous, this class throws an [UnreadableTableException] that tells the user
+/// which `--answer` to add.
 final class CsvFile {
   /// Matches the garbled text that results from decoding Cyrillic, Greek, East Asian or Polish
-  /// words as Windows-1252.
+  /// words as Windows-1252. It looks for four non-ASCII characters in a row (other than dashes and
+  /// ellipses), or for a symbol within or at the start of a word, as in `z³oty` for `złoty`.
   private static final Pattern GARBLED =
       Pattern.compile("[\\P{ASCII}&&[^–—…]]{4}|[£¥¯]\\p{L}{2}|\\p{L}[³¹¾¿]\\p{L}");
 
@@ -54,6 +56,7 @@ final class CsvFile {
   private final boolean firstRowIsOneLine;
   private int longestRowChars;
 
+  /// Opens the file to read its rows from the beginning.
   private interface Opening {
     Rows open() throws IOException;
   }
@@ -64,21 +67,25 @@ final class CsvFile {
   CsvFile(Source source, Answers answers, Runnable cancellationCheck) throws IOException {
     this.source = source;
     this.answers = answers;
+    // The format settings that the user has stated. The others are detected from the file.
     var stated =
         new Dialect(
             answer(Question.SEPARATOR).map(word -> word.equals("tab") ? "\t" : word),
-            Optional.empty(),
+            /* decimal= */ Optional.empty(),
             answer(Question.ENCODING),
             answer(Question.SHEET));
     TableHead start = head(stated, cancellationCheck);
     separator = start.opener().dialect().separator().orElse(WORKBOOK);
     // Don't keep a workbook's opener: it holds the whole file, and a table can consist of thousands
-    // of files.
+    // of files. Parse the workbook again for each read instead.
     opening = isWorkbook() ? () -> TableFile.of(source, stated).open() : start.opener()::open;
     List<Rows.Line> head = start.rows();
     if (start.opener().guessesEncoding()) {
       noteEncoding(head);
     }
+    // In a header, `written()` has the cells as they appear in the file, `names()` has the unique
+    // column names, and `lastLine()` is the last line before the data. If the user wants to skip a
+    // row of units below the header, the data begins after that row.
     CsvHeader found = CsvHeader.find(this, start);
     header =
         found
@@ -145,7 +152,8 @@ final class CsvFile {
           cancellationCheck.run();
         }
         if (row.blank()) {
-          // DuckDB also skips empty lines, unless the table has only one column.
+          // Every blank row is skipped. Tell the user only where DuckDB's own reader would keep it:
+          // if the line has some text, such as `,,`, or if the table has only one column.
           if (row.number() > header.lastLine()
               && (!row.text().isEmpty() || header.names().size() == 1)) {
             notes.add("empty rows are skipped");
@@ -201,6 +209,7 @@ final class CsvFile {
       return;
     }
     String text = row.text();
+    // The decoder substitutes U+FFFD for bytes that are invalid in the encoding.
     if (text.indexOf('\uFFFD') >= 0 && answer(Question.ENCODING).isEmpty()) {
       throw ambiguityError(
           "line %s has a character that is not valid in the encoding of the first lines"

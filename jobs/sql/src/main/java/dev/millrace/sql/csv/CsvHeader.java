@@ -18,7 +18,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// The column names of a CSV file, and the line after which its data begins. If it is unclear which
-/// row is the header, the query stops and asks the user.
+/// row is the header, the query stops and asks the user. In this class, a *value* is a number or a
+/// date, and a row's *filled width* is its number of cells up to the last non-empty one.
 ///
 /// @param written the header's cells as written; empty if the file has no header
 /// @param names the column names, made unique regardless of case
@@ -29,9 +30,10 @@ record CsvHeader(List<String> written, List<String> names, long lastLine) {
   /// Finds the header among the first rows. The user's `header=` answer takes precedence.
   ///
   /// Otherwise the candidate is `head.first()`, the first row after any title lines. It is the
-  /// header if it has a word above a column of numbers or dates, or if it has no numbers or dates
-  /// and doesn't look like data with a missing value. As a special case, a first line that has one
-  /// cell fewer than all later rows is taken as a header that lacks one name, and not as a title.
+  /// header in either of two cases:
+  ///
+  /// - It has a word above a column of values.
+  /// - It has no values, and doesn't look like a data row with a missing value.
   static CsvHeader find(CsvFile file, TableHead head) {
     List<Rows.Line> rows = head.rows();
     Optional<String> answer = file.answer(Answers.Question.HEADER);
@@ -50,8 +52,9 @@ record CsvHeader(List<String> written, List<String> names, long lastLine) {
               rows);
     }
     Rows.Line first = head.first();
-    // The special case: the candidate is the second row, directly below a first row that was taken
-    // for a title only because it is one cell short, and the candidate doesn't look like a header.
+    // A header that lacks one name may have been mistaken for a title, as with `x,y` above `a,1,2`.
+    // Use the file's first row as the header if it is one cell short, and the candidate follows it
+    // directly and doesn't look like a header itself.
     if (first.equals(rows.get(Math.min(1, rows.size() - 1)))
         && lacksOneName(file, rows.getFirst(), rows)
         && rows.getFirst().cells().size() > 1
@@ -87,9 +90,9 @@ record CsvHeader(List<String> written, List<String> names, long lastLine) {
     if (index == 0 || TableHead.followsGap(rows, index)) {
       return Optional.empty();
     }
-    // The earlier row must have as many cells as `header`, no values, and content in at least its
-    // second cell or a later one. If `header` itself looks like a header, the earlier row must also
-    // be filled up to at most one cell short of it.
+    // The earlier row must have as many cells as `header`, contain no values, and not be a comment.
+    // Its filled width must be at least 2. If `header` really looks like a header, the earlier row
+    // must be nearly as wide: with 5 filled cells in `header`, it needs at least 4.
     int leastWidth =
         Math.max(2, hasWordAboveValues(header, rows) ? filledWidth(header.cells()) - 1 : 0);
     return rows.stream()
@@ -115,8 +118,9 @@ record CsvHeader(List<String> written, List<String> names, long lastLine) {
             .anyMatch(i -> Cells.isMissing(row.cells().get(i)) && hasOnlyValues(data, i));
   }
 
-  /// Returns the row below the header if it appears to hold units or a second header, because it
-  /// has words where all later rows have values.
+  /// Returns the row below the header if it appears to hold units, a second header or an underline.
+  /// Such a row has no values. It either has a word above a column of values, or consists only of
+  /// `-` and `=`.
   Optional<Rows.Line> unitsRow(List<Rows.Line> rows) {
     return rows.stream()
         .filter(row -> row.number() > lastLine)
@@ -182,9 +186,10 @@ record CsvHeader(List<String> written, List<String> names, long lastLine) {
     boolean numberedFromOne =
         IntStream.range(0, data.size())
             .allMatch(i -> data.get(i).cells().getFirst().equals(Integer.toString(i + 1)));
-    // Row names are distinct, and are either quoted numbers from 1 on, as R writes them, or labels
-    // next to columns of values. Labels prove nothing in a comma-separated file, where the extra
-    // cell may come from a decimal comma.
+    // The first column clearly holds row names if its cells are distinct, and are either:
+    // - the quoted numbers "1", "2", ..., as R writes them; or
+    // - labels, while all other columns hold values. This isn't enough in a comma-separated file,
+    //   where the extra cell may come from a decimal comma, as in `a,1,5`.
     boolean proven =
         distinct
             && (file.separator().equals(",")
@@ -216,6 +221,7 @@ record CsvHeader(List<String> written, List<String> names, long lastLine) {
         file.notes().add("the header has no name for the first column, which is called column0");
       }
     }
+    // In a spreadsheet, data that extends beyond the header gets unnamed columns.
     while (file.isWorkbook() && cells.size() < dataWidth) {
       cells.add("");
     }
@@ -233,6 +239,8 @@ record CsvHeader(List<String> written, List<String> names, long lastLine) {
         List.of(), uniqueNames(file, Collections.nCopies(rows.getFirst().cells().size(), "")), 0);
   }
 
+  /// Turns the header's cells into column names. An empty cell is named after its position, from
+  /// `column0` on, and a repeated name gets a suffix: `a`, `a_1`, `a_2`.
   private static List<String> uniqueNames(CsvFile file, List<String> cells) {
     if (cells.size() > MAX_COLUMNS) {
       throw new UnreadableTableException(

@@ -36,11 +36,16 @@ import java.util.stream.Stream;
 /// Presents CSV files and workbooks to the SQL engine (DuckDB) as one table, whose columns are
 /// matched by name. Each file has its own dialect. Not thread-safe. See decision 123.
 ///
-/// Each file is first *surveyed*, which means scanned to infer its column types. A large file in a
-/// plain format is surveyed from its first rows, and then read by DuckDB itself (see [DirectScan]).
-/// Every other file is surveyed in full, and then read again to send its rows to the engine in one
-/// standard form. If the data is ambiguous, the query fails with a question, which the user
-/// resolves with `--answer`.
+/// Each file is first *surveyed*, which means scanned to infer its column types. Its rows then
+/// reach the engine in one of two ways:
+///
+/// - A large file in a plain format is surveyed from a sample, its first rows. DuckDB then reads it
+///   itself, in a *direct scan* (see [DirectScan]).
+/// - Every other file is surveyed in full. It is then read again, and its rows are written to a
+///   scratch file in one standard form.
+///
+/// If the data is ambiguous, the query fails with a question, which the user resolves with
+/// `--answer`.
 public final class CsvTable {
   private static final long LARGE_BYTES = ByteUnits.MIB;
   private static final long SAMPLE_ROWS = 2000;
@@ -99,6 +104,7 @@ public final class CsvTable {
   }
 
   private FileSurvey survey(Source source, boolean sampling) throws IOException {
+    // `ping` serves as the cancellation check: it throws once the engine's process has exited.
     engine.ping();
     var file =
         new CsvFile(isLarge(source) ? source : new CachedSource(source), answers, engine::ping);
@@ -109,8 +115,9 @@ public final class CsvTable {
       return survey;
     }
     if (!DirectScan.isApplicable(survey)) {
-      return survey(source, false);
+      return survey(source, /* sampling= */ false);
     }
+    // DuckDB would treat a truncated zstd file as complete, so verify such a file here.
     Compression.requireComplete(source, engine);
     return survey;
   }
@@ -118,11 +125,12 @@ public final class CsvTable {
   /// Resolves ambiguous decimal marks across files, so that a number such as `1.250` means the same
   /// in all files with the same format.
   ///
-  /// It first collects each column's unambiguous marks in `proven`, both for each cell separator
-  /// and, under the separator `""`, for all files together. If a sampled file can no longer be read
-  /// directly with the mark that it is given, that file is surveyed in full and the marks are
-  /// resolved again.
+  /// Columns whose mark is unambiguous serve as evidence for the same column in other files. A
+  /// sampled file may get a mark with which DuckDB can't read it directly. That file is then
+  /// surveyed in full, and the marks are resolved again.
   private void resolveDecimalMarks() throws IOException {
+    // The unambiguous marks, keyed by column name and the file's cell separator. The separator `""`
+    // collects the marks of all files together.
     Map<List<String>, Set<Character>> proven = new HashMap<>();
     for (FileSurvey survey : files) {
       survey
@@ -145,7 +153,8 @@ public final class CsvTable {
       boolean needsFullSurvey =
           !survey.scannedAllRows()
               && !survey.columns().stream().allMatch(ColumnFormat::directlyReadable);
-      files.set(i, needsFullSurvey ? survey(survey.file().source(), false) : survey);
+      files.set(
+          i, needsFullSurvey ? survey(survey.file().source(), /* sampling= */ false) : survey);
       again |= needsFullSurvey;
     }
     if (again) {
@@ -153,9 +162,9 @@ public final class CsvTable {
     }
   }
 
-  /// Converts the files that DuckDB can't scan directly into one scratch file, and returns a query
-  /// for all rows of the table. Those are the files that were surveyed in full (`scannedAllRows`).
-  /// Call this once, after adding the last file.
+  /// Returns a query for all rows of the table. It first converts the files that were surveyed in
+  /// full (`scannedAllRows`) into one scratch file. DuckDB scans the other files directly. Call
+  /// this once, after adding the last file.
   ///
   /// @param pathColumn the name of an extra column that holds the [StoredName#enginePath] of each
   ///   row's file
@@ -163,7 +172,8 @@ public final class CsvTable {
   public String select(String scratchFile, Optional<String> pathColumn, TypeConflict.Choice choice)
       throws IOException {
     resolveDecimalMarks();
-    // Merge the files' columns by name. `formats` is keyed by column and then by file.
+    // Merge the files' columns by name. Each starts as a column of 1 file whose type isn't mixed.
+    // `formats` is keyed by column and then by file.
     Map<String, Map<String, ColumnFormat>> formats = new HashMap<>();
     for (FileSurvey survey : files) {
       for (int i = 0; i < survey.columns().size(); i++) {
@@ -205,6 +215,7 @@ public final class CsvTable {
                       ? ", max_line_size = 16777216, buffer_size = 33554432, parallel = false"
                       : ""));
     }
+    // A form is a direct scan's SQL without the file names. Files with equal forms share one scan.
     Map<DirectScan.Form, List<String>> scans = new LinkedHashMap<>();
     files.stream()
         .filter(survey -> !survey.scannedAllRows())
@@ -245,6 +256,9 @@ public final class CsvTable {
         + SqlQuotes.identifier(column.name());
   }
 
+  /// Writes the scratch file: the rows of all fully surveyed files, as CSV that is compressed with
+  /// zstd at level 1. An extra last column holds each row's file path, or is empty without
+  /// `withPath`.
   private void convert(List<TableColumn> all, boolean withPath, OutputStream out)
       throws IOException {
     try (CsvWriter writer =
@@ -294,7 +308,8 @@ public final class CsvTable {
   }
 
   /// Whether surveying all rows, instead of a sample, might avoid this failure or produce a better
-  /// error message.
+  /// error message. That is the case if a file was only sampled, and the error is either about
+  /// reading a file, or about text (`VARCHAR`) while some column's type is still unknown.
   public boolean mayNeedFullScan(Engine.Failure failure) {
     // NOLINT: DuckDB reports errors only as text, and its process has no locale
     String message = String.valueOf(failure.getMessage());
@@ -344,8 +359,8 @@ public final class CsvTable {
     return notes;
   }
 
-  /// Returns a file's notes about its columns. Notes about typed values are dropped if the table as
-  /// a whole reads the column as text.
+  /// Returns a file's notes about its columns. If this file has numbers or dates in a column that
+  /// the table as a whole reads as text, the notes about that column don't apply, and are dropped.
   private Stream<String> columnNotes(FileSurvey survey) {
     Map<String, List<String>> namesByNote = new LinkedHashMap<>();
     for (int i = 0; i < survey.columns().size(); i++) {

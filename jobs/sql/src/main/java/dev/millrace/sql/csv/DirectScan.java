@@ -30,7 +30,8 @@ final class DirectScan {
 
   private static final String FAIL = "error('" + ROW_MISMATCH_ERROR + "')";
 
-  /// The condition that an integer is exact as a DOUBLE, which holds below 2^53.
+  /// The condition that an integer is exact as a DOUBLE, which holds below 2^53. `$v` stands for
+  /// the cell's value.
   private static final String EXACT = "abs($v) < 9007199254740992";
 
   private DirectScan() {}
@@ -38,8 +39,14 @@ final class DirectScan {
   /// Whether a file's first rows indicate that a direct scan will succeed. The file must be plain
   /// CSV without title lines or a footer, whose cells need no conversion. At least one column must
   /// have no empty cells, because [#dataRowCondition] uses such columns to recognize data rows.
+  ///
+  /// @param survey what the first rows revealed about the file and its columns
   static boolean isApplicable(FileSurvey survey) throws IOException {
     CsvFile file = survey.file();
+    // `lastLine` is the last line before the data: 1 with a plain header, and 0 without a header.
+    // An `answer` is present if the user has stated the file's encoding, or that it has a footer.
+    // `beginsWithWholeRow` is false if the first row spans several lines, which can mislead DuckDB
+    // about the file's line ending.
     return file.separator().matches("[,;|\t]")
         && file.header().lastLine() <= 1
         && file.answer(Answers.Question.ENCODING).isEmpty()
@@ -78,6 +85,7 @@ final class DirectScan {
       CellType type = columns.get(i).transferType();
       int at = positions[i];
       if (at < 0) {
+        // This file lacks the table's column.
         cells.append("NULL::").append(type.sql()).append(", ");
       } else {
         char mark = survey.columns().get(at).decimalMark();
@@ -93,7 +101,7 @@ final class DirectScan {
       }
     }
     int width = Math.max(file.header().written().size(), survey.columns().size());
-    // With its usual buffers of 32 MB, DuckDB spends a sixth of its time in page faults.
+    // Use 4 MiB buffers. With its usual 32 MB, DuckDB spends a sixth of its time in page faults.
     return new Form(
         "SELECT " + cells + "filename FROM (SELECT *, filename" + casts + " FROM read_csv(",
         ", %s, buffer_size = 4194304, compression = '%s', header = %s, delim = %s, columns = %s) WHERE %s)"
@@ -123,13 +131,15 @@ final class DirectScan {
           case VARCHAR -> "true";
           case BOOLEAN -> "lower($c) IN ('true', 'false')";
           case BIGINT -> "$v::VARCHAR = $c";
-          // A column can be DOUBLE in the table although this file's sample had only integers. The
-          // file's decimal mark is then unknown, so a later fraction must fail the scan.
+          // If this file's first rows had only integers, the column is DOUBLE because of another
+          // file. This file's decimal mark is then unknown, so only integers are accepted.
           //
-          // Otherwise, the value must be below 2^53 or be written with a decimal mark or an
-          // exponent, so that a long integer isn't rounded. The string comparisons reject codes
-          // with a leading zero: `007` sorts between '00' and '1', whereas `0` and `0.5` sort
-          // before '00'.
+          // Otherwise, a cell must pass these tests:
+          // - It is below 2^53, or has a decimal mark or an exponent, so that a long integer isn't
+          //   rounded.
+          // - It isn't a code with a leading zero. As text, `007` sorts between '00' and '1',
+          //   whereas `0` and `0.5` sort before '00'.
+          // - It has no point if the file uses decimal commas.
           case DOUBLE ->
               format.type() != CellType.DOUBLE
                   ? "TRY_CAST($c AS BIGINT)::VARCHAR = $c AND " + EXACT
@@ -142,9 +152,10 @@ final class DirectScan {
           case TIMESTAMP -> matching(Cells.ISO_TIMESTAMP + "|" + Cells.ISO_DATE);
           case TIMESTAMPTZ -> matching(Cells.ISO_TIMESTAMP + Cells.ISO_ZONE);
         };
-    // A cell that doesn't fit fails the scan, unless it is empty, a NULL marker such as `NA`, or
-    // infinity in a DOUBLE column. A column of UNKNOWN type, which had no values in the first rows,
-    // is read as text, so it keeps a NULL marker as written.
+    // A cell that doesn't fit fails the scan, with two exceptions. Infinity is allowed in a DOUBLE
+    // column. An empty cell or a NULL marker such as `NA` becomes `missing`, which is normally
+    // NULL. However, a column that had no values in the first rows (UNKNOWN) is read as text, so it
+    // keeps the marker as written.
     String infinite = type == CellType.DOUBLE ? " WHEN isinf($v) AND $c ILIKE '%inf%' THEN $v" : "";
     String missing = type == CellType.UNKNOWN ? "$c" : "NULL";
     return "CASE WHEN %s THEN $v WHEN $c IS NULL OR %s THEN %s%s ELSE %s END"
@@ -158,9 +169,12 @@ final class DirectScan {
   /// Returns a condition that raises an error on an empty row, a repeated header, a footer or a
   /// totals row, regardless of which columns the query uses.
   ///
-  /// A data row must pass two tests. It must have cells in the first two columns that were never
-  /// empty in the first rows (or in the only such column). Also, its first cell must not be one of
-  /// the `labels`, which are the words that begin a totals row, and the header's first name.
+  /// A data row must pass two tests:
+  ///
+  /// - Its required cells are filled. Of the columns that were never empty in the first rows, the
+  ///   first two are required, or the only one if there is just one.
+  /// - Its first cell isn't one of the `labels`. These are the words that begin a totals row, plus
+  ///   the header's first name, both with and without a byte order mark.
   private static String dataRowCondition(FileSurvey survey) {
     List<String> filled =
         IntStream.range(0, survey.columns().size())
@@ -175,7 +189,7 @@ final class DirectScan {
         filled.stream().limit(2).map(cell -> cell + " IS NOT NULL").collect(joining(" AND "));
     // The first branch is a cheap test that most rows pass: a first cell that sorts before all the
     // labels can't be one of them. Each further branch that is evaluated adds about a tenth to the
-    // scan time.
+    // scan time. `%2$s` repeats `requiredCellsPresent`.
     return "CASE WHEN c0 < %s AND %s THEN true WHEN %2$s AND NOT coalesce(%s, false) THEN true ELSE %s END"
         .formatted(
             SqlQuotes.string(Collections.min(labels)),

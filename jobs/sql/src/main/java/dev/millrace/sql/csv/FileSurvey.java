@@ -14,10 +14,14 @@ import java.util.function.BiFunction;
 /// The result of scanning one CSV file or workbook to infer the formats of its columns, including
 /// whether numbers use a point or a comma as the decimal mark.
 ///
+/// A column's own cells may not settle that: `1,234` could be a decimal or a whole number. [#of]
+/// then uses the file's other columns as evidence. A query can read several files as one table, and
+/// [#resolvedAgainst] adds the evidence from the same column in the other files.
+///
 /// @param scannedAllRows whether all rows were scanned, instead of a sample
-/// @param marks the decimal marks that are unambiguous, by column position
-/// @param marksMayBeLists whether the evidence in `marks` is weak, because cells such as `1,3` in
-///   all those columns might be lists instead of decimals
+/// @param marks the decimal mark of each column whose own cells prove it, by column position
+/// @param marksMayBeLists whether the evidence in `marks` is weak, because all of those columns
+///   might hold lists instead of decimals: `1,3` could mean "options 1 and 3"
 /// @param unclear the columns whose decimal mark may have to be inferred from other files, by
 ///   position
 record FileSurvey(
@@ -50,6 +54,7 @@ record FileSurvey(
         new Collector(
             file.header().names().stream().map(name -> new ColumnSurvey(file, name)).toList());
     boolean scannedAllRows = file.read(maxRows, rows, checkCancelled);
+    // Ask about an apparent footer, unless the user has already specified `footer=`.
     if (scannedAllRows && rows.endsWithFooter() && file.answer(Answers.Question.FOOTER).isEmpty()) {
       throw file.ambiguityError(
           "the last row, in line " + rows.lastLine + ", looks like a total or a footer",
@@ -67,7 +72,11 @@ record FileSurvey(
     boolean marksMayBeLists =
         marks.keySet().stream().allMatch(at -> rows.columns.get(at).mayBeLists());
     var marksInThisFile =
-        new NumberSurvey.Marks(Set.copyOf(marks.values()), marksMayBeLists, Set.of(), Set.of());
+        new NumberSurvey.Marks(
+            Set.copyOf(marks.values()),
+            marksMayBeLists,
+            /* inSameSeparatorFiles= */ Set.of(),
+            /* inAllFiles= */ Set.of());
     return new FileSurvey(
         file,
         rows.columns.stream().map(column -> column.decide(marksInThisFile)).toList(),
@@ -79,8 +88,9 @@ record FileSurvey(
 
   /// Returns this survey with its ambiguous decimal marks decided using the table's other files.
   ///
-  /// @param proven takes a column key and a separator, and returns the unambiguous decimal marks of
-  ///   that column in the files with that separator. An empty separator means all files
+  /// @param proven takes a [#columnKey] and a cell separator such as `;`. It returns the decimal
+  ///   marks that are proven for that column in the files with that separator, or in all files if
+  ///   the separator is empty
   FileSurvey resolvedAgainst(BiFunction<String, String, Set<Character>> proven) {
     List<ColumnFormat> decided = new ArrayList<>(columns);
     Set<Character> inFile = Set.copyOf(marks.values());
@@ -96,6 +106,7 @@ record FileSurvey(
     return new FileSurvey(file, decided, scannedAllRows, marks, marksMayBeLists, unclear);
   }
 
+  /// The column's name in lower case, by which it is matched with the columns of other files.
   String columnKey(int position) {
     return CsvHeader.key(file.header().names().get(position));
   }
@@ -147,8 +158,8 @@ record FileSurvey(
     ///
     /// - It is the only row with an empty first cell, and it holds only numbers or times.
     /// - Its first non-empty cell is a label such as `Total`.
-    /// - The table has several columns, but the row has just a text in the first. That text must
-    ///   either contain a space, or be the only text in a column of numbers or dates.
+    /// - The table has several columns, but only the row's first cell is filled, with text. That
+    ///   text must either contain a space, or be the only text in a column of numbers or dates.
     boolean endsWithFooter() {
       boolean hasOnlyFirstCell = columns.size() > 1 && TableStart.filledWidth(lastRow) == 1;
       boolean isUnlabelledTotals =

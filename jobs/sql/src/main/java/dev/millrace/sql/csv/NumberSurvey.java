@@ -5,14 +5,14 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 
-/// Infers the decimal mark and digit grouping from the numbers of one column in one file. Not
-/// thread-safe.
+/// Infers the decimal mark and digit grouping from the numbers of one column in one CSV file. Call
+/// [#add] for each cell, and then [#mark] for the decision. Not thread-safe.
 ///
 /// Each cell is parsed twice: once with a point as the decimal mark, and once with a comma. For
 /// example, `1.5` fits only the point and `1,5` only the comma. `12.500` fits both with different
 /// values, and is called *unclear*. The *separator* is the character between the file's cells.
 final class NumberSurvey {
-  /// The decimal marks that are unambiguous elsewhere in the table.
+  /// The decimal marks that are unambiguous elsewhere in the table, which may span several files.
   ///
   /// @param inFile the marks of the file's other columns
   /// @param inFileMayBeLists whether the cells in all of those columns might be lists such as `1,3`
@@ -46,12 +46,16 @@ final class NumberSurvey {
   /// Whether an unclear number contains a comma, as `12,500` does.
   private boolean unclearComma;
 
+  // "Groups" are digits set apart by thousands separators, as in `1,234,567`.
   private boolean hasGroupsIfPointIsMark;
   private boolean hasGroupsIfCommaIsMark;
   private boolean anyPlusSign;
   private boolean anyMinusSign;
   private boolean infinite;
+
+  /// Whether any integer is too large to be converted to DOUBLE without losing digits.
   private boolean longIntegers;
+
   private boolean onlyIpAddresses = true;
   private boolean onlyLists = true;
 
@@ -68,6 +72,7 @@ final class NumberSurvey {
 
   /// Records a cell, and returns whether it is a number under either decimal mark.
   boolean add(long line, String cell) {
+    // The cell as a plain number under each decimal mark, or null if it isn't valid with that mark.
     String point = Cells.normalizeNumber(cell, '.');
     String comma = Cells.normalizeNumber(cell, ',');
     CellType pointType = Cells.typeOfNumber(point);
@@ -77,6 +82,7 @@ final class NumberSurvey {
     if (!pointType.numeric() && !commaType.numeric()) {
       return false;
     }
+    // If the two readings differ, the cell is either unclear or evidence for one of the marks.
     if (!Objects.equals(point, comma)) {
       boolean both = pointType.numeric() && commaType.numeric();
       (both ? unclear : pointType.numeric() ? points : commas).add(line, cell);
@@ -100,6 +106,8 @@ final class NumberSurvey {
                 || (cell.matches("[1-9],\\d") && cell.charAt(0) < cell.charAt(2)));
     hasThreeDigitInteger |=
         pointType == CellType.BIGINT && cell.length() == 3 && cell.charAt(0) != '-';
+    // `count` is this cell's number of three-digit groups. Each group but the last takes up four
+    // characters, including the punctuation after it.
     if (digitGroupCount >= 0) {
       int count = cell.matches("\\d{3}(?:\\D\\d{3})+") ? (cell.length() + 1) / 4 : -1;
       digitGroupCount = digitGroupCount == 0 || digitGroupCount == count ? count : -1;
@@ -107,8 +115,9 @@ final class NumberSurvey {
     return true;
   }
 
-  /// Returns a reason to treat these integers as codes, such as telephone numbers, addresses or
-  /// lists. This applies only if nothing in the column indicates a quantity.
+  /// Returns a reason to keep the column as text because its integers may be codes, such as
+  /// telephone numbers (`+4912345`, `555.123.456`) or IP addresses. Returns empty if they look like
+  /// quantities, which is always assumed if the column could be read as DOUBLE.
   Optional<String> reasonToKeepAsText() {
     if (typeIfPointIsMark == CellType.DOUBLE || typeIfCommaIsMark == CellType.DOUBLE) {
       return Optional.empty();
@@ -121,8 +130,8 @@ final class NumberSurvey {
         : Optional.empty();
   }
 
-  /// Returns the decimal mark if only one fits all cells. A comma is not accepted in a
-  /// comma-separated file, where `"1,3"` may be a list.
+  /// Returns the decimal mark if exactly one fits all cells, and the cells don't look like codes. A
+  /// comma is not accepted in a comma-separated file, where `"1,3"` may be a list.
   Optional<Character> provenDecimalMark() {
     if (typeIfPointIsMark.numeric() == typeIfCommaIsMark.numeric()
         || reasonToKeepAsText().isPresent()) {
@@ -156,14 +165,18 @@ final class NumberSurvey {
     if (others.inSameSeparatorFiles().size() == 1) {
       return others.inSameSeparatorFiles().stream().findFirst();
     }
+    // Ask if those files disagree with each other, or if this column has both `12.500` and
+    // `12,500`.
     if (!others.inSameSeparatorFiles().isEmpty() || (unclearPoint && unclearComma)) {
       return Optional.empty();
     }
     boolean commaElsewhere = others.inFile().contains(',') || others.inAllFiles().contains(',');
     boolean pointElsewhere = others.inFile().contains('.') || others.inAllFiles().contains('.');
     if (unclearPoint) {
-      // DuckDB also reads a point as the decimal mark, so accept it unless there is evidence
-      // against it.
+      // The unclear numbers have points, as in `12.500`. DuckDB, the SQL engine, would read a point
+      // as the decimal mark, so that is the default, and always applies in a comma-separated file.
+      // In other files, ask if a decimal comma is used elsewhere. Semicolons suggest decimal commas
+      // too, so a semicolon-separated file also needs a decimal point elsewhere.
       boolean pointIsLikely =
           separator.equals(",") || (!commaElsewhere && (pointElsewhere || !separator.equals(";")));
       return pointIsLikely ? Optional.of('.') : Optional.empty();

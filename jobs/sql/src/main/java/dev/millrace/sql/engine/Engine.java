@@ -20,9 +20,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/// The worker's connection to the DuckDB process ([EngineMain]). The process is not trusted, so the
-/// size of its responses is limited. An `IOException` means that the process has exited. Not
-/// thread-safe.
+/// The worker's connection to the sandboxed DuckDB process ([EngineMain]) that runs SQL queries.
+/// The process is not trusted, so the size of its responses is limited. An `IOException` means that
+/// the process has exited or has sent an invalid response. Not thread-safe.
+///
+/// Requests go to the process's standard input, and responses come from its standard output. A
+/// request is one byte for its kind, followed by its arguments. Each string or block of data is
+/// preceded by its length.
 public final class Engine {
   /// The only folder in which DuckDB may write.
   public static final String SCRATCH = EngineMain.SCRATCH;
@@ -47,6 +51,8 @@ public final class Engine {
 
   private final DataOutputStream requests;
   private final DataInputStream responses;
+
+  /// The size of the current response so far.
   private int responseBytes;
 
   public Engine(OutputStream stdin, InputStream stdout) {
@@ -54,7 +60,8 @@ public final class Engine {
     responses = new DataInputStream(new BufferedInputStream(stdout, BUFFER_BYTES));
   }
 
-  /// Permanently restricts DuckDB's file access to the inputs and the scratch folder.
+  /// Permanently restricts DuckDB's file access to the inputs, whose paths begin with `mr:/`, and
+  /// the scratch folder.
   public void confine() throws IOException {
     execute(
         "SET TimeZone = 'UTC'; SET allowed_directories = ['mr:/', '"
@@ -63,7 +70,7 @@ public final class Engine {
   }
 
   /// Checks that the process is still running, and throws if it has exited, for example at its time
-  /// limit.
+  /// limit. A ping has no response: the write itself fails if the pipe is closed.
   public void ping() {
     try {
       requests.write(EngineMain.PING);
@@ -90,6 +97,8 @@ public final class Engine {
       execute(set + "[]"); // without a type, so that it fits every column
       return;
     }
+    // The value is sent as text, which DuckDB substitutes for `?` and casts to the parameter's
+    // type. A list is sent as JSON, and is first converted to a list of strings.
     String text = list ? "?::VARCHAR::JSON::VARCHAR[]" : "?::VARCHAR";
     request(EngineMain.BIND, set + text + "::" + parameter.type());
     writeText(parameter.value().get());
@@ -122,6 +131,7 @@ public final class Engine {
             }
           }
         });
+    // An empty block ends the file, which is why empty writes are skipped above.
     requests.writeInt(0);
     response();
   }

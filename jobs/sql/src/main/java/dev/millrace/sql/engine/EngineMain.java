@@ -34,7 +34,10 @@ import org.duckdb.DuckDBConnection;
 /// READ     name               length of eight bytes, content
 /// ```
 ///
-/// Each string and block is preceded by a four-byte length.
+/// Each upper-case word is one byte, and each string and block is preceded by a four-byte length.
+/// `EXECUTE` returns only the first two cells of each row. `BIND` runs a statement with `value` as
+/// its only parameter. `WRITE` and `READ` transfer a file to and from this process's folder, and an
+/// empty block ends the file of a `WRITE`.
 public final class EngineMain {
   static final int PING = 0;
   static final int EXECUTE = 1;
@@ -75,13 +78,15 @@ public final class EngineMain {
     Files.createDirectory(Path.of(SCRATCH));
     String inputs = System.getenv(Subprocess.INPUTS); // NOLINT: the sandbox sets it
     if (inputs != null) {
-      // With this link, mr://BUCKET/KEY is a relative path.
+      // Link the name `mr:` to the folder with the input files. DuckDB can then open
+      // `mr://BUCKET/KEY` as the ordinary relative path `mr:/BUCKET/KEY`.
       Files.createSymbolicLink(Path.of("mr:"), Path.of(inputs));
     }
     var properties = new Properties();
     for (int i = 0; i < settings.length; i += 2) {
       properties.setProperty(settings[i], settings[i + 1]);
     }
+    // Open an in-memory database. `false` means that it isn't read-only.
     Connection database = DuckDBConnection.newConnection("jdbc:duckdb:", false, properties);
     var engine = new EngineMain();
     engine.warmUp(database);
@@ -102,7 +107,8 @@ public final class EngineMain {
           }
         }
       } catch (SQLException _) {
-        break; // The limits are too tight, which the query will report.
+        // The resource limits are too tight. The real query will fail too, and report that.
+        break;
       }
     }
     Files.deleteIfExists(Path.of(WARM_UP_FILE));
@@ -126,6 +132,7 @@ public final class EngineMain {
     try (Statement statement = database.createStatement()) {
       if (statement.execute(sql)) {
         ResultSet rows = statement.getResultSet();
+        // Other statements can have a result set too, but their rows aren't sent.
         boolean returnsRows =
             sql.startsWith("DESCRIBE") || sql.startsWith("SELECT") || sql.startsWith("EXPLAIN");
         while (rows.next() && returnsRows) {

@@ -19,11 +19,14 @@ import java.util.Set;
 /// polars write integers, and keep their unit in an Arrow schema in the footer, which DuckDB
 /// ignores.
 ///
-/// That schema is a FlatBuffer; see `Message.fbs` and `Schema.fbs` of the Arrow format. An instance
+/// That schema is a FlatBuffer, a binary format in which structures (*tables*) refer to each other
+/// by relative offsets. A `Message` table points to a `Schema` table, which has a vector of `Field`
+/// tables, one per column. See `Message.fbs` and `Schema.fbs` of the Arrow format. An instance
 /// parses one schema.
 final class ArrowDurations {
-  /// The Arrow schema's metadata key as encoded in Thrift's compact protocol, up to the length of
-  /// its value.
+  /// The bytes that precede the schema's length in the footer, which is encoded in Thrift's compact
+  /// protocol. They are a string field's header (0x18), the key's length (`\f`, or 12), the key,
+  /// and the header of the value's field.
   private static final String KEY = "\u0018\fARROW:schema\u0018";
 
   /// How much of a large footer is read. The schema follows the row group metadata, so it is near
@@ -34,7 +37,7 @@ final class ArrowDurations {
   private static final int MAX_FIELDS = 200_000;
   private static final int MAX_DEPTH = 100;
 
-  // The field indexes in the FlatBuffer tables.
+  // Indexes of fields in FlatBuffer tables, named TABLE_FIELD: `SCHEMA_FIELDS` is `Schema.fields`.
   private static final int MESSAGE_HEADER = 2;
   private static final int SCHEMA_FIELDS = 1;
   private static final int FIELD_NAME = 0;
@@ -43,13 +46,18 @@ final class ArrowDurations {
   private static final int FIELD_CHILDREN = 5;
   private static final int DURATION_UNIT = 0;
 
+  // Values of `FIELD_TYPE_TAG`, which identifies a column's type.
   private static final int STRUCT_TAG = 13;
   private static final int DURATION_TAG = 18;
+
+  /// Indexed by Arrow's time unit: second, millisecond, microsecond and nanosecond.
   private static final List<Long> UNITS_PER_SECOND =
       List.of(1L, 1_000L, 1_000_000L, 1_000_000_000L);
 
   private final ByteBuffer buffer;
   private final Map<List<String>, Long> unitsPerSecondByPath = new HashMap<>();
+
+  // Running totals, which are limited so that a damaged schema can't cause endless work.
   private int fieldCount;
   private long nameBytes;
 
@@ -57,7 +65,8 @@ final class ArrowDurations {
     this.buffer = buffer;
   }
 
-  /// Returns the number of units per second for each duration column, keyed by its [SqlType] path.
+  /// Returns the number of units per second for each duration column. The key is a [SqlType] path:
+  /// the column's name, followed by the names of any nested fields.
   static Map<List<String>, Long> unitsPerSecondByPath(Source file) {
     String footer = footer(file);
     int at = footer.lastIndexOf(KEY);
@@ -102,14 +111,15 @@ final class ArrowDurations {
     return ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
   }
 
-  /// Parses the schema message. It is preceded by its length and, since Arrow 0.15, by a marker
-  /// before the length.
+  /// Parses the schema message. It is preceded by its length and, since Arrow 0.15, by the marker
+  /// -1 before the length. Each takes four bytes.
   private Map<List<String>, Long> read() {
     int message = followOffset(buffer.getInt(0) == -1 ? 2 * Integer.BYTES : Integer.BYTES);
+    // The message's header is the `Schema` table. Start with that table's vector of columns.
     addAll(
         fieldPosition(followOffset(fieldPosition(message, MESSAGE_HEADER)), SCHEMA_FIELDS),
-        List.of(),
-        true);
+        /* parent= */ List.of(),
+        /* childrenHaveNames= */ true);
     return unitsPerSecondByPath;
   }
 
@@ -142,6 +152,8 @@ final class ArrowDurations {
     }
   }
 
+  /// Reads the string that the offset at `slot` points to: a four-byte length, followed by UTF-8. A
+  /// `slot` of 0 means that there is no string.
   private String name(int slot) {
     if (slot == 0) {
       return "";
@@ -151,6 +163,8 @@ final class ArrowDurations {
     return UTF_8.decode(buffer.slice(followOffset(slot) + Integer.BYTES, length)).toString();
   }
 
+  /// Returns the position to which the offset at `position` points. An offset is relative to its
+  /// own position.
   private int followOffset(int position) {
     return position + buffer.getInt(position);
   }
@@ -160,7 +174,7 @@ final class ArrowDurations {
   private int fieldPosition(int table, int index) {
     // A table begins with the distance back to its vtable. That is an array of two-byte numbers:
     // its own size, the table's size, and then each field's offset in the table. A field beyond
-    // the end of the vtable is absent.
+    // the end of the vtable is absent. `getChar` reads two bytes as an unsigned number.
     int vtable = table - buffer.getInt(table);
     int entry = Short.BYTES * (index + 2);
     int offset = entry < buffer.getChar(vtable) ? buffer.getChar(vtable + entry) : 0;

@@ -53,6 +53,8 @@ final class DeltaLog {
 
   private final TableFiles table;
   private final ParquetActions parquet;
+
+  /// The log files of each table, except those that the user has excluded (`--answer file=skip`).
   private final Map<String, List<Source>> logsByRoot = new TreeMap<>();
 
   /// The tables whose logs were used to select files.
@@ -64,8 +66,10 @@ final class DeltaLog {
   /// The SQL types of all other columns in those schemas, by name.
   private final Map<String, String> columns = new LinkedHashMap<>();
 
+  /// See [#hasNoRows].
   private boolean empty;
 
+  /// @param table the table name in the query, with the user's answers about its files
   /// @param inputs all inputs of the job, in the order of their labels
   DeltaLog(TableFiles table, Collection<? extends Source> inputs, ParquetActions parquet) {
     this.parquet = parquet;
@@ -104,6 +108,8 @@ final class DeltaLog {
       if (tableFiles.isEmpty()) {
         continue;
       }
+      // The segment is the log files that make up the newest version: all commits, or else the last
+      // checkpoint and the commits after it.
       var segment =
           DeltaSegment.of(root, log.getValue(), Source::name)
               .orElseThrow(
@@ -221,9 +227,10 @@ final class DeltaLog {
     return file.name().endsWith(".parquet") && !LOG.matcher(file.name()).matches();
   }
 
-  /// Returns the folder within the table that the query refers to. The placeholder `'{}'`, which
-  /// stands for the job's inputs, names no folder, so in that case it is derived from the input
-  /// files.
+  /// Returns the folder in which all of the table's current files are expected among the inputs.
+  /// This is normally `root`. The exception is the table name `'{}'`, which stands for the job's
+  /// inputs. If those are stored files (`mr://…`), the result is the deepest folder that contains
+  /// all the inputs that are data files of this table.
   private String referencedFolder(String root, List<Source> files) {
     String common =
         KeyPaths.commonParent(
@@ -238,6 +245,7 @@ final class DeltaLog {
         : root;
   }
 
+  /// Whether all the files lie in a single Delta table whose log was applied.
   boolean isOneTable(List<Source> files) {
     return appliedRoots.stream()
         .anyMatch(root -> files.stream().allMatch(file -> file.name().startsWith(root)));
@@ -249,7 +257,8 @@ final class DeltaLog {
   }
 
   /// Extends the query `rows` with NULL columns for those that were added to the schema after the
-  /// files were written.
+  /// files were written. If the table has no rows, `LIMIT 0` hides those of the obsolete file that
+  /// `currentFiles` kept.
   String withMissingColumns(String rows, Engine engine) throws IOException {
     var cells = new StringJoiner(", ").add("*");
     if (!columns.isEmpty()) {
@@ -264,6 +273,8 @@ final class DeltaLog {
   }
 
   /// Returns a query that has the schema's columns and one extra column, but no rows.
+  ///
+  /// @param extraColumn the SQL for that column, such as `NULL::VARCHAR AS path`
   String emptyQuery(String extraColumn) {
     var cells = new StringJoiner(", ");
     for (Map<String, String> types : List.of(columns, partitions)) {
@@ -346,6 +357,7 @@ final class DeltaLog {
   }
 
   private static void requireSupported(String root, Snapshot snapshot) {
+    // The column mapping mode must be `none` or unset.
     if (!snapshot
         .metadata()
         .at("/configuration/delta.columnMapping.mode")

@@ -25,11 +25,12 @@ final class EngineErrors {
   private static final Pattern WRAPPER =
       Pattern.compile("^[\\w.: ]*?pending query result\\s*Error: ");
 
-  /// Matches the line that DuckDB quotes and the carets below it.
+  /// Matches the line that DuckDB quotes and the carets below it. The groups are the quoted text,
+  /// the spaces before the carets, and the carets.
   private static final Pattern EXCERPT = Pattern.compile("(?m)^LINE \\d+: (.*)\\n( *)(\\^+)");
 
   /// Patterns for the most common mistakes in queries, each with a plain explanation that replaces
-  /// DuckDB's message.
+  /// DuckDB's message. `$1` and `$2` refer to the pattern's groups.
   private static final List<Map.Entry<Pattern, String>> MISTAKES =
       List.of(
           mistake(
@@ -60,7 +61,8 @@ final class EngineErrors {
       Pattern.compile(
           "Out of Memory Error: failed to offload data block|(?:(?:IO|FATAL|TransactionContext) Error: (?:Could not|Cannot|Failed to) .*: )?No space left on device");
 
-  /// The start of a Binder Error about types, up to the first of the types that it lists.
+  /// Matches the start of an error about mismatched types. (The *binder* is the part of DuckDB that
+  /// resolves names and types.) `REMEDIES` appends the name of a type that the error must mention.
   private static final String TYPE_ERROR =
       "Binder Error: (?:No function matches|Could not choose a best candidate|Cannot (?:compare|mix|combine|deduce|create a list)|Unsupported|Mismatched).*";
 
@@ -109,9 +111,9 @@ final class EngineErrors {
     return explain(unwrapped(failure), sql);
   }
 
-  /// Translates one message. Messages that begin with `SqlQuotes.QUESTION` after the error class
-  /// were raised by Millrace's own generated SQL, usually to ask the user how to read an ambiguous
-  /// file.
+  /// Translates one message. Some errors are raised by SQL that Millrace itself has generated, and
+  /// have the marker `SqlQuotes.QUESTION` after the error class. If such an error mentions
+  /// `--answer`, it asks the user how to read an ambiguous file, and is passed on without advice.
   ///
   /// @param message DuckDB's message without the driver's prefix, so that it begins with the error
   ///   class
@@ -156,6 +158,7 @@ final class EngineErrors {
         .with(ErrorInfo.REASON, resource + "-limit");
   }
 
+  /// Locates the text that DuckDB has marked with carets in the user's query.
   private static Optional<QueryPosition> findPosition(String message, String sql) {
     Matcher excerpt = EXCERPT.matcher(message);
     if (!excerpt.find()) {

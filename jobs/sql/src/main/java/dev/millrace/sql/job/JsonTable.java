@@ -44,6 +44,9 @@ import java.util.stream.Stream;
 /// and a path of type `String` identifies a file.
 final class JsonTable {
   private static final int SAMPLE_TOKENS = 20_000;
+
+  // Regular expressions for ISO 8601 times. `LOCAL` is a date with an optional time of day, and
+  // `ZONED` is a date and time with a UTC offset.
   private static final String DAY = "\\d{4}-\\d\\d-\\d\\d";
   private static final String TIME = "[T ]\\d\\d:\\d\\d(?::\\d\\d(?:\\.\\d{1,9})?)?";
   private static final String LOCAL = DAY + "(?:" + TIME + ")?";
@@ -54,9 +57,12 @@ final class JsonTable {
   private static final Pattern AMBIGUOUS_TIMESTAMP =
       Pattern.compile("\\d\\d?[-/.]\\d\\d?[-/.]\\d{1,4}[T ]\\d\\d?:.*");
 
-  /// A SQL condition that is true if converting an integer to DOUBLE would lose digits: the integer
-  /// is neither exactly a DOUBLE nor the shortest decimal form of one. `$` stands for the integer's
-  /// text.
+  /// A SQL condition that is true if converting an integer to DOUBLE would lose digits, as with
+  /// 9007199254740993, which becomes 9007199254740992. `$` stands for the integer's text.
+  ///
+  /// Up to 15 digits are always safe. A longer integer is safe if the DOUBLE has exactly its value
+  /// (the `printf` test), or if the DOUBLE's shortest form has the same significant digits (the
+  /// `rtrim` test), as `1.1e+30` does for 11 followed by 29 zeros.
   private static final String LOSES_DIGITS =
       "CASE WHEN strlen($) > 15 AND regexp_full_match($, '-?\\d+') THEN printf('%.0f', $::DOUBLE) <> $"
           + " AND rtrim(regexp_replace($::DOUBLE::VARCHAR, '\\.|e.*', '', 'g'), '0') <> rtrim($, '0') END";
@@ -80,7 +86,7 @@ final class JsonTable {
   /// The fields in the first rows of all files.
   private final Set<String> sampledFields = new HashSet<>();
 
-  /// The column names of each part.
+  /// The column names of each [TablePart].
   private final List<List<String>> headers = new ArrayList<>();
 
   /// Whether the values of some column have no common type. The cause may be that the files differ,
@@ -139,6 +145,7 @@ final class JsonTable {
     engine.write(
         copy,
         out -> {
+          // Compression level 1 favours speed.
           try (var packed = new ZstdOutputStreamNoFinalizer(out, 1);
               InputStream in = TableFile.unpacked(file)) {
             in.transferTo(packed);
@@ -157,6 +164,7 @@ final class JsonTable {
   ///
   /// @param pathColumn the name of an extra column that holds the [StoredName#enginePath] of each
   ///   row's file
+  /// @param notes receives remarks for the user about how columns are read
   List<TablePart> parts(Optional<String> pathColumn, Consumer<String> notes) throws IOException {
     List<String> all = List.copyOf(paths.keySet());
     List<String> pendingNotes = new ArrayList<>();
@@ -208,8 +216,10 @@ final class JsonTable {
   /// choose.
   private TablePart part(List<String> files, Optional<String> pathColumn, Consumer<String> notes)
       throws IOException {
+    // The first file's name, for use in messages.
     String first = paths.getOrDefault(files.getFirst(), "").replace(StoredName.RELATIVE, "");
     List<Column> columns = engine.describe(readJsonCall(files, Optional.empty(), ""));
+    // The type of a whole row. Its `kinds()` map each column and nested field to its type's name.
     SqlType rows = SqlType.ofRows(columns);
     headers.add(columns.stream().map(Column::name).toList());
     // DuckDB infers the type JSON for a field whose values have no common type. A column is also
@@ -221,6 +231,8 @@ final class JsonTable {
         choice == TypeConflict.Choice.CONVERT ? Set.of() : pathsLosingDigits(files, rows);
     boolean asText = choice == TypeConflict.Choice.TEXT && !rounded.isEmpty();
     String call = readJsonCall(files, pathColumn, asText ? columnTypeOptions(rows, rounded) : "");
+    // With `ASK`, wrap each rounded field in SQL that stops the query with a question as soon as a
+    // non-null value is read. `rewritten` applies this to a column and to all its nested fields.
     SqlType.Rewrite askIfRounded =
         (path, _, value) ->
             rounded.contains(path) && !asText
@@ -246,7 +258,7 @@ final class JsonTable {
     return new TablePart(
         first,
         "SELECT " + cells + " FROM " + call,
-        rounded.stream().map(List::getFirst).collect(toSet()));
+        /* doubted= */ rounded.stream().map(List::getFirst).collect(toSet()));
   }
 
   /// Returns the columns and nested fields for which DuckDB has inferred DOUBLE, although they
@@ -258,7 +270,8 @@ final class JsonTable {
     if (doubles.isEmpty()) {
       return Set.of();
     }
-    // Read those fields again as text, and get one row for each: whether any value loses digits.
+    // Read those fields again as text. The query returns one row per field, which says whether any
+    // of its values loses digits. The `''` is a dummy, because `queryPairs` reads two columns.
     String tests =
         doubles.stream()
             .map(path ->
@@ -289,6 +302,10 @@ final class JsonTable {
     return ", records = %s, columns = {%s}".formatted(records, rows.declaration(texts));
   }
 
+  /// Returns a SQL call of DuckDB's `read_json`. The options make DuckDB infer the types from all
+  /// rows of all files, read objects as structs and never as maps, and recognize only ISO dates.
+  ///
+  /// @param columns the result of `columnTypeOptions`, or an empty string to infer all types
   private String readJsonCall(List<String> files, Optional<String> pathColumn, String columns) {
     return TableViews.readerCall(
         "read_json",
@@ -299,6 +316,7 @@ final class JsonTable {
             + columns);
   }
 
+  /// Whether DuckDB reads a column as text, although all its sampled strings are ISO times.
   private boolean hasIsoTexts(Column column, List<String> files) {
     return column.type().equals("VARCHAR")
         && isoFlagsAcrossFiles(column, files).equals(Set.of(true));
@@ -327,6 +345,8 @@ final class JsonTable {
 
   /// Returns the SQL expression that reads a column. It casts ISO times to a timestamp type, and
   /// rejects dates with two-digit years.
+  ///
+  /// @param call the `read_json` call that reads `files`
   private String cell(Column column, List<String> files, String call, Consumer<String> notes)
       throws IOException {
     String name = SqlQuotes.identifier(column.name());
@@ -360,6 +380,8 @@ final class JsonTable {
   /// Determines a text column's timestamp type by checking all its values. DuckDB leaves timestamps
   /// as text when only some of them have fractional seconds.
   private String typeOfTimes(String column, String call) throws IOException {
+    // A condition that every non-null value of a column (`%1$s`) matches a pattern (`%2$s`) and is
+    // a valid time. The result is VARCHAR unless all values lack a zone, or all have one.
     String all =
         "bool_and(%1$s IS NULL OR (regexp_full_match(%1$s, '%2$s') AND try_cast(%1$s AS TIMESTAMPTZ) IS NOT NULL))";
     return engine

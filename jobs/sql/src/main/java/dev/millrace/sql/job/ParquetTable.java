@@ -27,6 +27,8 @@ import java.util.stream.Stream;
 /// metadata.
 final class ParquetTable {
   private static final long MICROS_PER_SECOND = 1_000_000;
+
+  /// Marks a decimal column with more than 38 digits in the result of `checkSchema`'s query.
   private static final String WIDE_DECIMAL = "wide";
 
   /// A Parquet file of the table.
@@ -38,6 +40,8 @@ final class ParquetTable {
 
   private final Engine engine;
   private final TableFiles table;
+
+  /// Tracks the columns that DuckDB renames because their names differ only in case.
   private final RenamedColumns renamed;
 
   /// Groups the files by their types. Each key maps the path of every column and nested field to
@@ -63,6 +67,7 @@ final class ParquetTable {
       for (Source file : alike) {
         var member =
             new Member(file.name(), new HashMap<>(ArrowDurations.unitsPerSecondByPath(file)));
+        // The type name of each column and nested field.
         Map<List<String>, String> kinds = rows.kinds();
         // Keep only the durations that DuckDB reads as integers. Their unit then counts as their
         // type, so that files with different units are not read together.
@@ -75,10 +80,13 @@ final class ParquetTable {
     return columns;
   }
 
-  /// Finds what DuckDB's reader changes silently: names that differ only in case, and decimals that
-  /// are too wide for it. The query returns one pair for each schema node. The pair holds the
-  /// node's name, and either its number of children or the marker `WIDE_DECIMAL`.
+  /// Records two changes that DuckDB makes silently, so that the user can be told. It renames
+  /// columns whose names differ only in case, and it rounds decimals that are too wide for it.
+  ///
+  /// @param rows the file's columns as DuckDB reads them
   private void checkSchema(Source file, SqlType rows) throws IOException {
+    // A Parquet schema is a tree. The query returns a pair for each node, starting at the root: its
+    // name, and either its number of children or the marker `WIDE_DECIMAL`.
     String query =
         "SELECT name, if(precision > 38, '%s', coalesce(num_children, 0)::VARCHAR) FROM parquet_schema(%s) ORDER BY column_id"
             .formatted(
@@ -109,15 +117,16 @@ final class ParquetTable {
     return names;
   }
 
-  /// Groups files by schema. A group is split every 1,000 files, so that no cell of the engine's
-  /// response is truncated.
+  /// Groups files by schema. A group has at most 1,000 files, because the query returns each group
+  /// as one text, and the engine truncates long texts.
   private List<List<Source>> groupBySchema(List<Source> files) throws IOException {
     if (files.size() <= 1) {
       return files.stream().map(List::of).toList();
     }
     List<String> paths = files.stream().map(it -> StoredName.enginePath(it.name())).toList();
     // `place` is a file's index in `files`, and `form` is a hash of its schema. Each result row
-    // lists the indexes of one group, such as `0 2 3`.
+    // lists the indexes of one group, such as `0 2 3`, after an unused first column. In DuckDB,
+    // `//` is integer division.
     String query =
         """
         SELECT '', string_agg(place::VARCHAR, ' ' ORDER BY place) FROM (
@@ -137,7 +146,9 @@ final class ParquetTable {
         .toList();
   }
 
-  /// Returns the table's parts, each of which reads one group of files whose types agree.
+  /// Returns the table's parts, each of which is a `SELECT` for one group of files whose types
+  /// agree. A part also lists its duration columns, because reading them may stop the query with a
+  /// question for the user.
   ///
   /// @param pathColumn the name of an extra column that holds the [StoredName#enginePath] of each
   ///   row's file
@@ -148,6 +159,7 @@ final class ParquetTable {
       String call = readParquetCall(group.stream().map(Member::label).sorted(), pathColumn);
       Map<List<String>, Long> units = new HashMap<>();
       group.forEach(member -> units.putAll(member.durations()));
+      // Select all columns, with each duration replaced by an expression that converts it.
       String cells =
           units.isEmpty()
               ? "*"
@@ -170,6 +182,9 @@ final class ParquetTable {
   ///
   /// An interval holds only whole microseconds. If a value has a finer part and the user hasn't
   /// chosen a conversion, the expression stops the query and asks for one.
+  ///
+  /// @param value the SQL expression for the stored integer
+  /// @param perSecond the number of its units in a second
   private String duration(String file, List<String> path, String value, long perSecond) {
     Optional<String> answer = table.answers().answerFor(Answers.Question.DURATIONS, file);
     if (answer.equals(Optional.of("seconds"))) {
@@ -183,6 +198,7 @@ final class ParquetTable {
     if (perSecond <= MICROS_PER_SECOND) {
       return "to_microseconds(%s * %s)".formatted(value, MICROS_PER_SECOND / perSecond);
     }
+    // The unit is nanoseconds. The first argument is the SQL condition for stopping to ask.
     return TablePart.valueOrQuestion(
         answer.isEmpty() ? value + " % 1000 <> 0" : "false",
         "%s: column %s: an interval can't hold its nanoseconds: add --answer durations=seconds (read numbers) or durations=intervals (cut them)"
@@ -192,6 +208,6 @@ final class ParquetTable {
 
   private static String readParquetCall(Stream<String> labels, Optional<String> pathColumn) {
     return TableViews.readerCall(
-        "read_parquet", labels.map(StoredName::enginePath).toList(), pathColumn, "");
+        "read_parquet", labels.map(StoredName::enginePath).toList(), pathColumn, /* options= */ "");
   }
 }

@@ -30,11 +30,18 @@ import java.util.stream.Stream;
 /// Thread-safe.
 final class QueryInputs {
   private final Map<String, Input> byLabel = new TreeMap<>();
+
+  /// Caches the results of [#head] by label.
   private final Map<String, String> heads = new ConcurrentHashMap<>();
+
+  /// The bytes read from all files, which are reported as the task's progress.
   private final AtomicLong totalReadBytes = new AtomicLong();
+
   private final PieceInput piece;
   private final Runnable cancellationCheck;
 
+  /// @param piece the task's input, which has one segment for each file
+  /// @param cancellationCheck throws if the task has been cancelled
   QueryInputs(PieceInput piece, Runnable cancellationCheck) {
     this.piece = piece;
     this.cancellationCheck = cancellationCheck;
@@ -79,10 +86,14 @@ final class QueryInputs {
     return byLabel.values().stream().filter(file -> name.selects(file.name()));
   }
 
-  /// Returns the sorted labels of the files that a name matches but that were written by `millrace
-  /// analyse`. Such results are excluded if the name also matches other files, because they repeat
-  /// the rows of the analysed recordings. Temporary files don't count as other files. Results are
-  /// never excluded if the name explicitly asks for them or refers to a single file.
+  /// Returns the sorted labels of the files to leave out although `name` matches them.
+  ///
+  /// A folder or pattern may match both recordings and the result files that `millrace analyse`
+  /// wrote for them. The results repeat the recordings' rows, so they are left out. They are kept
+  /// in these cases:
+  ///
+  /// - The name refers to a single file, or explicitly asks for results.
+  /// - The name matches nothing else, apart from temporary files.
   Set<String> excludedAnalysisResults(StoredName name) {
     List<String> labels = matching(name).map(Input::name).toList();
     Set<String> results = new TreeSet<>();
@@ -111,10 +122,13 @@ final class QueryInputs {
         });
   }
 
-  /// Returns the files to expose in the sandbox for the engine to open directly, keyed by bucket
-  /// and key. These are the Parquet checkpoints of Delta logs, the files that the query passes to
-  /// DuckDB's reader functions, and all files of tables except small CSV files, which the worker
-  /// converts itself.
+  /// Returns the files that the SQL engine (DuckDB) opens directly, and which must therefore be
+  /// visible in its sandbox. The map's keys have the form `BUCKET/KEY`. There are three groups:
+  ///
+  /// - The Parquet checkpoints in the transaction logs of Delta Lake tables.
+  /// - The files that the query passes to DuckDB's reader functions (`rawFiles`).
+  /// - The files that are used as tables, as in `FROM 'mr://lab/a.csv'`. Small CSV files are
+  ///   omitted, because the worker converts them itself.
   Map<String, StoredFile> filesForEngine(QueryText query) {
     Map<String, StoredFile> files = new HashMap<>();
     Stream.of(
@@ -136,6 +150,8 @@ final class QueryInputs {
   private final class Input implements StoredFile, Source {
     private final String label;
     private final StoredFile file;
+
+    /// The bytes read from this file so far. Repeated reads can take it beyond the file's size.
     private final AtomicLong bytesReadSoFar = new AtomicLong();
 
     Input(String label, StoredFile file) {
@@ -156,7 +172,8 @@ final class QueryInputs {
     @Override
     public void transferTo(long offset, long length, OutputStream sink) {
       file.transferTo(offset, length, sink);
-      // A file may be read several times. Count only the bytes that keep its total within its size.
+      // A file may be read several times, but adds at most its size to the progress. For example,
+      // three reads of 60 bytes from a 100-byte file add 60, 40 and 0.
       piece.progress(
           totalReadBytes.addAndGet(
               Math.clamp(sizeBytes() - bytesReadSoFar.getAndAdd(length), 0, length)));

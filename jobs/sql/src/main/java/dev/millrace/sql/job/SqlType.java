@@ -31,13 +31,15 @@ record SqlType(String kind, Map<String, SqlType> children) {
   static final String STRUCT = "STRUCT";
   static final String ITEM = "[]";
 
+  /// Matches a list or array type, such as `DATE[]` or `DATE[3]`. Group 1 is the item type.
   private static final Pattern ARRAY = Pattern.compile("(?s)(.*)\\[\\d*]");
 
   /// Matches a struct field: its quoted name (group 1) or plain name (2), and then its type (3).
   private static final Pattern FIELD =
       Pattern.compile("(?s)(?:\"((?:[^\"]++|\"\")*+)\"|(\\S+)) (.*)");
 
-  /// Returns the SQL expression that replaces a value, or `value` itself to leave it unchanged.
+  /// Rewrites the values at one path. `value` is the SQL expression for such a value. The result is
+  /// the expression that replaces it, or `value` itself to leave it unchanged.
   interface Rewrite {
     String apply(List<String> path, SqlType type, String value);
   }
@@ -89,6 +91,7 @@ record SqlType(String kind, Map<String, SqlType> children) {
     for (int i = start; i < call.length(); i++) {
       char next = call.charAt(i);
       if (next == '"' || next == '\'') {
+        // Skip to the closing quote, or stay here if there is none.
         i = Math.max(i, call.indexOf(next, i + 1));
       } else if (depth == 0 && (next == ',' || next == ')')) {
         arguments.add(call.substring(start, i).strip());
@@ -123,8 +126,8 @@ record SqlType(String kind, Map<String, SqlType> children) {
     });
   }
 
-  /// Formats the fields for a reader's `columns` option, declaring the paths in `textPaths` as
-  /// VARCHAR.
+  /// Formats this row type for the `columns` option of a DuckDB file reader, as in `'id': 'BIGINT',
+  /// 'day': 'DATE'`. The values at the paths in `textPaths` are declared as VARCHAR instead.
   String declaration(Set<List<String>> textPaths) {
     return joined((name, type) ->
         SqlQuotes.string(name)
@@ -132,6 +135,7 @@ record SqlType(String kind, Map<String, SqlType> children) {
             + SqlQuotes.string(type.sql(childPath(List.of(), name), textPaths)));
   }
 
+  /// Formats this type, which is at `path`, in SQL. Scalars at `textPaths` become VARCHAR.
   private String sql(List<String> path, Set<List<String>> textPaths) {
     return switch (kind) {
       case LIST -> joined((name, item) -> item.sql(childPath(path, name), textPaths)) + "[]";
@@ -162,6 +166,9 @@ record SqlType(String kind, Map<String, SqlType> children) {
 
   /// Returns an expression for a value of this type, with `rewrite` applied to the value or,
   /// recursively, to its children.
+  ///
+  /// For example, if `rewrite` wraps every date in `f`, a column `days` of type `DATE[]` becomes
+  /// `list_transform(days, lambda item_1: f(item_1))`. A struct that is NULL stays NULL.
   String rewritten(List<String> path, String value, Rewrite rewrite) {
     String replacement = rewrite.apply(path, this, value);
     if (!replacement.equals(value)) {
@@ -193,9 +200,15 @@ record SqlType(String kind, Map<String, SqlType> children) {
   /// Returns a SQL condition that is true if a row of this type has a value at `path` that
   /// satisfies `test`.
   String anyValueCondition(List<String> path, UnaryOperator<String> test) {
-    return anyValueCondition(path, 0, "", test);
+    return anyValueCondition(path, /* depth= */ 0, /* value= */ "", test);
   }
 
+  /// Builds the condition by following `path` one step per call. A struct's field is extracted
+  /// directly, whereas a list or map is searched for at least one matching item.
+  ///
+  /// @param depth the number of steps that have been followed to reach this type
+  /// @param value the SQL expression for the value of this type. It is unused at depth 0, where the
+  ///   children are the table's columns
   private String anyValueCondition(
       List<String> path, int depth, String value, UnaryOperator<String> test) {
     if (depth == path.size()) {
@@ -223,6 +236,7 @@ record SqlType(String kind, Map<String, SqlType> children) {
         : "item_" + depth;
   }
 
+  /// Formats each child from its name and type, and joins the results with commas.
   private String joined(BiFunction<String, SqlType, String> text) {
     return children.entrySet().stream()
         .map(it -> text.apply(it.getKey(), it.getValue()))

@@ -30,19 +30,24 @@ import java.util.regex.Pattern;
 /// If it is unclear whether a file belongs, this class throws an [UnreadableTableException] that
 /// asks the user to decide. The user then reruns the query with `--answer`, choosing `file=skip` or
 /// `file=keep`.
+///
+/// @param name the folder or pattern, as the query specifies it
+/// @param answers the user's `--answer` options
+/// @param notes receives the notes for the user
 record TableFiles(StoredName name, Answers answers, Consumer<String> notes) {
   /// Matches the marker files that Spark, Hadoop and desktop systems leave next to a table's files.
   private static final Pattern MARKER =
       Pattern.compile(
           "(?s).*/(?:|_SUCCESS|_(?:common_)?metadata|_(?:started|committed)_\\w+|\\.DS_Store|\\._[^/]*|\\.[^/]*\\.crc)");
 
+  /// Matches the names of files that accompany data, such as READMEs, pictures and scripts.
   private static final Pattern DOCUMENT =
       Pattern.compile(
           "(?is)(?:readme|licen[cs]e|changelog)(?:[-_ ][^.]*)?(?:\\.txt)?"
               + "|.*\\.(?:md|rst|pdf|docx?|odt|rtf|html?|png|jpe?g|gif|svg|py|r|rmd|ipynb|sh|sql)");
 
   /// Matches the transaction logs of Iceberg, Hudi and Spark streaming, which determine a table's
-  /// current files.
+  /// current files. Millrace can't read these logs, and so can't tell which files are obsolete.
   private static final Pattern UNSUPPORTED_LOG =
       Pattern.compile(
           "(?s).*/(?:metadata/[^/]*\\.metadata\\.json|\\.hoodie/.*|_spark_metadata/.*)");
@@ -50,6 +55,7 @@ record TableFiles(StoredName name, Answers answers, Consumer<String> notes) {
   /// Returns the files that contain the table's rows. There is at least one, unless the table is an
   /// empty Delta table.
   ///
+  /// @param found all files that match the table's folder or pattern
   /// @throws UnreadableTableException if there are no such files, or if it can't be determined
   ///   which files are current
   List<Source> dataFiles(List<Source> found, DeltaLog delta) throws IOException {
@@ -95,10 +101,12 @@ record TableFiles(StoredName name, Answers answers, Consumer<String> notes) {
         && !isAnswered(file.name(), "keep");
   }
 
+  /// Whether the user answered `file=VALUE` for the file with this label (its name in the query).
   boolean isAnswered(String label, String value) {
     return answers.answerFor(Answers.Question.FILE, label).equals(Optional.of(value));
   }
 
+  /// Removes the matching files from `files`, adds a note that says why, and returns their names.
   private List<String> leaveOut(List<Source> files, Predicate<Source> which, String why) {
     List<String> labels = files.stream().filter(which).map(Source::name).toList();
     files.removeIf(which);
@@ -117,7 +125,8 @@ record TableFiles(StoredName name, Answers answers, Consumer<String> notes) {
 
   /// Asks the user about any file that appears to belong to a different table. Each file's columns
   /// are compared with the most common set of columns among the files. The file belongs to the
-  /// table if the columns that they share make up more than half of the smaller set.
+  /// table if the two sets share more than half of the smaller set. For example, next to files with
+  /// `a, b, c, d`, a file with `a, b, x` belongs, but a file with `a, x, y` is questioned.
   ///
   /// @param columns the column names of each file, keyed by its label (its name in the query)
   void requireSimilarColumns(Map<String, ? extends Collection<String>> columns) {
@@ -128,6 +137,8 @@ record TableFiles(StoredName name, Answers answers, Consumer<String> notes) {
     columnSets.values().removeIf(Set::isEmpty);
     Map<Set<String>, Long> counts =
         columnSets.values().stream().collect(groupingBy(it -> it, counting()));
+    // Find a file with the most common set of columns, preferring the larger set in a tie. Then
+    // compare each file with that one.
     columnSets.entrySet().stream()
         .max(
             Comparator.comparing(

@@ -46,6 +46,8 @@ final class TableViews {
   private final Consumer<String> notes;
   private final List<CsvTable> csvTables = new ArrayList<>();
   private final List<RenamedColumns> renamings = new ArrayList<>();
+
+  /// The names of the views to which a `filename` column was added.
   private final Set<String> withFilename = new HashSet<>();
 
   /// @param answers the user's `--answer` options, which say how to read ambiguous files
@@ -58,7 +60,8 @@ final class TableViews {
     this.notes = notes;
   }
 
-  /// Creates the view for a name.
+  /// Creates the view for a name. If the name refers to a Delta Lake table, the table's transaction
+  /// log (*Delta log*) decides which of the files are current.
   ///
   /// @param found the files that the name matches
   /// @param inputs all inputs of the job, including the logs of Delta tables
@@ -78,8 +81,9 @@ final class TableViews {
         new FolderColumns(
             files.stream().map(it -> StoredName.enginePath(it.name())).toList(),
             delta.partitionColumnTypes());
-    // Each row needs its file's path if `filename` or folder columns are derived from it. An empty
-    // Delta table has no files, and its query always includes the path column.
+    // `path` is the name of the path column, if the rows have one. They need it to derive
+    // `filename` or folder columns. An empty Delta table has no files, and its query always
+    // includes the column.
     Optional<String> path =
         wantsFilename || !folders.isEmpty() || files.isEmpty()
             ? Optional.of(PATH_COLUMN)
@@ -89,6 +93,8 @@ final class TableViews {
             ? delta.emptyQuery("NULL::VARCHAR AS " + SqlQuotes.identifier(PATH_COLUMN))
             : delta.withMissingColumns(
                 union(tableFiles, files, path, delta.isOneTable(files)), engine);
+    // Wrap the query in one that drops the path column, and adds the columns derived from it.
+    // `taken` holds the column names that the files already use.
     if (path.isPresent()) {
       String quoted = SqlQuotes.identifier(PATH_COLUMN);
       Set<String> taken =
@@ -116,6 +122,7 @@ final class TableViews {
   /// their Delta table. The query would otherwise return deleted rows.
   void requireCurrentFiles(StoredName name, List<Source> found, Collection<? extends Source> inputs)
       throws IOException {
+    // Allow a name that explicitly asks for one file, or for a table's internal files (its log).
     if (name.keys().single() || DeltaNames.isInternal(name.text())) {
       return;
     }
@@ -137,19 +144,21 @@ final class TableViews {
   /// @param path the quoted name of the column that holds DuckDB's path
   private static String label(StoredName name, String path) {
     if (name.local()) {
+      // Replace DuckDB's form of the folder, at the start of the path, by the user's form.
       return "%s || substr(%s, length(%s) + 1)"
           .formatted(
               SqlQuotes.string(name.folder()),
               path,
               SqlQuotes.string(StoredName.enginePath(name.folder())));
     }
+    // The name `{}` stands for all of the job's inputs. Some may be local, so strip their prefix.
     return name.isInputsPlaceholder()
         ? "replace(%s, '%s', '')".formatted(path, StoredName.RELATIVE)
         : path;
   }
 
   /// Returns the query's statements, rewritten to use the new names of any columns that were
-  /// renamed because they differ only in case.
+  /// renamed because they differ only in case. SQL can't tell `t` from `T`, so `T` becomes `T_1`.
   ///
   /// @param hidesFilename whether to also rewrite `*` so that it leaves out the added `filename`
   ///   column
@@ -162,7 +171,8 @@ final class TableViews {
     // to a renamed struct field, is refused as ambiguous.
     boolean oneTable = text.tables().size() == 1 && text.rawFiles().isEmpty();
     for (RenamedColumns renamed : renamings) {
-      all.replaceAll(it -> ColumnReferences.resolve(it, renamed.fields(), false));
+      all.replaceAll(
+          it -> ColumnReferences.resolve(it, renamed.fields(), /* namesAreUnambiguous= */ false));
       all.replaceAll(it -> ColumnReferences.resolve(it, renamed.columns(), oneTable));
     }
     return all;
@@ -181,18 +191,22 @@ final class TableViews {
 
   /// Returns the query for the rows of all files, which may have different formats.
   ///
+  /// @param path the name of a column to add with each row's file path, if one is needed
   /// @param confirmedByDeltaLog whether a Delta log confirms that the files form one table
   private String union(
       TableFiles tableFiles, List<Source> files, Optional<String> path, boolean confirmedByDeltaLog)
       throws IOException {
     Map<FileFormat, List<Source>> byFormat = files.stream().collect(groupingBy(FileFormat::of));
+    // First add each file to the reader for its format, and collect its column names by file name.
     Map<String, Collection<String>> columns = new LinkedHashMap<>();
     var csv = new CsvTable(engine, answers);
     csvTables.add(csv);
+    // A path prefix for this table's temporary files. The number makes it unique.
     String scratch = Engine.SCRATCH + csvTables.size();
     for (Source file : byFormat.getOrDefault(FileFormat.CSV, List.of())) {
       columns.put(file.name(), add(csv, file, files.size() > 1));
     }
+    // The user's choice of what to do if the files give a column conflicting types.
     var types = TypeConflict.Choice.of(answers, files.stream().map(Source::name));
     var json = new JsonTable(engine, scratch, types);
     for (Source file : byFormat.getOrDefault(FileFormat.JSON, List.of())) {
@@ -207,6 +221,7 @@ final class TableViews {
       tableFiles.requireNoCopies(files);
     }
 
+    // Then build the queries for each format, and combine them.
     List<TablePart> parts = new ArrayList<>();
     if (byFormat.containsKey(FileFormat.CSV)) {
       String select = csv.select(scratch + ".csv.zst", path, types);
@@ -229,9 +244,9 @@ final class TableViews {
 
   /// Adds a CSV file to a table, and returns its column names.
   ///
-  /// If the file is unreadable, it may not be part of the table at all. The error therefore
-  /// explains how to skip it, provided that there are other files and its extension is not `.csv`,
-  /// `.tsv` or `.xlsx`.
+  /// An unreadable file may not be part of the table at all, so the error explains how to skip it.
+  /// That advice is omitted for the table's only file, and for a file that is named like a table:
+  /// `.csv`, `.tsv` or `.xlsx`, possibly followed by a suffix such as `.gz`.
   private List<String> add(CsvTable table, Source file, boolean amongOthers) throws IOException {
     try {
       return table.add(file, sampling);
@@ -247,7 +262,10 @@ final class TableViews {
   }
 
   /// Builds a call to one of DuckDB's reader functions. Hive partitioning is off, so that folder
-  /// names never override a column.
+  /// names never override a column. Several files are combined by column name, not by position.
+  ///
+  /// @param pathColumn the name of a column to add with each row's file path, if one is needed
+  /// @param options further SQL arguments, each with a leading comma
   static String readerCall(
       String reader, Collection<String> paths, Optional<String> pathColumn, String options) {
     return "%s(%s, hive_partitioning = false, union_by_name = %s%s%s)"

@@ -20,17 +20,20 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
-/// Builds the SQL union of a table's parts (groups of files) when their column types differ. No
-/// value may change silently: either the user gets a note, or the query stops with a question that
-/// `--answer types=…` settles. The rules below apply both to columns and to nested values. An
-/// instance is used once. See decision 198.
+/// A query can read many files as one table, and they may store a column with different types. The
+/// files whose types agree are grouped into *parts*. This class builds the DuckDB query that
+/// converts all parts to common types and combines their rows. An instance is used once.
+///
+/// No value may change silently. Either the user gets a note, or the query stops with a *question*:
+/// an error that asks the user to choose with `--answer types=…`. The rules below apply both to
+/// columns and to nested values. See `docs/decisions/0198-merging-column-types-across-files.md`.
 ///
 /// | If the parts have | The result is |
 /// |---|---|
 /// | no values, and another type | the other type |
 /// | numbers of several types | the widest type, with a question if a value doesn't fit it |
-/// | dates and timestamps | timestamps, with a question if no unit holds all values |
-/// | binary data, and another type | text, with a question if a value needs escapes |
+/// | dates and timestamps | timestamps, with a question if neither µs nor ns hold all values |
+/// | binary data, and another type | text, with a question if a byte needs a `\x` escape |
 /// | times with and without a zone | a question |
 /// | numbers, and texts that are all numbers | a question |
 /// | anything else | text, or JSON for nested values, with a note |
@@ -39,8 +42,8 @@ final class TypeUnion {
   private static final String ZONE = " WITH TIME ZONE";
   private static final String NANOS = "_NS";
 
-  /// From this magnitude on, every FLOAT is an integer, and its shortest decimal form may be a
-  /// different integer.
+  /// From this magnitude on, every FLOAT is an integer, but its text may be rounded to a different
+  /// integer. [#cast] therefore converts only smaller values through their text.
   private static final int FLOAT_EXACT_INTEGER_LIMIT = 1 << 24;
 
   private static final Set<String> NESTED =
@@ -124,8 +127,8 @@ final class TypeUnion {
       Optional.ofNullable(member.kinds().get(path))
           .ifPresent(kind -> byKind.computeIfAbsent(kind, _ -> new ArrayList<>()).add(member));
     }
-    // Ignore a type if the parts that have it contain no values at this path. Text is considered
-    // first, so that a column with no values in any file keeps the more specific type.
+    // Drop a type if the parts that have it contain no values at this path, but always keep one
+    // type. Text is sorted first, so that an entirely empty column keeps a more specific type.
     for (String kind :
         byKind.keySet().stream().sorted(Comparator.comparing(it -> !it.equals(TEXT))).toList()) {
       if (byKind.size() > 1 && isEmpty(kind, byKind.getOrDefault(kind, List.of()), path)) {
@@ -146,7 +149,7 @@ final class TypeUnion {
       return true;
     }
     // A CSV column that contains only markers such as NA arrives as text, even after the file was
-    // converted to another format.
+    // converted to another format. `others` are the parts that have this path with another type.
     List<Member> others =
         members.stream().filter(it -> !it.kinds().getOrDefault(path, TEXT).equals(TEXT)).toList();
     if (!kind.equals(TEXT)
@@ -168,6 +171,7 @@ final class TypeUnion {
   private boolean anyValueMatches(List<Member> some, List<String> path, UnaryOperator<String> test)
       throws IOException {
     for (Member member : some) {
+      // Only the existence of a row matters. `queryPairs` needs two columns, so both are empty.
       String query =
           "SELECT '', '' FROM (%s) WHERE %s LIMIT 1"
               .formatted(member.part().select(), member.rows().anyValueCondition(path, test));
@@ -179,6 +183,8 @@ final class TypeUnion {
     return false;
   }
 
+  /// Chooses the common type for `path`, adds any notes about it, and registers a conversion for
+  /// each part that has another type.
   private void convert(List<String> path, Map<String, List<Member>> byKind) throws IOException {
     String target = target(path, byKind);
     if (target.equals(TEXT) || target.equals("JSON")) {
@@ -223,6 +229,8 @@ final class TypeUnion {
     return widest(kinds.stream().map(it -> it.equals(TEXT) ? typeOfTexts : it).toList());
   }
 
+  /// Chooses the common type of dates and timestamps, or of times of day. It has a time zone if any
+  /// part has one. Types that end in `_NS` have nanoseconds, and the others microseconds or less.
   private String commonTimeType(List<String> path, Map<String, List<Member>> byKind)
       throws IOException {
     Set<String> kinds = byKind.keySet();
@@ -292,6 +300,7 @@ final class TypeUnion {
   /// Returns the common numeric type. FLOAT is widened to DOUBLE, because DuckDB would otherwise
   /// squeeze integers into FLOAT's 24 bits.
   private String widest(Collection<String> kinds) throws IOException {
+    // Let DuckDB choose: put a NULL of each type into a list, and ask for the type of its elements.
     String values =
         kinds.stream()
             .filter(kind -> !kind.equals("BOOLEAN"))
@@ -313,7 +322,10 @@ final class TypeUnion {
         it -> it.question(member.part().file(), SqlType.formatPath(path));
     boolean asks = choice == TypeConflict.Choice.ASK;
     String cast = cast(value, kind, target);
+    // `valueOrQuestion(condition, question, value)` yields `value` unless the condition holds.
     if (kind.equals("BLOB")) {
+      // A cast to text writes some bytes as `\x` escapes, so the text is longer than the data.
+      // `decode` reads the bytes as UTF-8 instead.
       String text =
           switch (choice) {
             case ASK ->
@@ -330,6 +342,7 @@ final class TypeUnion {
       return "to_json(" + value + ")";
     }
     if (kind.equals(TEXT)) {
+      // The texts are all numbers, apart from markers such as NA, which become NULL.
       String number =
           "CASE WHEN NOT %s THEN %s END".formatted(CsvTable.missingValueCondition(value), cast);
       return asks
@@ -361,7 +374,8 @@ final class TypeUnion {
       return value + "::VARCHAR::DOUBLE"; // a plain cast may miss the nearest DOUBLE
     }
     if (isZoned(target) && !isZoned(kind) && kind.endsWith(NANOS) != target.endsWith(NANOS)) {
-      // DuckDB applies the query's time zone only in a cast that keeps the unit.
+      // Both the zone and the unit change. DuckDB applies the query's time zone only in a cast that
+      // keeps the unit, so use two casts, and add the zone while the unit is microseconds.
       String step = kind.endsWith(NANOS) ? kind.replace(NANOS, "") : "TIMESTAMPTZ";
       return value + "::" + step + "::" + target;
     }

@@ -1,7 +1,7 @@
 package dev.millrace.worker.cut;
 
-/// Follows the quotes of CSV (RFC 4180), to distinguish the end of a row from a line break in a
-/// cell. Not thread-safe.
+/// Tracks whether a position in a CSV file (RFC 4180) is inside quotes, to distinguish the end of a
+/// row from a line break in a cell. Not thread-safe.
 ///
 /// Commas, semicolons, tabs and `|` all count as cell separators. The scanner doesn't need to know
 /// which one a file uses, because in valid CSV an opening quote always comes at the start of a
@@ -15,11 +15,16 @@ final class CsvScanner {
   private static final byte[] BYTE_ORDER_MARK = {(byte) 0xef, (byte) 0xbb, (byte) 0xbf};
 
   private enum State {
+    /// At the start of a cell, possibly after spaces. A quote here opens a quoted cell.
     CELL_START,
+
+    /// In an unquoted cell.
     PLAIN,
+
     QUOTED,
 
-    /// The scanner has just read a quote, which closes the cell unless another quote follows.
+    /// Just after a quote in a quoted cell. That quote closes the cell, unless another one follows:
+    /// `""` is an escaped quote.
     CLOSED
   }
 
@@ -29,22 +34,25 @@ final class CsvScanner {
   /// Whether any byte other than a quote has been read outside a quoted cell.
   private boolean wasOutside;
 
-  /// How many bytes of a byte order mark have been read, or its full length once a mark is no
-  /// longer possible.
+  /// How many bytes of a leading byte order mark have been skipped. It is set to the mark's full
+  /// length once the scanner has stopped looking for one.
   private int markBytes = BYTE_ORDER_MARK.length;
 
   private CsvScanner(State state) {
     this.state = state;
   }
 
-  /// Makes a scanner at the beginning of a row, which may have a byte order mark.
+  /// Creates a scanner at the beginning of a row, which may have a byte order mark.
   static CsvScanner atRowStart() {
     CsvScanner scanner = new CsvScanner(State.CELL_START);
     scanner.markBytes = 0;
     return scanner;
   }
 
-  /// Creates a scanner in the middle of a row. The next byte must not be a quote or a space.
+  /// Creates a scanner in the middle of a row. The next byte must not be a quote or a space,
+  /// because their meaning depends on the bytes before them.
+  ///
+  /// @param quoted whether to assume that the position is inside a quoted cell
   static CsvScanner midRow(boolean quoted) {
     return new CsvScanner(quoted ? State.QUOTED : State.PLAIN);
   }
@@ -74,9 +82,9 @@ final class CsvScanner {
     }
     while (at < length) {
       int quote = ByteSearch.indexOf(bytes, at, length, '"');
-      // Only two of the bytes before the next quote matter. The first one shows whether a closing
-      // quote is followed by a separator, as it must be. The last one that isn't a space shows
-      // whether the next quote is at the start of a cell.
+      // `quote` is `length` if there is none. Of the bytes from `at` up to there, only two affect
+      // the state. The first shows whether a preceding closing quote is followed by a separator, as
+      // it must be. The last that isn't a space shows whether the next quote starts a cell.
       if (quote > at) {
         int last = quote - 1;
         while (last > at && bytes[last] == ' ') {

@@ -24,7 +24,9 @@ public final class InputBytes {
   /// The number of valid bytes in the buffer.
   private int filled;
 
-  /// @param segment any part of the input
+  /// @param input reads the job's input files for this task
+  /// @param segment any part of the file to read. It only identifies the file: all positions count
+  ///   from the start of the file, and may lie outside the segment
   /// @param buffer must be large enough for at least one frame
   public InputBytes(PieceInput input, Segment segment, byte[] buffer) {
     this.input = input;
@@ -37,6 +39,7 @@ public final class InputBytes {
     return segment.input();
   }
 
+  /// Returns the name under which the input appears in results.
   String label() {
     return segment.label();
   }
@@ -92,7 +95,9 @@ public final class InputBytes {
     return positionAfter('\n', position);
   }
 
-  /// The beginning of the line before the one that begins at `line`; 0 for the first line.
+  /// Returns the position at which the previous line begins, or 0 if there is no previous line.
+  ///
+  /// @param line the position at which a line begins
   long lineBefore(long line) {
     long position = line - 1;
     while (position > 0 && at(position - 1) != '\n') {
@@ -103,6 +108,7 @@ public final class InputBytes {
 
   /// Passes a range of the input to `use` in blocks, each with its length.
   void scan(long from, long to, ObjIntConsumer<byte[]> use) {
+    // The blocks overwrite the buffer, so forget the cached frame.
     filled = 0;
     for (long position = from; position < to; ) {
       int n =

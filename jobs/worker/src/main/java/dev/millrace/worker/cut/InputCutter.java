@@ -22,15 +22,18 @@ import java.util.Optional;
 /// The `Cut` holds the user's options for splitting, such as `--split` and `--header`. An input's
 /// *kind* is its detected format.
 ///
-/// An `InputSlice` has three flags, in this order: whether the input consists of lines, whether the
-/// slice needs a run of the command to itself, and whether there is anything in it to process.
+/// In an `InputSlice`, `needsRun` says whether there is anything in it to process. `needsOwnRun`
+/// says whether the command must be started for that slice alone, instead of for several together.
 ///
 /// An input that can't be cut is treated as one large record, and belongs to the piece that has its
 /// first byte. One instance serves all tasks of a job. Thread-safe. See decision 50.
 public final class InputCutter {
   private static final int MAX_HEADER_LINES = 100_000;
   private static final int MAX_RECORD_LINES = 1_000_000;
+
+  /// The smallest piece that is worth a task of its own.
   private static final long MIN_BYTES = ByteUnits.MIB;
+
   private static final RecordBoundaries FASTA = RecordBoundaries.beforeLine(">");
   private static final RecordBoundaries FASTQ = new FastqBoundaries();
   private static final RecordBoundaries SDF = RecordBoundaries.afterLine("$$$$");
@@ -76,6 +79,7 @@ public final class InputCutter {
     }
   }
 
+  /// @param keep whether `--keep-header` was given
   private static void checkHeader(Cut cut, boolean keep) {
     if (cut.headerLines() < 0 || cut.headerLines() > MAX_HEADER_LINES) {
       throw invalid("header", "not a number of lines from 0 to " + MAX_HEADER_LINES);
@@ -93,6 +97,7 @@ public final class InputCutter {
     if (cut.recordLines() < 0 || cut.recordLines() > MAX_RECORD_LINES) {
       throw invalid("record lines", "not a number from 1 to " + MAX_RECORD_LINES);
     }
+    // Count the rules that define a record: by its last line, its first line or its line count.
     int rules =
         (cut.recordEnd().isEmpty() ? 0 : 1)
             + (cut.recordStart().isEmpty() ? 0 : 1)
@@ -140,24 +145,24 @@ public final class InputCutter {
       boolean needsOwnRun = cut.unit() == Cut.Unit.WHOLE;
       return new InputSlice(
           segment,
-          0,
-          Optional.empty(),
-          false,
+          /* headerBytes= */ 0,
+          /* kind= */ Optional.empty(),
+          /* lines= */ false,
           needsOwnRun,
-          needsOwnRun || segment.lengthBytes() > 0,
-          Optional.empty());
+          /* needsRun= */ needsOwnRun || segment.lengthBytes() > 0,
+          /* check= */ Optional.empty());
     }
     if (!(split() instanceof Split.Bytes)) {
       // The segment already consists of whole lines or records, so the kind isn't needed.
-      return ofText(segment, bytes, Optional.empty(), Optional.empty());
+      return ofText(segment, bytes, /* kind= */ Optional.empty(), /* rowCheck= */ Optional.empty());
     }
     InputKind kind = kind(segment, bytes);
     InputSlice slice = slice(segment, bytes, kind);
     if (segment.offset() == 0) {
       kindToReport(segment, slice, bytes)
           .ifPresent(found -> context.addToCounter(found.counterName(), 1));
-      // Warn if a table is split although it writes quotes as `\"`, which standard CSV doesn't.
-      // This is the input's first slice, so the table is split unless it ends where the slice does.
+      // Warn about a table that is cut into several slices and escapes quotes as `\"`, which
+      // standard CSV doesn't. It has several slices if it continues after this first one.
       if (kind == InputKind.CSV
           && !bytes.endsAt(slice.segment().lengthBytes())
           && KindDetector.escapesQuotes(bytes)) {
@@ -175,7 +180,9 @@ public final class InputCutter {
     if (!given.prefix().equals(HeaderLinePrefix.SAM.prefix())) {
       return given;
     }
-    InputKind kind = KindDetector.of(new InputBytes(input, segment, context.buffer()), false);
+    InputKind kind =
+        KindDetector.of(
+            new InputBytes(input, segment, context.buffer()), /* detectTables= */ false);
     return kind == InputKind.SAM || !kind.isText() ? HeaderLinePrefix.SAM : given;
   }
 
@@ -219,15 +226,20 @@ public final class InputCutter {
   private InputSlice alignedSlice(
       Segment segment, InputBytes bytes, InputKind kind, RecordBoundaries boundaries) {
     return ofText(
-        boundaries.alignToRecords(segment, bytes), bytes, Optional.of(kind), Optional.empty());
+        boundaries.alignToRecords(segment, bytes),
+        bytes,
+        Optional.of(kind),
+        /* rowCheck= */ Optional.empty());
   }
 
+  /// Builds the slice of a CSV input. A line break may be inside a quoted field, so the slice's end
+  /// isn't always certain to be a row boundary. In that case, a `RowCheck` verifies it later.
   private InputSlice rows(Segment segment, InputBytes bytes) {
     CsvBoundaries.Rows rows = CsvBoundaries.alignToRows(segment, bytes);
     Optional<RowCheck> rowCheck =
         rows.certain()
             ? Optional.empty()
-            : Optional.of(new RowCheck(rows.segment(), cut.unit() == Cut.Unit.AUTO));
+            : Optional.of(new RowCheck(rows.segment(), /* guessed= */ cut.unit() == Cut.Unit.AUTO));
     return ofText(rows.segment(), bytes, Optional.of(InputKind.CSV), rowCheck);
   }
 
@@ -236,6 +248,7 @@ public final class InputCutter {
   /// the input consists of nothing but a header, it runs for the first segment.
   private InputSlice ofText(
       Segment records, InputBytes bytes, Optional<InputKind> kind, Optional<RowCheck> rowCheck) {
+    // With `--header-prefix`, cut only before lines that don't have the prefix.
     Segment segment =
         linePrefix.isPresent() && cut.unit() != Cut.Unit.RECORDS
             ? linePrefix.get().nonHeaderLineBoundaries().alignToRecords(records, bytes)
@@ -245,7 +258,13 @@ public final class InputCutter {
     boolean hasRecords = segment.lengthBytes() > Math.max(0, header - segment.offset());
     boolean onlyHeader = hasHeader && segment.offset() == 0 && bytes.at(header) == InputBytes.END;
     return new InputSlice(
-        segment, header, kind, true, hasHeader, hasRecords || onlyHeader, rowCheck);
+        segment,
+        header,
+        kind,
+        /* lines= */ true,
+        /* needsOwnRun= */ hasHeader,
+        /* needsRun= */ hasRecords || onlyHeader,
+        rowCheck);
   }
 
   /// Returns the length of an input's header, as defined by `--header-prefix` or `--header`. If
@@ -261,10 +280,10 @@ public final class InputCutter {
     }
     Optional<HeaderLinePrefix> format = HeaderLinePrefix.ofFormat(bytes);
     int counted =
-        new HeaderScanner(cut.headerLines(), kind.equals(Optional.of(InputKind.CSV)))
+        new HeaderScanner(cut.headerLines(), /* csv= */ kind.equals(Optional.of(InputKind.CSV)))
             .headerLength(bytes);
-    // The counted lines are sent before each later segment, so in VCF or SAM they must be exactly
-    // the real header.
+    // The N lines of `--header N` are repeated before each later segment. If the input is VCF or
+    // SAM (`format` is present), they must therefore be exactly its real header.
     if (segment.offset() > 0 && format.isPresent() && format.get().headerLength(bytes) != counted) {
       throw new MillraceException(
           ErrorCode.BAD_INPUT,
@@ -281,7 +300,13 @@ public final class InputCutter {
     long length = segment.offset() > 0 ? 0 : bytes.sizeBytes();
     Segment all = new Segment(segment.input(), segment.label(), segment.offset(), length);
     return new InputSlice(
-        all, 0, Optional.of(kind), kind.isText(), true, length > 0, Optional.empty());
+        all,
+        /* headerBytes= */ 0,
+        Optional.of(kind),
+        /* lines= */ kind.isText(),
+        /* needsOwnRun= */ true,
+        /* needsRun= */ length > 0,
+        /* check= */ Optional.empty());
   }
 
   /// Returns the input kind to report to the user. Only the task that has the input's first bytes

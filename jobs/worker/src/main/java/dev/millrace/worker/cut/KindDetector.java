@@ -32,26 +32,34 @@ final class KindDetector {
 
   /// Matches the start of XML, HTML or a JSON document of several lines. The first line of such
   /// JSON ends in `{`, `[` or a comma, unlike in a file with one JSON value per line.
+  ///
+  /// After an optional UTF-8 byte order mark and whitespace, the alternatives are `<?xml`, the
+  /// start of HTML, a bracket alone on its line, and a longer first line such as `{"a": 1,`.
   private static final Pattern DOCUMENT =
       Pattern.compile(
           "(\\xef\\xbb\\xbf)?\\s*+(<\\?xml|(?i:<!doctype|<html)|[{\\[] *+\\r?\\n"
               + "|(\\{ *+\"|\\[ *+[{\\[\"])[^\\n]*[,{\\[] *+\\r?\\n)");
 
+  /// Matches FASTA, a format for DNA and protein sequences: one or more title lines that begin with
+  /// `>`, and then a line of sequence letters.
   private static final Pattern FASTA =
       Pattern.compile("(>[^\\n]*+\\n)++[A-Za-z*.-]++\\r?(\\n|\\z)");
+
+  /// Matches FASTQ, a format for sequences with quality scores: a title line that begins with `@`,
+  /// lines of sequence letters, and then a line that begins with `+` or the end of the bytes read.
   private static final Pattern FASTQ =
       Pattern.compile("@[^\\n]*+\\n[A-Za-z*.\\r\\n-]*+((?<=\\n)\\+|\\z)");
 
-  /// Matches SAM without a header. Its quality strings contain quotes that must not be read as CSV
-  /// quoting.
+  /// Matches SAM (a format for aligned sequences) without a header, by the first ten tab-separated
+  /// columns of a row. Its quality strings contain quotes that must not be read as CSV quoting.
   private static final Pattern ALIGNMENT =
       Pattern.compile(
           "\\S++\t\\d++\t\\S++\t\\d++\t\\d++\t[*\\dMIDNSHP=X]++\t\\S++\t\\d++\t-?\\d++\t[*A-Za-z=.]");
 
   private static final Pattern TABLE_NAME = Pattern.compile("(?is).*\\.[ct]sv");
 
-  /// Input that isn't pure ASCII counts as binary if more than one byte in this many is a control
-  /// character. In random data, it is one in ten.
+  /// Input that isn't pure ASCII counts as binary if more than one byte in 25 is a control
+  /// character. For comparison, about one byte in ten of random data is a control character.
   private static final int BYTES_PER_CONTROL_CHARACTER = 25;
 
   private static final String SEPARATORS = ",;\t|";
@@ -76,8 +84,7 @@ final class KindDetector {
 
   private static InputKind of(String label, byte[] bytes, boolean detectTables) {
     String head = new String(bytes, ISO_8859_1);
-    // This is present if the input begins with a VCF or SAM header. Like FASTA and FASTQ, these are
-    // genomics formats. SDF is a format for molecules.
+    // `format` is present if the input begins with the header of VCF or SAM, two genomics formats.
     Optional<HeaderLinePrefix> format = HeaderLinePrefix.ofFormat(head);
     if (WIDE_TEXT.matcher(head).lookingAt()) {
       return InputKind.WIDE_TEXT;
@@ -96,15 +103,19 @@ final class KindDetector {
     } else if (DOCUMENT.matcher(head).lookingAt()) {
       return InputKind.DOCUMENT;
     } else if (head.contains("\nM  END") && head.contains("\n$$$$")) {
+      // In SDF, a format for molecules, these lines end a molecule's structure and its record.
       return InputKind.SDF;
     }
     return detectTables && isTable(bytes) ? InputKind.CSV : InputKind.LINES;
   }
 
-  /// Whether a table appears to escape quotes with backslashes, which is the case if its first CSV
-  /// error is text after `\"`. Valid CSV can also contain these two characters, at the end of a
-  /// cell or before another quote. JSON lines are excluded: they can look like a table, but have no
-  /// line breaks in values.
+  /// Whether a table appears to escape quotes with backslashes, as in `"say \"hi\""`.
+  ///
+  /// Searching for `\"` isn't enough, because valid CSV can contain it, as in `"C:\"`. So the input
+  /// is parsed as standard CSV, and the result is true if the first error directly follows `\"`.
+  ///
+  /// Input that begins with `{` or `[` is taken for JSON lines, and gives false. JSON lines can
+  /// look like a table, but have no line breaks in values.
   static boolean escapesQuotes(InputBytes input) {
     byte[] head = input.copy(0, HEAD_BYTES);
     CsvScanner scanner = CsvScanner.atRowStart();
@@ -128,14 +139,15 @@ final class KindDetector {
       if (next == 0) {
         return true;
       }
+      // Bytes are signed, so those outside ASCII are negative.
       ascii &= next > 0;
       controls += next > 0 && next < ' ' && (next < '\b' || next > '\r') && next != 0x1b ? 1 : 0;
     }
     return !ascii && controls * BYTES_PER_CONTROL_CHARACTER > head.length;
   }
 
-  /// Whether the head is valid CSV with a line break in a cell, or most of its first rows have the
-  /// same number of one separator.
+  /// Whether the input's first bytes look like a table. Either they are valid CSV with a line break
+  /// in a cell, or one separator occurs equally often in most rows, such as three commas per row.
   private static boolean isTable(byte[] head) {
     CsvScanner scanner = CsvScanner.atRowStart();
     // `counts[s][r]` is how often separator `s` occurs outside quotes in row `r`.
@@ -143,6 +155,7 @@ final class KindDetector {
     int rows = 0;
     boolean lineBreakInCell = false;
     for (byte next : head) {
+      // `step` returns true if the byte ends a row. Any other line feed is inside a quoted cell.
       if (scanner.step(next)) {
         rows++;
       } else if (next == '\n') {

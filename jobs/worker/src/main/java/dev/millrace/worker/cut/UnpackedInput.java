@@ -19,8 +19,12 @@ import java.util.Optional;
 /// Presents a task's input files in decompressed form, for `--unpack`. Nothing is stored, so
 /// seeking backwards decompresses the input again from its beginning. An uncompressed input is
 /// passed through unchanged. Not thread-safe.
+///
+/// A task's input consists of *segments*, one for each input file. Compressed files are never split
+/// between tasks, so such a segment is always the whole file.
 final class UnpackedInput implements PieceInput {
-  /// A placeholder length that is longer than any input. [#read] finds the real end.
+  /// The length that is reported for a compressed input whose decompressed size isn't known yet. It
+  /// is longer than any input, so a program reads on until [#read] returns 0 at the real end.
   private static final long UNKNOWN_BYTES = 1L << 50;
 
   /// The maximum number of times that one input may be decompressed.
@@ -29,7 +33,11 @@ final class UnpackedInput implements PieceInput {
   /// A compressed input.
   private static final class Packed {
     private final Segment stored;
+
+    /// The decompressed size, once the input has been read to its end.
     private long sizeBytes = UNKNOWN_BYTES;
+
+    /// How many times decompression has been started from the beginning.
     private int passes;
 
     Packed(Segment stored) {
@@ -40,14 +48,19 @@ final class UnpackedInput implements PieceInput {
   private final PieceInput input;
   private final Unpacker unpacker;
   private final TaskContext context;
+
+  /// The compressed inputs, by their index in the job.
   private final Map<Integer, Packed> packed = new LinkedHashMap<>();
+
+  /// The segments as the program sees them, with decompressed lengths.
   private final List<Segment> segments = new ArrayList<>();
+
   private final byte[] scratch = new byte[Limits.FRAME_BYTES];
 
-  /// Decompresses one input at a time: the one whose index in the job is `openInputIndex`, which is
-  /// -1 before the first read.
+  /// Decompresses the input that is currently open. The initial value is only a placeholder.
   private Unpacker.Reader reader = (_, _, _) -> 0;
 
+  /// The index in the job of the input that `reader` decompresses, or -1 before the first read.
   private int openInputIndex = -1;
 
   /// The position of `reader` in the decompressed bytes.
@@ -62,6 +75,7 @@ final class UnpackedInput implements PieceInput {
     this.input = input;
     this.unpacker = unpacker;
     this.context = context;
+    // Tell the progress estimate that measuring reads the input a second time.
     input.willRead((measure ? 2 : 1) * input.sizeBytes());
     for (Segment stored : input.segments()) {
       Optional<InputKind> kind = KindDetector.compression(new InputBytes(input, stored, scratch));
@@ -72,7 +86,10 @@ final class UnpackedInput implements PieceInput {
         packed.put(stored.input(), compressed);
         segments.add(
             new Segment(
-                stored.input(), stored.label(), 0, measure ? measure(compressed) : UNKNOWN_BYTES));
+                stored.input(),
+                stored.label(),
+                /* offset= */ 0,
+                measure ? measure(compressed) : UNKNOWN_BYTES));
       } else {
         throw bad(
             stored,
@@ -104,6 +121,8 @@ final class UnpackedInput implements PieceInput {
 
   @Override
   public int read(Segment segment, long at, byte[] target, int offset, int length) {
+    // In `read`, `at` counts from the start of the segment, and in `readInput` from the start of
+    // the file. For a compressed input, the two are the same.
     return packed.containsKey(segment.input())
         ? readInput(segment, at, target, offset, length)
         : input.read(segment, at, target, offset, length);
@@ -139,6 +158,7 @@ final class UnpackedInput implements PieceInput {
     }
   }
 
+  /// Reads the next decompressed bytes. At the end, it returns 0 and records the input's size.
   private int next(Packed compressed, byte[] target, int offset, int length) {
     int n = reader.read(target, offset, length);
     position += n;

@@ -60,9 +60,12 @@ import org.slf4j.LoggerFactory;
 /// Gives the workers of a cluster node access to the store, without the master key or the catalog.
 /// Thread-safe.
 ///
-/// Each *task order* (the scheduler's request to run a task) carries encrypted data keys, and only
-/// the attempt that executes that order holds them. It also carries a `WorkPermit`, with which the
-/// attempt asks the leader for anything else.
+/// Each file is encrypted with a *data key*, and is stored as chunks. A *task order* is the
+/// scheduler's request to run a task, and an *attempt* is one execution of an order.
+///
+/// An order carries data keys for its task, encrypted for this node, and only its attempt holds
+/// them. It also carries a `WorkPermit`, with which the attempt asks the cluster's leader for
+/// anything else.
 public final class ClusterData implements TaskData.Source {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterData.class);
 
@@ -117,6 +120,7 @@ public final class ClusterData implements TaskData.Source {
 
   @Override
   public boolean isStored(ObjectRef version) {
+    // The leader returns 1 if the version still exists, and 0 otherwise.
     return peers.callLeader(KeyCalls.IS_STORED, version, KeyCalls.TIMEOUT) > 0;
   }
 
@@ -144,6 +148,9 @@ public final class ClusterData implements TaskData.Source {
   /// The access that the leader has granted to an attempt, plus the data keys fetched since then.
   private final class Granted implements ContentAccess {
     private final TaskKeys keys;
+
+    /// The usable data keys, by their wrapped form (encrypted with the master key). A worker can't
+    /// decrypt that form, so `unwrap` only looks it up here.
     private final Map<WrappedKey, DataKey> dataKeys;
 
     Granted(TaskKeys keys) {
@@ -186,6 +193,7 @@ public final class ClusterData implements TaskData.Source {
     }
   }
 
+  /// One attempt's access to the store.
   private final class OfAttempt implements TaskData {
     private final TaskOrder order;
 
@@ -196,6 +204,7 @@ public final class ClusterData implements TaskData.Source {
       this.order = order;
     }
 
+    /// Decrypts the order's keys on first use, and saves the permit for discarding output later.
     private synchronized Granted granted() {
       if (granted == null) {
         granted = new Granted(sessionKeys.decrypt(order.job().job(), order.keys()));
@@ -244,6 +253,8 @@ public final class ClusterData implements TaskData.Source {
       return callLeaderWithPermit(KeyCalls.LIST_BOUND, permit(), request);
     }
 
+    /// Saves the data key that the leader sent with a file version, so that this attempt can read
+    /// the version. Returns the version.
     private StoredVersion rememberKey(KeyCalls.Source source) {
       granted().dataKeys.put(source.version().stored().key(), source.key());
       return source.version();

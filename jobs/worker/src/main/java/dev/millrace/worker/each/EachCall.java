@@ -29,8 +29,12 @@ import java.util.Map;
 import java.util.Optional;
 
 /// Implements `--each`: runs a program once per input, as if that were the job's only input. Each
-/// result becomes one of the job's output files, named by [EachNames]. All stages for one input run
-/// within its task.
+/// result becomes one of the job's output files, named by [EachNames].
+///
+/// A [Call] is a program bound to its arguments. In an ordinary job, each task runs the call on a
+/// piece of the input, and `Call.combine()` says how the tasks' results are then combined: by
+/// concatenating them, by publishing them as files, by a reduction, or by further stages of tasks.
+/// This class wraps such a call, and does all of that for each input within a single task.
 public final class EachCall implements Call {
   // Reductions and later stages expect a `TaskResult` for each earlier task. Here those tasks are
   // only steps within one real task, so their results have no stored output and no node.
@@ -56,6 +60,7 @@ public final class EachCall implements Call {
 
   @Override
   public int maxInputs() {
+    // Each input produces an output file, and this is the most files that one job can publish.
     return PublishFiles.FILES;
   }
 
@@ -91,10 +96,12 @@ public final class EachCall implements Call {
         : group.stream().map(one -> Map.entry(one.label(), input.file(one))).toList();
   }
 
-  /// Attributes a failure to one input. Bad input would normally end the whole job, so its error
-  /// code is changed to PROGRAM_FAILED, with which only that input fails and the others continue.
-  /// The input's name is added to the message unless the message already has it. A reducer, for
-  /// example, doesn't know the name.
+  /// Attributes a failure to the input named `label`, if the input or the program caused it. Other
+  /// failures are returned unchanged.
+  ///
+  /// BAD_INPUT and TOO_LARGE would end the whole job, so they are changed to PROGRAM_FAILED, with
+  /// which only this input fails and the others continue. The input's name is added to the message
+  /// if it is missing, as it is in a reducer's messages.
   private static MillraceException attributeToInput(MillraceException failure, String label) {
     boolean badInput =
         failure.code() == ErrorCode.BAD_INPUT || failure.code() == ErrorCode.TOO_LARGE;
@@ -117,6 +124,7 @@ public final class EachCall implements Call {
   /// Does everything that an ordinary job would do for one input: runs the call, and then its
   /// reduction or further stages, if it has any.
   ///
+  /// @param group the input and its companion files, or empty if it has no companions
   /// @param name the name of the output file. If the program itself produces files, it is the name
   ///   of the folder that holds them
   private void run(
@@ -126,7 +134,7 @@ public final class EachCall implements Call {
       OutputStream output,
       TaskContext task)
       throws IOException {
-    OneInputContext context = new OneInputContext(task, name, 0, group);
+    OneInputContext context = new OneInputContext(task, name, /* task= */ 0, group);
     if (!(call.combine() instanceof Combine.Files)) {
       task.beginFile(name);
     }
@@ -136,13 +144,16 @@ public final class EachCall implements Call {
         Bytes state = call.run(input, OutputStream.nullOutputStream(), context);
         reduction.reduce(
             List.of(new Combine.InputFile(input.segments().getFirst().label(), input.sizeBytes())),
-            List.of(result(0, input.sizeBytes(), context, state)),
+            List.of(result(/* stage= */ 0, input.sizeBytes(), context, state)),
             output);
       }
       case Combine.Stages(StagePlan plan) -> {
+        // The call itself is stage 0. It writes to a spool, a temporary file with one part for each
+        // task's output, from which stage 1 reads.
         try (Spool spool = Spool.open(scratch, task)) {
-          spool.endPart(result(0, input.sizeBytes(), context, call.run(input, spool, context)));
-          runStage(plan, 1, spool, output, task);
+          spool.endPart(
+              result(/* stage= */ 0, input.sizeBytes(), context, call.run(input, spool, context)));
+          runStage(plan, /* stageNumber= */ 1, spool, output, task);
         }
       }
     }
@@ -153,36 +164,49 @@ public final class EachCall implements Call {
   private void runStage(
       StagePlan plan, int stageNumber, Spool previousOutput, OutputStream output, TaskContext task)
       throws IOException {
+    // `nextStage` takes the number and the results of the stage that has just finished.
     Stage stage = plan.nextStage(stageNumber - 1, previousOutput.parts());
     if (stage.last()) {
       for (int i = 0; i < stage.tasks(); i++) {
-        stage.run(i, previousOutput, output, new OneInputContext(task, "", i, List.of()));
+        stage.run(
+            i,
+            previousOutput,
+            output,
+            new OneInputContext(task, /* folder= */ "", i, /* inputGroup= */ List.of()));
       }
       return;
     }
     try (Spool spool = Spool.open(scratch, task)) {
       for (int i = 0; i < stage.tasks(); i++) {
-        OneInputContext context = new OneInputContext(task, "", i, List.of());
+        OneInputContext context =
+            new OneInputContext(task, /* folder= */ "", i, /* inputGroup= */ List.of());
         spool.endPart(
-            result(stageNumber, 0, context, stage.run(i, previousOutput, spool, context)));
+            result(
+                stageNumber,
+                /* inputBytes= */ 0,
+                context,
+                stage.run(i, previousOutput, spool, context)));
       }
       previousOutput.close();
       runStage(plan, stageNumber + 1, spool, output, task);
     }
   }
 
+  /// Builds the result of one simulated task.
+  ///
+  /// @param state the value that the task returned for the reduction or the next stage
   private static TaskResult result(
       int stage, long inputBytes, OneInputContext context, Bytes state) {
     return new TaskResult(
         new TaskId(stage, context.task()),
-        0,
+        /* inputOffset= */ 0,
         inputBytes,
         NOT_STORED,
         context.counters(),
         state,
         PLACEHOLDER_NODE,
-        0,
-        0,
-        Optional.empty());
+        /* elapsedMillis= */ 0,
+        /* slot= */ 0,
+        /* evidence= */ Optional.empty());
   }
 }

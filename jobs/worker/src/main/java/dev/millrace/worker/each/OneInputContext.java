@@ -14,8 +14,10 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/// The task context that a program sees when `--each` runs it over a single input. It has its own
-/// counters, and puts files into that input's output folder.
+/// With `--each`, a job runs its program separately on each input file, and one real task may do so
+/// for many inputs. This is the task context that the program sees for one of them. It reports a
+/// single input, has its own counters, and puts output files into that input's folder. Everything
+/// else is delegated to the real task's context.
 final class OneInputContext implements TaskContext {
   private final TaskContext delegate;
   private final String folder;
@@ -25,9 +27,10 @@ final class OneInputContext implements TaskContext {
 
   /// @param delegate the context of the real task, which may process many inputs
   /// @param folder the input's output folder
-  /// @param task the task number that the program sees. All stages for one input run inside the
-  ///   real task, and each numbers its own tasks from 0
-  /// @param inputGroup the input and its companion files, or empty if it has no companions
+  /// @param task the task number that the program sees, which isn't the real task's. A program may
+  ///   have several stages, which all run inside the real task. Each numbers its tasks from 0
+  /// @param inputGroup the input followed by its companions (related files, such as an index), each
+  ///   with its label; empty if it has no companions
   OneInputContext(
       TaskContext delegate,
       String folder,
@@ -46,6 +49,7 @@ final class OneInputContext implements TaskContext {
   @Override
   public void addToCounter(String counter, long amount) {
     counters.merge(counter, amount, Long::sum);
+    // A counter that concerns the whole job, not just this input, also goes to the real task.
     if (RunNotes.isJobWideCounter(counter)) {
       delegate.addToCounter(counter, amount);
     }

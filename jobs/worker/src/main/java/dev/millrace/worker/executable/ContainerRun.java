@@ -21,8 +21,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /// Runs the command of a workflow step in a sandboxed container image, and returns the same exit
-/// statuses as `docker run`. When Millrace refuses or stops the command, the reason is the last
-/// line of standard error.
+/// statuses as `docker run`. A *step* is a container that a workflow engine has started, and that
+/// Millrace runs as a job. When Millrace refuses or stops the command, the reason is the last line
+/// of standard error.
 public record ContainerRun(
     Sandbox sandbox,
     JobOptions options,
@@ -38,11 +39,13 @@ public record ContainerRun(
   /// A command that is ended by a signal has this status plus the signal's number, as in a shell.
   private static final int SIGNALLED = 128;
 
+  /// The exit status after SIGKILL.
   private static final int KILLED = SIGNALLED + 9;
 
   /// Runs the command to its end, and returns its exit status.
   ///
-  /// @throws MillraceException CANCELLED, and what reading or writing a stream fails with
+  /// @param root the container image's files, which replace those of the machine
+  /// @throws MillraceException CANCELLED, or any error from reading or writing a stream
   public int run(
       ImageRoot root,
       List<String> command,
@@ -51,25 +54,23 @@ public record ContainerRun(
     TaskLimits limits = Shell.limits(options, context);
     RunningProgram running;
     try {
-      // The command is always sandboxed (`unsandboxed` is false). It gets no extra files, folders
-      // or software besides the image `root`.
+      // The command sees only the image, which `withEnvironment` adds to the request.
       var request =
           new SandboxRequest(
               command,
               variables,
-              List.of(),
+              /* files= */ List.of(),
               Shell.sandboxLimits(limits),
-              false,
-              List.of(),
-              Optional.empty());
+              /* unsandboxed= */ false,
+              /* folders= */ List.of(),
+              /* software= */ Optional.empty());
       running = sandbox.start(request.withEnvironment(root));
     } catch (MillraceException e) {
       return reportStartFailure(e);
     }
-    // Standard output has no size limit here. The two callbacks write the command's standard input
-    // and read its standard output.
+    // The first callback writes the command's standard input, and the second reads its output.
     ProgramRun.Ended ended =
-        new ProgramRun(running, context, Long.MAX_VALUE)
+        new ProgramRun(running, context, /* maxOutputBytes= */ Long.MAX_VALUE)
             .withErrorsTo(stderr)
             .run(
                 pipe -> {
@@ -81,8 +82,9 @@ public record ContainerRun(
     return status(ended.end(), limits);
   }
 
-  /// Copies a file to the command's standard input. A command may stop reading, so a broken pipe is
-  /// unwrapped for [ProgramRun] to recognise.
+  /// Copies a file to the command's standard input. A command may stop reading early, which breaks
+  /// the pipe. `transferTo` wraps that exception, so it is unwrapped here for [ProgramRun] to
+  /// recognise.
   private static void feed(StoredFile file, OutputStream pipe) throws IOException {
     try {
       file.transferTo(0, file.sizeBytes(), pipe);
@@ -94,8 +96,8 @@ public record ContainerRun(
     }
   }
 
-  /// Returns the exit status for a command that can't start because of a mistake in the step. Any
-  /// other failure is thrown again.
+  /// Handles a failure to start the command. If the cause is a mistake in the step
+  /// (INVALID_ARGUMENT), prints the reason and returns the exit status. Otherwise rethrows `why`.
   public int reportStartFailure(MillraceException why) {
     if (why.code() != ErrorCode.INVALID_ARGUMENT) {
       throw why;
@@ -132,6 +134,7 @@ public record ContainerRun(
     };
   }
 
+  /// Writes the reason to standard error, and returns `status` unchanged.
   private int printReason(int status, String reason) {
     byte[] line = ("millrace: " + reason + "\n").getBytes(UTF_8);
     ProgramRun.write(stderr, line, line.length);

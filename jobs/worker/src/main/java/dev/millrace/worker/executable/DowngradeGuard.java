@@ -48,9 +48,10 @@ public final class DowngradeGuard implements Sandbox {
     return flagDowngrade(sandbox.report());
   }
 
-  /// Compares the result of the sandbox's self-test with the remembered level. If the level has
-  /// dropped, the returned report has an extra failed check that is marked as required. The report
-  /// is then no longer `complete`, so programs are refused. If the level has risen, it is saved.
+  /// Compares the result of the sandbox's self-test with the remembered level. Programs may run
+  /// only if a report is `complete`, which means that all needed checks hold. If the level has
+  /// dropped, this adds a failed check to the report, so that programs are refused. If the level
+  /// has risen, it is saved.
   public synchronized SandboxReport flagDowngrade(SandboxReport report) {
     if (!report.complete()) {
       return report;
@@ -64,8 +65,8 @@ public final class DowngradeGuard implements Sandbox {
       all.add(
           new SandboxReport.Property(
               "previous level",
-              false,
-              true,
+              /* holds= */ false,
+              /* needed= */ true,
               "this node's level has dropped from '%s' to '%s'"
                   .formatted(highestLevel.label(), level.label()),
               "restore what is missing, or run 'millrace sandbox --accept %s' on this node"
@@ -102,8 +103,8 @@ public final class DowngradeGuard implements Sandbox {
     LOG.info("event=sandbox-level-accepted level={}", level.label());
   }
 
-  /// Reads the remembered level. A damaged file may have held any level, so it counts as the
-  /// strongest.
+  /// Reads the remembered level, which is `NONE` if there is no file yet. A damaged file may have
+  /// held any level, so it counts as the strongest (`FULL`).
   private SandboxLevel read() {
     try {
       return SandboxLevel.ofLabel(Files.readString(file).strip()).orElse(SandboxLevel.FULL);

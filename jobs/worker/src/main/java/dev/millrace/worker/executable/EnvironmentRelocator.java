@@ -65,7 +65,7 @@ final class EnvironmentRelocator {
   /// The characters allowed in the new path, which is inserted into scripts without quotes.
   private static final Pattern PLAIN = Pattern.compile("[\\p{L}\\p{N}_/.@+-]+");
 
-  /// Matches the text that may come before a prefix. There are three cases:
+  /// Tests the text that comes before a prefix. Its three alternatives are, in order:
   ///
   /// - The prefix starts a path: the preceding character can't be part of a longer path.
   /// - The prefix is a shell default value, as in `${DIR:-/opt/env}`.
@@ -129,6 +129,9 @@ final class EnvironmentRelocator {
     return new String(path.toString().getBytes(UTF_8), ISO_8859_1);
   }
 
+  /// Builds a pattern that matches any of the prefixes, between `BEFORE` and `AFTER`.
+  ///
+  /// @param afterShortPath an extra condition for the prefixes that have only one component
   private Pattern pattern(String afterShortPath) {
     return Pattern.compile(
         oldPaths.stream()
@@ -159,13 +162,14 @@ final class EnvironmentRelocator {
     return Optional.ofNullable(notRelocated).map(root::relativize);
   }
 
-  /// Whether a file needs no relocation. Python corrects the path in a compiled module as it loads
-  /// it, and ignores the module if its source has changed. Nothing reads conda's metadata while a
-  /// command runs.
+  /// Whether a file needs no relocation. Python corrects the path in a `.pyc` file as it loads it,
+  /// and ignores the file if its source has changed. Nothing reads conda's metadata while a command
+  /// runs.
   private static boolean isIrrelevant(String name) {
     return name.endsWith(".pyc") || name.startsWith("conda-meta/");
   }
 
+  /// Redirects a symbolic link whose target is under a prefix, unless it is already under `root`.
   private void retarget(Path link) throws IOException {
     Path target = Files.readSymbolicLink(link);
     Optional<Path> prefix = prefixes.stream().filter(target::startsWith).findFirst();
@@ -200,6 +204,8 @@ final class EnvironmentRelocator {
           }
         }
         found = true;
+        // Treat the file as binary, and replace one string at a time. `at` is an index in `window`,
+        // and `from + at` is the corresponding file position.
         Matcher next = prefix.matcher(window);
         int at = (int) (Math.max(start, nextString) - from);
         while (find(next, window, at) && from + next.start() < start + WINDOW_BYTES) {
@@ -266,8 +272,9 @@ final class EnvironmentRelocator {
     if (end + paddingBytes < window.length()
         && window.substring(end, (int) (end + paddingBytes + 1)).chars().allMatch(it -> it == 0)) {
       replaced.repeat('\0', Math.max(0, end - start - replaced.length()));
-      write(file, offset + start, replaced.toString(), Long.MAX_VALUE);
-    } else if (!window.startsWith("/include", firstEnd)) { // Header paths matter only to debuggers.
+      write(file, offset + start, replaced.toString(), /* maxSizeBytes= */ Long.MAX_VALUE);
+    } else if (!window.startsWith("/include", firstEnd)) {
+      // Report the file, unless the string is the path of a C header, which only debuggers use.
       notRelocated = file;
     }
     return end;

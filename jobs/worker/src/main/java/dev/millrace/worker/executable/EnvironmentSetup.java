@@ -67,7 +67,8 @@ final class EnvironmentSetup {
 
   /// The start of each script below. It takes the environment's path in the sandbox from the first
   /// argument, and changes to that folder. Ordinary output is redirected to standard error, and a
-  /// script writes its result to descriptor 3, the original standard output.
+  /// script writes its result to descriptor 3, the original standard output. A script fails with a
+  /// message for the user by calling `refuse`.
   private static final String PROLOGUE =
       """
       exec 3>&1 >&2
@@ -81,9 +82,13 @@ final class EnvironmentSetup {
   /// The script that extracts the archive, and checks that its conda packages suit this machine's
   /// architecture. It runs none of the archive's files.
   ///
-  /// It prints the *prefixes*, the paths at which the environment expects to be, which are listed
-  /// in a file in the archive. Without that list the prefix is `/env`, unless the archive has a
-  /// `conda-unpack` program, which corrects the paths itself during activation.
+  /// `"$@"` is `tar`'s decompression option, if any. `$here` is this machine's platform in conda's
+  /// notation, such as `linux-64`, and `$made` is the platform that a package was built for.
+  ///
+  /// The script prints the *prefixes*, the paths at which the environment expects to be. They are
+  /// listed in a file in the archive (the first `%s`). If there is no list, the prefix is `/env`
+  /// (the second `%s`). An archive with a `conda-unpack` program doesn't need that default, because
+  /// the program corrects the paths itself during activation.
   private static final String UNPACK =
       """
       tar --extract --no-same-owner --no-same-permissions "$@"
@@ -103,7 +108,7 @@ final class EnvironmentSetup {
   /// The script that extracts a container image's archive, and prints the listing that
   /// [ImageLimits] checks. It runs in the sandbox, so a link in the archive can only redirect `tar`
   /// to locations that are read-only or discarded afterwards. File modes are kept, except for the
-  /// set-user-ID and similar bits.
+  /// set-user-ID and similar bits. `%1$s` is the archive's folder for the root file system.
   private static final String UNPACK_IMAGE =
       """
       umask 0
@@ -116,7 +121,8 @@ final class EnvironmentSetup {
 
   /// The script that activates the environment and prints its variables. It first unsets the
   /// variables that the sandbox sets for each run at its `restricted` level, so that they aren't
-  /// saved as part of the environment.
+  /// saved as part of the environment. The last line sets [#ACTIVATED] (`%s`), and prints all
+  /// variables, separated by NUL characters.
   private static final String ACTIVATE =
       """
       unset TZ GIT_CONFIG_NOSYSTEM JAVA_TOOL_OPTIONS
@@ -143,7 +149,12 @@ final class EnvironmentSetup {
   private static final int MAX_NAME_CHARS = 60;
 
   private static final SandboxLimits LIMITS =
-      new SandboxLimits(ByteUnits.GIB, 64, 2, 256 * ByteUnits.MIB, TimeUnit.MINUTES.toMillis(30));
+      new SandboxLimits(
+          /* memoryBytes= */ ByteUnits.GIB,
+          /* processes= */ 64,
+          /* cores= */ 2,
+          /* scratchBytes= */ 256 * ByteUnits.MIB,
+          /* timeMillis= */ TimeUnit.MINUTES.toMillis(30));
 
   /// The most that [#UNPACK] or [#ACTIVATE] may print as its result.
   private static final long MAX_RESULT_BYTES = 64 * ByteUnits.KIB;
@@ -161,7 +172,8 @@ final class EnvironmentSetup {
 
   /// An environment that is ready for runs.
   ///
-  /// @param notRelocated one of the files that still refer to a path that doesn't exist in a run
+  /// @param notRelocated a file that still refers to the environment's original path, if relocation
+  ///   left any. That path doesn't exist in a run, so [#note] warns the user
   /// @param image present if `folder` holds a container image
   record Unpacked(
       EnvironmentFolder folder,
@@ -188,8 +200,8 @@ final class EnvironmentSetup {
     this.reservedBytes = reservedBytes;
   }
 
-  /// Returns the disk space that environments may still use. They must leave free twice the amount
-  /// that the store reserves on that disk, as scratch space must.
+  /// Returns the disk space that environments may still use. Like the temporary files of jobs, they
+  /// must leave free twice the amount that the store reserves on that disk.
   long freeBytes(Path folder) {
     return folder.toFile().getUsableSpace()
         - 2 * reservedBytes.applyAsLong(folder.toFile().getTotalSpace());
@@ -321,6 +333,7 @@ final class EnvironmentSetup {
     }
   }
 
+  /// Runs [#ACTIVATE], and returns the environment variables that every run should get.
   private Map<String, String> activate(
       ObjectRef name, Path folder, String root, TaskContext context) {
     var writable = new EnvironmentFolder(folder, List.of(), Access.WRITE);
@@ -360,7 +373,14 @@ final class EnvironmentSetup {
       long maxOutputBytes,
       TaskContext context) {
     SandboxRequest request =
-        new SandboxRequest(words, Map.of(), List.of(), LIMITS, false, List.of(), Optional.empty())
+        new SandboxRequest(
+                words,
+                /* environment= */ Map.of(),
+                /* files= */ List.of(),
+                LIMITS,
+                /* unsandboxed= */ false,
+                /* folders= */ List.of(),
+                /* software= */ Optional.empty())
             .withEnvironment(folder);
     ProgramRun.Ended ended =
         new ProgramRun(sandbox.start(request), context, maxOutputBytes)
@@ -370,6 +390,7 @@ final class EnvironmentSetup {
     requireSuccess(name, ended);
   }
 
+  /// Returns the archive's first bytes, which reveal its compression and whether it is an image.
   private static byte[] head(StoredFile archive) {
     var head = new ByteArrayOutputStream();
     archive.transferTo(0, Math.min(archive.sizeBytes(), ImageSettings.HEAD_BYTES), head);
@@ -384,9 +405,11 @@ final class EnvironmentSetup {
         .toList();
   }
 
-  /// Streams the archive to `tar`. On an error `tar` stops reading, and its exit status is then
-  /// more informative than the broken pipe. `transferTo` wraps write errors, so the original is
-  /// caught and rethrown here, for [ProgramRun] to recognise and ignore.
+  /// Streams the archive to `tar`.
+  ///
+  /// If `tar` fails, it stops reading, and the write fails with a broken pipe. [ProgramRun] ignores
+  /// that `IOException`, because the exit status is more informative. But `transferTo` wraps it in
+  /// a `MillraceException`, so this method saves the original and throws that instead.
   private static void feed(StoredFile archive, OutputStream stdin) throws IOException {
     var broken = new AtomicReference<@Nullable IOException>();
     OutputStream pipe =

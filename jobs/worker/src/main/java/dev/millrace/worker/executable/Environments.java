@@ -32,21 +32,22 @@ import org.slf4j.LoggerFactory;
 /// images. Each stored version is unpacked once, and shared by all the commands that use it.
 /// Thread-safe. See decision 164.
 ///
-/// The copies are unencrypted, so their total size is limited. A copy is removed when its version
-/// is deleted, after a week without use, or when the worker stops: see [#removeUnneeded]. Only
-/// container images survive a restart: see [#keepImages].
+/// The unpacked *copies* are unencrypted, so the cache limits how much it keeps, and for how long.
+/// A copy is removed when its version is deleted, or after a week without use ([#removeUnneeded]).
+/// When the worker stops, it keeps recently used container images for its next start
+/// ([#keepImages]), and all other copies are removed.
 public final class Environments {
   private static final Logger LOG = LoggerFactory.getLogger(Environments.class);
 
-  /// The default size to which the unused copies are trimmed before another environment is
-  /// unpacked.
+  /// The default limit on the total size of the copies that no task is using. It is enforced
+  /// whenever another environment is about to be unpacked.
   public static final long MAX_IDLE_BYTES = 20 * ByteUnits.GIB;
 
   /// The architecture of the images that this machine can run.
   public static final String ARCHITECTURE =
       ImageInfo.architectureOf(System.getProperty("os.arch", ""));
 
-  /// How many calls of [#removeUnneeded] an unused copy survives.
+  /// How many periodic calls of [#removeUnneeded] an unused copy survives, which amounts to a week.
   static final long IDLE_PERIODS = Duration.ofDays(7).dividedBy(Limits.WORKER_COPIES_PERIOD);
 
   /// The largest factor by which an archive is expected to grow when unpacked.
@@ -144,7 +145,10 @@ public final class Environments {
     this.maxIdleBytes = maxIdleBytes;
     this.imageCache = keptFolder.map(PersistentImageCache::new);
     for (Kept kept : imageCache.map(PersistentImageCache::list).orElse(List.of())) {
-      var copy = new Copy(kept.archive(), new Key(kept.archive().version().orElseThrow(), false));
+      var copy =
+          new Copy(
+              kept.archive(),
+              new Key(kept.archive().version().orElseThrow(), /* relocated= */ false));
       copy.kept = kept;
       copies.put(copy.key, copy);
     }
@@ -155,7 +159,7 @@ public final class Environments {
   ///
   /// @param archive a reference to an exact version
   public Hold hold(ObjectRef archive, TaskContext context) {
-    Copy copy = take(archive, !sandbox.report().level().hasNamespaces());
+    Copy copy = take(archive, /* relocated= */ !sandbox.report().level().hasNamespaces());
     try {
       Unpacked ready = copy.unpacked;
       return new Hold(ready == null ? unpack(copy, archive, context) : ready, () -> release(copy));
@@ -186,8 +190,8 @@ public final class Environments {
   }
 
   private Unpacked unpack(Copy copy, ObjectRef archive, TaskContext context) {
-    // `context.check()` yields this task's slot while it waits. The task that is unpacking may need
-    // that slot.
+    // Another task may be unpacking this copy. Poll for the lock instead of blocking, because
+    // `context.check()` gives up this task's worker slot if needed, and the other task may need it.
     try {
       while (!copy.unpacking.tryLock(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
         context.check();
@@ -238,6 +242,7 @@ public final class Environments {
       ObjectRef archive, StoredFile stored, boolean relocate, TaskContext context) {
     Path folder = sandbox.newEnvironmentFolder();
     try {
+      // Try to have enough free disk space for the largest expected unpacked size.
       evictIdleCopies(MAX_EXPANSION_FACTOR * stored.sizeBytes() - setup.freeBytes(folder));
       Unpacked ready = setup.unpack(archive, stored, folder, relocate, context);
       LOG.info(
@@ -272,8 +277,8 @@ public final class Environments {
   /// Removes the copies that have been idle for too long, and those whose versions can't be
   /// confirmed to exist. Call this once per [Limits#WORKER_COPIES_PERIOD].
   ///
-  /// @param versionExists tests whether a version still exists. If it throws, the version is
-  ///   treated as possibly erased
+  /// @param versionExists tests whether a version still exists. If it throws, the version may have
+  ///   been erased, so its copy is removed. So are all copies that haven't been checked yet
   public void removeUnneeded(Predicate<ObjectRef> versionExists) {
     List<Copy> all;
     synchronized (this) {
@@ -306,21 +311,24 @@ public final class Environments {
     }
     long freeBytes = maxIdleBytes;
     for (Copy copy : idle.reversed()) {
-      // If `ready` is null, this process hasn't used the copy. An image from an earlier process is
-      // then still in `imageCache`, so it doesn't have to be moved there.
       Unpacked ready = copy.unpacked;
+      // Conda environments and venvs aren't kept. The sandbox removes them when it is closed.
       if (ready != null && ready.image().isEmpty()) {
         continue;
       }
       if (copy.sizeBytes() <= freeBytes && isConfirmed(copy, versionExists)) {
         freeBytes -= copy.sizeBytes();
+        // If `ready` is null, this process hasn't used the copy. An image from an earlier process
+        // is then still in `imageCache`, so it doesn't have to be moved there.
         if (ready != null) {
           var kept = new Kept(copy.archive, ready.sizeBytes());
           imageCache.ifPresent(
               persistentImageCache -> persistentImageCache.moveIn(kept, ready.folder().host()));
         }
       } else if (ready == null) {
-        remove(copy); // The sandbox removes the copies that this process unpacked or reopened.
+        // Delete the image from `imageCache`. A copy that this process used is instead in the
+        // sandbox's folder, which the sandbox removes.
+        remove(copy);
       }
     }
   }
@@ -333,6 +341,8 @@ public final class Environments {
     }
   }
 
+  /// Counts another idle period for a copy that nobody holds. Returns whether the copy is in use or
+  /// has been used within the last week.
   private synchronized boolean ageAndCheckRecent(Copy copy) {
     return copy.holders > 0 || ++copy.idlePeriods <= IDLE_PERIODS;
   }

@@ -31,11 +31,13 @@ import java.util.Optional;
 /// execution of the command is called a *run*. A *slice* (`InputSlice`) is the part of one input
 /// file that is fed to a run.
 ///
-/// Normally each piece is one run, which reads the piece's slices one after another. If a text
-/// input lacks a final line feed, one is added so that its last line isn't joined to the next
-/// input. The job's last input is left as it is. Inputs that aren't split, and inputs with header
-/// lines, each get their own run. The result therefore doesn't depend on how the input was split,
-/// provided that the command treats each line or record independently.
+/// Normally each piece is one run, which reads the piece's slices one after another. Two rules keep
+/// the result from depending on how the input was divided into pieces, provided that the command
+/// treats each line or record independently:
+///
+/// - If a text input lacks a final line feed, one is added so that its last line isn't joined to
+///   the next input. The job's last input is left as it is.
+/// - An input that isn't split, or that has header lines, gets its own run.
 ///
 /// If the job produces files, each run starts in an empty folder, and the files that it leaves
 /// there are published. A run knows its piece number, so it can choose unique names.
@@ -89,6 +91,8 @@ final class ExecutableCall implements Call {
         : new Combine.ConcatenateInOrder();
   }
 
+  /// Whether every run prints a header that must appear only once in the result. That is the case
+  /// with `--keep-header`, and with `--header-prefix` unless the job produces files.
   private boolean keepsHeader() {
     return program.settings().keepHeader() || (hasHeaderPrefix() && !program.files());
   }
@@ -104,6 +108,7 @@ final class ExecutableCall implements Call {
       return new SecondStage(
           program.reduce(), pieces.stream().map(PrefixedOutput::part).toList(), shell);
     }
+    // For each piece, the number of header bytes to drop from the start of its output.
     List<Integer> skipped =
         keepsHeader() ? KeptHeader.skippedBytes(pieces) : Collections.nCopies(pieces.size(), 0);
     return new SecondStage(
@@ -115,8 +120,9 @@ final class ExecutableCall implements Call {
     return false;
   }
 
-  /// Returns the state to use if a later job reuses this piece's output for inputs that are at
-  /// another position in its input list. Returns empty if the output can't be reused.
+  /// Decides whether a later job may reuse this piece's output, if it has the same input files but
+  /// `by` places further along in its input list. Returns the state to use with the reused output,
+  /// or empty if it can't be reused.
   ///
   /// Output for whole inputs, lines or records doesn't depend on the other inputs, so it can
   /// normally be reused. Output files can't be reused, because their names often contain the piece
@@ -124,8 +130,8 @@ final class ExecutableCall implements Call {
   @Override
   public Optional<Bytes> stateForShiftedInputs(Bytes state, int by) {
     // Output with a kept header normally depends on the piece's position in the job, so it can't be
-    // reused. `--rows` is the exception: each piece's output keeps its own header, and only the
-    // second stage removes it.
+    // reused. The exception is `--keep-header` with `--rows` (one run per row of a parameter
+    // table). Each piece's output then keeps its own header, and only the second stage removes it.
     boolean dependsOnPosition = keepsHeader() && (hasHeaderPrefix() || !program.settings().rows());
     return !program.files() && !dependsOnPosition && !state.equals(NOT_REUSABLE_STATE)
         ? Optional.of(state)
@@ -154,9 +160,11 @@ final class ExecutableCall implements Call {
           ? runPrefixed(input, runs, output, context)
           : runWithKeptHeader(input, runs, output, context);
     }
-    // Only the last run decides this, because only the piece's last input can be the job's last.
+    // Each run overwrites `reusable`, because only the last run matters. Only the piece's last
+    // input could be the job's last, which gets no added line feed.
     boolean reusable = true;
     for (List<InputSlice> slices : runs) {
+      // True for a VCF or SAM file with a header, if the user gave no option for handling headers.
       boolean headerDetected =
           slices.getFirst().formatHeaderPrefix().isPresent()
               && !hasHeaderPrefix()
@@ -175,8 +183,13 @@ final class ExecutableCall implements Call {
       PieceInput input, List<List<InputSlice>> runs, OutputStream output, TaskContext context)
       throws IOException {
     KeptHeader kept =
-        new KeptHeader(output, Math.max(1, program.cut().headerLines()), context.task() > 0);
+        new KeptHeader(
+            output,
+            /* lines= */ Math.max(1, program.cut().headerLines()),
+            /* followsEarlierOutput= */ context.task() > 0);
     for (List<InputSlice> slices : runs) {
+      // Treat the output as CSV, in which a quoted line break doesn't end a line, if the input is
+      // CSV or doesn't consist of lines.
       kept.beginRun(slices.getFirst().csv() || !slices.getFirst().lines());
       run(input, slices, kept, context);
       kept.endRun();
@@ -253,6 +266,7 @@ final class ExecutableCall implements Call {
       }
       runs.getLast().add(slice);
     }
+    // Whether all the piece's input files are empty. Its run is then kept despite having no data.
     boolean empty =
         input.sizeBytes() == 0 && input.segments().stream().allMatch(one -> one.offset() == 0);
     runs.removeIf(slices -> !empty && slices.stream().noneMatch(InputSlice::needsRun));
@@ -266,13 +280,17 @@ final class ExecutableCall implements Call {
   private boolean run(
       PieceInput input, List<InputSlice> slices, OutputStream output, TaskContext context) {
     Segment first = slices.getFirst().segment();
-    PieceFeed piece = new PieceFeed(input, slices, context.inputCount() - 1, context.buffer());
+    // Every input except the job's last may get a final line feed.
+    PieceFeed piece =
+        new PieceFeed(
+            input, slices, /* terminatedInputs= */ context.inputCount() - 1, context.buffer());
     // Standard input is empty if the command opens its input by path (`--as-file`), or runs for a
     // row of a parameter table (`--rows`).
     ProgramRun.Feed feed =
         program.settings().asFile()
             ? new InputByName(new InputFile(input, first, context.buffer()))
             : program.settings().rows() ? _ -> {} : piece;
+    // How error messages refer to this run. With a reduce command, this command is the "mapper".
     RunName name = RunName.of(program.reduce().isPresent() ? "mapper" : "program", slices);
     context.workingOn(
         RunningTask.describe(slices.stream().map(one -> one.segment().label()).toList()));

@@ -43,20 +43,25 @@ final class FolderFiles implements ProgramRun.Sink {
   private static final int PATH_BYTES = (int) (64 * ByteUnits.KIB);
   private static final int BUFFER_BYTES = (int) (64 * ByteUnits.KIB);
 
-  /// The wrapper script. Its arguments are the command's text, the accepted exit statuses, and then
-  /// the words that start the command.
+  /// The wrapper script. `$1` is the command's text, `$2` holds the accepted exit statuses, and the
+  /// remaining arguments are the command line to execute. The script does the following:
   ///
-  /// [CommandWrapper] defines the helpers: `_settle` waits for background processes, and
-  /// `_list_files` reports the files whose names aren't in `_before`.
-  ///
-  /// The command is given the output folder's real path, because `/out` in a sandbox is a link,
-  /// which the command couldn't replace. `MILLRACE_LOG_PIPE` is used by `PythonSite`. The archive
-  /// omits times, owners and other metadata that Millrace doesn't store, to keep it small.
-  ///
-  /// The script also reports files that the command wrote beside the output folder, such as
-  /// `../results`, because they are discarded. That parent folder is also `TMPDIR`, so temporary
-  /// files are left out of the report. A file counts as temporary if it has a typical temporary
-  /// name, or if the command's text refers to it through `/tmp` or `TMPDIR`.
+  /// 1. It sets `MILLRACE_OUT` to the output folder's real path, because `/out` in a sandbox is a
+  ///    link, which the command couldn't replace. `MILLRACE_LOG_PIPE` lets Python programs detect
+  ///    that they are writing to the log, so that they flush each line (see `PythonSite`).
+  /// 2. The code that [CommandWrapper] supplies for `%s` records the files beside the output folder
+  ///    in `_before`, as `//name//` entries. It also defines `_list_files`.
+  /// 3. It runs the command, and exits if the status isn't accepted. `_settle` then waits for the
+  ///    command's background processes.
+  /// 4. It enters the output folder again, or sends `.` if that is no longer a real folder.
+  /// 5. `_list_files` reports up to `%d` files that the command wrote beside the output folder,
+  ///    such as `../results`, because they will be discarded. That parent folder is also `TMPDIR`,
+  ///    so the `for` loop first adds temporary files to `_before`, which hides them from the
+  ///    report. A file is temporary if it has a typical temporary name, or if the command's text
+  ///    refers to it through `/tmp` or `TMPDIR`.
+  /// 6. It sends the socket's path and the archive. To stay small, the archive omits times, owners
+  ///    and other metadata that Millrace doesn't store. `MILLRACE_TOOLS` is set only inside a
+  ///    container image, where it selects the host's `find` and `tar` (see `HostTools`).
   private static final String SCRIPT =
       """
       cd -P -- "${MILLRACE_OUT:-/out}" || exit
@@ -84,7 +89,8 @@ final class FolderFiles implements ProgramRun.Sink {
   private final Consumer<String> beginFile;
   private final OutputStream output;
 
-  /// Why the folder hasn't been received. It becomes empty once the whole archive has been read.
+  /// The reason to report if the folder wasn't received completely. It becomes empty once the whole
+  /// archive has been read.
   private Optional<String> readError = Optional.of("it did not begin");
 
   /// @param runName the name of the run in error messages
@@ -96,8 +102,8 @@ final class FolderFiles implements ProgramRun.Sink {
     this.output = output;
   }
 
-  /// The arguments with which bash runs a command and sends its folder. They must be followed by
-  /// the words that start the command.
+  /// Returns the arguments with which bash runs the wrapper script. The caller must append the
+  /// command line to execute.
   ///
   /// @param okStatuses the exit statuses, besides 0, after which the folder is sent
   static List<String> bashArguments(String command, List<Integer> okStatuses) {
@@ -132,6 +138,8 @@ final class FolderFiles implements ProgramRun.Sink {
     }
   }
 
+  /// Reads the path that precedes the archive, up to the zero byte. Fails unless it is empty,
+  /// because any path means that the folder contains a socket or is gone.
   private void refuseSocket(InputStream stdout) throws IOException {
     ByteArrayOutputStream path = new ByteArrayOutputStream();
     for (int next = stdout.read(); next != 0; next = stdout.read()) {

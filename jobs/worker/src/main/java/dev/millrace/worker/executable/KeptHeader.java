@@ -23,14 +23,14 @@ import java.util.Optional;
 
 /// Implements `--keep-header` within one task, which may run the command several times. Each run's
 /// output begins with a header. The first header is kept and the others are removed. They must all
-/// be equal, so that data is never mistaken for a header. A run without output needs no header.
-/// Each run's output is terminated with a line feed. Not thread-safe.
+/// be equal, so that data is never mistaken for a header. A run without output needs no header. A
+/// line feed is added to a run's output if it doesn't end with one. Not thread-safe.
 ///
 /// The task returns a state that describes its header, for the later stage that joins the outputs
 /// of all tasks. The state is empty if there was no output, and otherwise has this form:
 ///
 /// ```
-/// length (4) | SHA-256 (32) | the header's first bytes, for error messages
+/// header length (4 bytes) | its SHA-256 (32 bytes) | its first bytes, for error messages
 /// ```
 final class KeptHeader extends BlockOutput {
   private static final int PREVIEW_BYTES = 60;
@@ -39,14 +39,14 @@ final class KeptHeader extends BlockOutput {
   private final OutputStream output;
   private final int lines;
   private final ByteArrayOutputStream header = new ByteArrayOutputStream();
-  private HeaderScanner scanner = new HeaderScanner(0, false);
+  private HeaderScanner scanner = new HeaderScanner(/* lines= */ 0, /* csv= */ false);
   private int lastByte = '\n';
   private Bytes state = Bytes.EMPTY;
   private boolean followsEarlierOutput;
 
-  /// The format of the header that was just removed, if it is VCF or SAM. It is kept until the next
-  /// byte arrives. If that byte begins another header line, the header is longer than `lines`, and
-  /// the task fails.
+  /// The format of the header that was just removed, if it is VCF or SAM. Header lines in these
+  /// genomics formats begin with `#` or `@`. The field is kept until the next byte arrives. If that
+  /// byte begins another header line, the header is longer than `lines`, and the task fails.
   private Optional<HeaderLinePrefix> format = Optional.empty();
 
   /// Creates a filter that writes to `output`.
@@ -72,6 +72,7 @@ final class KeptHeader extends BlockOutput {
   public void write(byte[] bytes, int offset, int length) throws IOException {
     int at = offset;
     int end = offset + length;
+    // Collect bytes until the run's header is complete. Everything after it is passed on unchanged.
     while (at < end && !scanner.ended()) {
       if (bytes[at] == 0 || header.size() == HeaderScanner.MAX_BYTES) {
         throw refusal(
@@ -94,6 +95,7 @@ final class KeptHeader extends BlockOutput {
     lastByte = length > 0 ? bytes[end - 1] : lastByte;
   }
 
+  /// Ends a run's output. If it had fewer than `lines` lines, all of it counts as the header.
   void endRun() throws IOException {
     if (lastByte != '\n') {
       write('\n');
@@ -144,6 +146,7 @@ final class KeptHeader extends BlockOutput {
   /// @throws MillraceException BAD_INPUT if the headers differ
   static List<Integer> skippedBytes(List<TaskResult> pieces) {
     List<Integer> skipped = new ArrayList<>();
+    // The state of the first task that had any output. It begins with the header's length.
     Bytes first = Bytes.EMPTY;
     for (TaskResult piece : pieces) {
       if (first.length() == 0 || piece.state().length() == 0) {

@@ -44,9 +44,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.WeakHashMap;
 
-/// The programs that this node can run: built-in and plug-in instructions, shell commands, SQL
-/// queries and workflow steps. It validates a program's options and builds the `Call`, the program
-/// bound to its arguments, that tasks execute. Thread-safe.
+/// The programs that this node can run: *instructions* (built-in and plug-in programs, such as
+/// `sort`), shell commands (`Program.Executable`), SQL queries and workflow steps. It validates a
+/// program's options and builds its `Call`, which is the program bound to its arguments, ready for
+/// tasks to execute. Thread-safe.
 public final class LocalPrograms implements Programs {
   private static final String UNPACKER = "decompress";
   private static final String SORTER = "sort";
@@ -58,6 +59,8 @@ public final class LocalPrograms implements Programs {
   private final Instructions builtIn;
 
   private final Sandbox sandbox;
+
+  /// Local copies of the scripts and tools that jobs send along with `--ship`.
   private final ShippedFiles files;
 
   /// Makes stored files visible inside sandboxes, so that commands can open them by path.
@@ -65,10 +68,12 @@ public final class LocalPrograms implements Programs {
 
   private final Environments environments;
   private final WaitingProcesses prestartedProcesses;
+
+  /// The disk space for workflow steps. It is empty unless `withSteps` has supplied it.
   private final Optional<EncryptedScratch> scratch;
 
-  /// Caches the calls of running jobs for their tasks, because a parsed program can take much of
-  /// the heap. References are weak, so a call is freed with its job.
+  /// Lets all tasks of a running job share one call, because a parsed program can take much of the
+  /// heap. References are weak, so a call is freed with its job.
   @GuardedBy("calls")
   private final Map<Program.Instruction, WeakReference<Call>> calls = new WeakHashMap<>();
 
@@ -118,13 +123,15 @@ public final class LocalPrograms implements Programs {
     return instructions;
   }
 
+  /// Returns the hash that identifies a program when results are reused. It includes the version of
+  /// an instruction's behaviour (`semantics`), so that results of older versions aren't reused.
   @Override
   public Sha256 digest(Program program) {
     return ResultKey.program(program, name -> instructions.find(name).semantics());
   }
 
-  /// Describes how a program splits its input and combines its output, so that a balancer in
-  /// another process can plan a job without having the program.
+  /// Describes how a program splits its input and combines its output, so that a balancer (job
+  /// scheduler) in another process can plan a job without having the program.
   public ProgramTraits traits(Program program, JobOptions options) {
     if (program.isQuery()) {
       // A balancer asks for the traits of `sql` only if it runs an older release without that
@@ -155,6 +162,8 @@ public final class LocalPrograms implements Programs {
           new StepCall.Machine(sandbox, environments, scratch),
           requireSandbox(program, options));
     }
+    // Build the basic call, and then wrap it for `--unpack` and for `--each` (one output per
+    // input). `InputByName.resolve` adapts a command that opens its input by path, as with `{}`.
     Call call =
         switch (program) {
           case Program.Instruction instruction ->
@@ -181,6 +190,7 @@ public final class LocalPrograms implements Programs {
     return call;
   }
 
+  /// Parses an instruction's arguments, after rejecting the options that only shell commands take.
   private Call call(Program.Instruction instruction) {
     ProgramSettings settings = instruction.settings();
     if (!settings.environment().isEmpty() || !settings.okStatuses().isEmpty()) {
@@ -191,7 +201,7 @@ public final class LocalPrograms implements Programs {
     if (settings.asFile() || !settings.with().isEmpty()) {
       throw invalid("--as-file, --with", "only a command opens files by name");
     }
-    // The settings that release 0.4 added are exactly these two options.
+    // `needsRelease04` is true exactly if --environment or --rows is used.
     if (settings.needsRelease04()) {
       throw invalid("--environment, --rows", "they work only with a command");
     }
@@ -208,10 +218,11 @@ public final class LocalPrograms implements Programs {
   }
 
   /// Adapts a `--rows` command, which runs once for each row of a parameter table. Each row counts
-  /// as one input, so the inputs must not be split.
+  /// as one input, so the command's `Cut` (how its inputs are split) is set to whole inputs.
   private static Program.Executable overRows(Program.Executable command) {
     ProgramSettings settings = command.settings();
-    Program.Cut whole = new Program.Cut(Program.Cut.Unit.WHOLE, 0, "");
+    Program.Cut whole =
+        new Program.Cut(Program.Cut.Unit.WHOLE, /* headerLines= */ 0, /* recordEnd= */ "");
     if (settings.asFile()
         || settings.unpack()
         || !settings.companions().isEmpty()
@@ -298,6 +309,9 @@ public final class LocalPrograms implements Programs {
     return call(program, options);
   }
 
+  /// Validates a shell command and builds its call. `executable.files()` means that the result is
+  /// the files that the command writes, instead of its standard output. `reduce` is an optional
+  /// second command, which reads the first one's output.
   private Call call(Program.Executable executable, JobOptions options) {
     boolean keepHeader = executable.settings().keepHeader();
     InputCutter cutter = new InputCutter(executable.cut(), executable.settings());
@@ -313,6 +327,7 @@ public final class LocalPrograms implements Programs {
     for (Shipped shipped : executable.shipped()) {
       check(shipped, names);
     }
+    // `--with` names additional stored files that every run of the command can read.
     WithOptionFiles with = WithOptionFiles.of(executable.settings().with());
     List<String> unenforcedLimits = requireSandbox(executable, options);
     Shell.Viewer viewer =
@@ -348,7 +363,7 @@ public final class LocalPrograms implements Programs {
     KeySorter.Reducer reducer =
         (range, lines, output, context) ->
             RunName.startReducer(range, context)
-                .run(() -> shell.run(reduce, "", lines::writeTo, output, context));
+                .run(() -> shell.run(reduce, /* input= */ "", lines::writeTo, output, context));
     return new MapReduceCall(
         map,
         ((KeySorter) builtIn.find(SORTER)).byKey(program.settings().keySeparator(), reducer),
@@ -417,6 +432,7 @@ public final class LocalPrograms implements Programs {
     return passedReport().level();
   }
 
+  /// Returns the report of the sandbox's self-test, or throws if the sandbox failed that test.
   private SandboxReport passedReport() {
     SandboxReport report = sandbox.report();
     if (!report.complete()) {

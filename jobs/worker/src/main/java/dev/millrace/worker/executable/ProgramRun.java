@@ -74,9 +74,9 @@ final class ProgramRun {
   /// A failure to read the program's output. It is expected only if the program was killed.
   private volatile @Nullable IOException outputFailure;
 
-  /// The result of waiting for the command's background processes: the names of those that were
-  /// killed because they were idle. Null until the wrapper script reports that the command has
-  /// exited and left background processes.
+  /// Null until the wrapper script reports that the command has exited and left background
+  /// processes. The run then waits for those processes, and kills them if they are idle. This
+  /// future completes with the names of the killed processes.
   private volatile @Nullable CompletableFuture<List<String>> background;
 
   /// Whether the sink is busy with output, rather than waiting for more. While it is, a background
@@ -142,7 +142,9 @@ final class ProgramRun {
       sink.readFrom(new Metered(running.stdout()));
     } catch (RuntimeException e) {
       fail(e);
-      if (isCancellation(e)) { // A full pipe would block the program's signal handler.
+      // A cancelled program gets SIGTERM and a few seconds to clean up. Keep draining its output,
+      // because a full pipe would block its signal handler.
+      if (isCancellation(e)) {
         running.stdout().transferTo(OutputStream.nullOutputStream());
       }
     }
@@ -167,6 +169,8 @@ final class ProgramRun {
       startCarrier("stderr", this::readStandardError);
       context.runWithExternalWork(new ProgramWork(running), this::watchOrStop);
       throwFailure();
+      // Discarded files, and killed background processes below, are reported to the user through
+      // the task's counters, whose names include the file or process name.
       discarded.names().forEach(name -> context.addToCounter(RunNotes.DISCARDED + name, 1));
       SandboxEnd end = running.await();
       IOException unread = outputFailure;
@@ -186,7 +190,7 @@ final class ProgramRun {
           lastLine.tail(),
           running.scratchOnDisk(),
           ReachedLimit.of(end, running.reachedProcessLimit(), lastLine.tail()),
-          stopped != null);
+          /* settling= */ stopped != null);
     } catch (IOException e) {
       throw new IllegalStateException("bug: watching does no I/O", e);
     } finally {
@@ -277,7 +281,8 @@ final class ProgramRun {
       try {
         feed.writeTo(stdin);
       } catch (RuntimeException e) {
-        fail(e); // Stop before closing, so the input doesn't look complete.
+        // Stop the program before closing its input, so that the input doesn't look complete.
+        fail(e);
       }
     } catch (StdinPipe.BrokenPipeException _) {
       // A program may stop reading, as `head` does. Its exit status says whether it succeeded.
@@ -293,8 +298,8 @@ final class ProgramRun {
         cause);
   }
 
-  /// Counts the program's output, and kills the program when it exceeds its limit. The excess isn't
-  /// passed on.
+  /// Counts the program's output, and kills the program when the output exceeds `maxOutputBytes`.
+  /// The excess isn't passed on.
   private final class Metered extends BlockInput {
     private final InputStream in;
     private long passed;

@@ -63,9 +63,7 @@ final class Shell {
           "(?:.*: )?['‘]?([^:'‘’]+)['’]?: (?:command not found|No such file or directory)");
 
   private static final int NOT_FOUND_STATUS = 127;
-
   private static final double MILLI_PER_CORE = 1000;
-
   private static final String THREADS = "OMP_NUM_THREADS";
 
   /// The variables that set the thread counts of common libraries. A run sees all cores of its
@@ -102,16 +100,14 @@ final class Shell {
   /// unpacked the environment.
   private volatile List<Path> environmentPrefixes = List.of();
 
-  /// Whether the job's environment is a container image. False until a run has unpacked the
-  /// environment.
+  /// Whether the job's environment is a container image. False until a run has unpacked it.
   private volatile boolean inImage;
 
   private final List<Shipped> shipped;
   private final ProgramSettings settings;
   private final JobOptions options;
 
-  /// Caches the result of [#findSharedPaths] for each command. A job has at most two commands, the
-  /// mapper and the reducer.
+  /// Caches [#findSharedPaths] for each of the job's commands: at most a mapper and a reducer.
   private final Map<String, List<String>> sharedPaths = new ConcurrentHashMap<>();
 
   Shell(
@@ -208,6 +204,7 @@ final class Shell {
     Map<String, String> environment = new HashMap<>(settings.environment());
     if (!input.isEmpty()) {
       environment.put("MILLRACE_INPUT", input);
+      // If the job runs once per row of a parameter table, the row's cells become variables too.
       if (settings.rows()) {
         environment.putAll(ParameterRows.cells(input));
       }
@@ -241,8 +238,9 @@ final class Shell {
   /// Runs a command once: unpacks the job's environment, exposes the stored files, starts the
   /// sandbox, and throws if the command fails.
   ///
-  /// A script always wraps the command. If the result is the command's files, it is the script of
-  /// [FolderFiles]. Otherwise the sandbox adds one that reports left-over files ([DiscardedFiles]).
+  /// A script always wraps the command. If the job's result is the files that the command writes,
+  /// the script from [FolderFiles] collects them. If the result is standard output, the sandbox
+  /// adds a script that reports any files left behind ([DiscardedFiles]).
   ///
   /// @param what the name of the run in error messages
   private void run(
@@ -292,7 +290,7 @@ final class Shell {
       if (!hasNamespaces() && RealPaths.mentionsFixedFolder(request)) {
         context.addToCounter(RunNotes.REAL_PATHS, 1);
       }
-      // Passing the job's id lets the job's runs reuse one sandbox.
+      // Pass the job's id so that later runs can reuse the sandbox, unless they get other folders.
       RunningProgram running =
           sandbox.start(
               request,
@@ -387,6 +385,7 @@ final class Shell {
     standard.forEach(environment::putIfAbsent);
     ImageRoot root = image.root();
     if (!script.isEmpty()) {
+      // The script runs with this machine's bash, as a *supervisor* that starts the command.
       environment.put("MILLRACE_OUT", REAL_OUTPUT_FOLDER);
       root = root.withSupervisor(HostTools.command("bash", script.toArray(String[]::new)));
     }
@@ -541,6 +540,7 @@ final class Shell {
 
   private static String remedy(int code, ProgramRun.Ended ended) {
     return switch (code) {
+      // The shell exits with 126 if it finds the command but can't execute it.
       case 126 -> "ship a file that can be executed on this machine";
       case NOT_FOUND_STATUS -> "check the command's name, or ship it with --ship FILE";
       default ->

@@ -23,11 +23,12 @@ import java.util.function.Function;
 
 /// Caches the scripts and tools that jobs send along with `--ship` in a local folder, so that a
 /// sandbox can expose them to commands. Copies are named by version id, so they never become stale.
-/// Thread-safe.
+/// A caller obtains them with [#hold], and closes the hold when its command is done. A copy that
+/// nobody holds is *idle*, and may be removed. Thread-safe.
 ///
 /// The copies are unencrypted, so none is kept for long: see [#removeIdle].
 public final class ShippedFiles {
-  /// Before another file is fetched, the unused copies are trimmed to this total size.
+  /// Before another file is fetched, the idle copies are trimmed to this total size.
   public static final long MAX_IDLE_BYTES = 4 * ByteUnits.GIB;
 
   /// One cached file or folder. A thread must hold this object's monitor to fetch the file. The
@@ -38,7 +39,10 @@ public final class ShippedFiles {
     /// The size on disk, or empty until the copy has been fetched.
     volatile OptionalLong sizeBytes = OptionalLong.empty();
 
+    /// The number of open holds on this copy.
     int users;
+
+    /// Whether a hold on this copy has been closed since the last call of `removeIdle`.
     boolean usedSinceLastSweep;
 
     Copy(Path path) {
@@ -71,7 +75,7 @@ public final class ShippedFiles {
 
   /// The copies, least recently used first.
   @GuardedBy("this")
-  private final Map<Path, Copy> copies = new LinkedHashMap<>(16, 0.75f, true);
+  private final Map<Path, Copy> copies = new LinkedHashMap<>(16, 0.75f, /* accessOrder= */ true);
 
   /// Creates the cache without touching the disk.
   ///
@@ -95,6 +99,7 @@ public final class ShippedFiles {
   /// Fetches the files and unpacks the folders that aren't cached yet, and holds them all.
   ///
   /// @param exact the shipped files, each with an exact version
+  /// @param source opens the stored content of a file that isn't cached yet
   /// @throws MillraceException IO_ERROR, and any error from reading the files
   Hold hold(List<Shipped> exact, Function<Shipped, StoredFile> source) {
     Hold hold = new Hold();
@@ -127,7 +132,8 @@ public final class ShippedFiles {
     }
   }
 
-  /// Writes a copy, and returns its size on disk.
+  /// Writes a copy, and returns its size on disk. The content is first downloaded to a temporary
+  /// file. That file is then renamed into place or, for a folder (a ZIP archive), unpacked.
   private long write(Shipped shipped, StoredFile stored) {
     Path target = localPath(shipped);
     try {
@@ -154,6 +160,7 @@ public final class ShippedFiles {
     }
   }
 
+  /// Keeps the most recently used idle copies that fit in `maxIdleBytes`, and removes the rest.
   private synchronized void makeRoom() {
     long idleBytes = 0;
     for (Copy copy : idle().reversed()) {
@@ -164,7 +171,8 @@ public final class ShippedFiles {
     }
   }
 
-  /// Removes the copies that no command has used since the last call.
+  /// Removes the copies that no command has used since the last call. A background task calls this
+  /// every five minutes.
   ///
   /// @throws MillraceException IO_ERROR
   public synchronized void removeIdle() {

@@ -23,12 +23,17 @@ import java.util.Optional;
 ///
 /// The numbers are lengths in bytes, and a number without a name is a field that isn't used here.
 ///
-/// An entry of kind `x` describes the entry after it. Its bytes are records of `LENGTH KEY=VALUE`
-/// and a line feed. The records `path` and `size` replace the fields of the header (POSIX.1-2017,
-/// `pax`). Not thread-safe. Failures are an `IOException` that says what is wrong.
+/// An entry of kind `x` (an extended header) holds attributes of the entry after it, as lines of
+/// the form `LENGTH KEY=VALUE`. The attributes `path` and `size` override the name and size in that
+/// next entry's header (POSIX.1-2017, `pax`).
+///
+/// Not thread-safe. A failure is an `IOException` whose message says what is wrong, and calls the
+/// archive "it".
 final class TarReader {
   private static final int BLOCK_BYTES = 512;
   private static final int MAX_ATTRIBUTE_BYTES = (int) (64 * ByteUnits.KIB);
+
+  /// The text `ustar`, a zero byte (the octal escape `\000`), and the format version `00`.
   private static final byte[] MAGIC = "ustar\00000".getBytes(UTF_8);
 
   // The offsets of the header's fields, and their lengths.
@@ -66,6 +71,8 @@ final class TarReader {
   private final InputStream in;
   private final byte[] header = new byte[BLOCK_BYTES];
   private long unreadEntryBytes;
+
+  /// The number of filler bytes between the current entry's content and the next header.
   private long padding;
 
   TarReader(InputStream in) {
@@ -160,6 +167,7 @@ final class TarReader {
     };
   }
 
+  /// Returns the path in the header. A long path is split between the prefix and name fields.
   private byte[] name() {
     byte[] name = text(NAME, NAME_BYTES);
     byte[] prefix = text(PREFIX, PREFIX_BYTES);
@@ -172,6 +180,7 @@ final class TarReader {
     return path;
   }
 
+  /// Returns a header field up to its first zero byte.
   private byte[] text(int offset, int length) {
     int end = offset;
     while (end < offset + length && header[end] != 0) {
@@ -189,6 +198,7 @@ final class TarReader {
     return Long.parseLong(digits, 8);
   }
 
+  /// Reads the content of the extended header (kind `x`) whose header block was just read.
   private Attributes attributes() throws IOException {
     long size = number(SIZE, SIZE_BYTES);
     if (size > MAX_ATTRIBUTE_BYTES) {
@@ -196,6 +206,7 @@ final class TarReader {
           "the name of an entry is longer than " + ByteUnits.format(MAX_ATTRIBUTE_BYTES));
     }
     byte[] records = in.readNBytes((int) size);
+    // Skip the padding up to the next multiple of 512.
     skip(-size & (BLOCK_BYTES - 1));
     Optional<byte[]> path = Optional.empty();
     Optional<Long> entrySize = Optional.empty();
@@ -248,6 +259,7 @@ final class TarReader {
   }
 
   private static Entry entry(Kind kind, byte[] path, long size) {
+    // Drop a leading `./`, and a folder's trailing slashes.
     int from = path.length > 1 && path[0] == '.' && path[1] == '/' ? 2 : 0;
     int to = path.length;
     while (kind == Kind.FOLDER && to > from && path[to - 1] == '/') {
@@ -256,9 +268,9 @@ final class TarReader {
     byte[] name = Arrays.copyOfRange(path, from, to);
     try {
       String text = UTF_8.newDecoder().decode(ByteBuffer.wrap(name)).toString();
-      return new Entry(kind, text, true, size);
+      return new Entry(kind, text, /* unicode= */ true, size);
     } catch (CharacterCodingException e) {
-      return new Entry(kind, new String(name, UTF_8), false, size);
+      return new Entry(kind, new String(name, UTF_8), /* unicode= */ false, size);
     }
   }
 }

@@ -15,9 +15,13 @@ import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A pool of prestarted processes that wait in their sandboxes for a task. When a [Subprocess]
-/// ends, an equivalent one is started for the next task. A waiting process has seen no user data,
+/// A pool of prestarted processes that wait in their sandboxes for a task, so that the task doesn't
+/// have to wait for a process to start. When a task's [Subprocess] ends, [#prestart] starts an
+/// equivalent one, and the next task gets it from [#take]. A waiting process has seen no user data,
 /// and serves only one task. Thread-safe.
+///
+/// The sandbox's time limit also runs while a process waits. It is therefore restarted
+/// periodically, and again when the process is taken.
 public final class WaitingProcesses implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(WaitingProcesses.class);
 
@@ -42,11 +46,14 @@ public final class WaitingProcesses implements AutoCloseable {
 
   /// A prestarted process in the pool.
   ///
+  /// @param inputs the process's input folder, which is still empty; absent if it takes no inputs
   /// @param round the value of [#rounds] when the process was started
   private record Waiting(
       Shape shape, StartedProcess started, Optional<EmptyInputs> inputs, long round) {}
 
   private final Sandbox sandbox;
+
+  /// Creates the folders through which a process sees stored files as local ones.
   private final Views views;
 
   /// The waiting processes, oldest first.
@@ -56,6 +63,7 @@ public final class WaitingProcesses implements AutoCloseable {
   @GuardedBy("this")
   private boolean enabled;
 
+  /// Whether a background thread is starting a process. Only one is started at a time.
   @GuardedBy("this")
   private boolean starting;
 
@@ -113,7 +121,11 @@ public final class WaitingProcesses implements AutoCloseable {
           shape.hasInputs() ? views.prepareEmptyInputs() : Optional.empty();
       if (inputs.isPresent() == shape.hasInputs()) {
         RunFiles inputFiles = inputs.map(EmptyInputs::files).orElseGet(RunFiles::new);
-        add(shape, StartedProcess.start(sandbox, shape.process(), false, inputFiles), inputs)
+        add(
+                shape,
+                StartedProcess.start(
+                    sandbox, shape.process(), /* unsandboxed= */ false, inputFiles),
+                inputs)
             .ifPresent(oldest -> oldest.started().close());
       }
     } catch (RuntimeException e) {
@@ -155,6 +167,7 @@ public final class WaitingProcesses implements AutoCloseable {
   /// others.
   public void removeIdle() {
     long round = nextRound();
+    // `restartTimeLimit` returns false if the process has already ended, so it is removed too.
     remove(one ->
             round - one.round() >= MAX_IDLE_ROUNDS || !one.started().running().restartTimeLimit())
         .forEach(one -> one.started().close());

@@ -14,8 +14,14 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
 
-/// A task's input and services, as a plug-in sees them. Only the task's thread may use it, except
-/// for [#check] and [#log].
+/// A task's input and services, as a plug-in sees them. The *piece* is the task's part of the job's
+/// input, and consists of *segments*, which are byte ranges of input files.
+///
+/// Reads and cancellation checks are guarded by `PluginInvocation.serveRequest`, which refuses them
+/// if they come from another thread, or after the task has failed or been cancelled. Strings such
+/// as `"it read"` describe the plug-in's action for the error message.
+///
+/// Only the task's thread may use this object, except for [#check] and [#log].
 final class GuardedPiece implements Piece {
   /// Small reads are served from a buffer of this size.
   private static final int BUFFER_BYTES = 64 << 10;
@@ -26,11 +32,18 @@ final class GuardedPiece implements Piece {
 
   private final Clock clock = Clock.system();
   private final PluginInvocation<?> call;
+
+  /// The objects that the plug-in keeps from one task to the next, at most one of each type.
   private final PluginResources.Kept kept;
+
   private final PieceInput input;
   private final TaskContext context;
   private final List<Segment> segments;
+
+  /// The number of inputs in the whole job.
   private final int inputs;
+
+  /// When the last full check ran. It starts in the past, so that the first `check` is a full one.
   private long checkedNanos = clock.nanoTime() - CHECK_NANOS;
 
   GuardedPiece(
@@ -105,6 +118,7 @@ final class GuardedPiece implements Piece {
       return segment.lengthBytes();
     }
 
+    /// Opens only this segment's bytes.
     @Override
     public InputStream open() {
       return new BufferedInputStream(
@@ -113,6 +127,7 @@ final class GuardedPiece implements Piece {
           BUFFER_BYTES);
     }
 
+    /// Opens the whole input file from its first byte, for example to read its header.
     @Override
     public InputStream openInput() {
       return new BufferedInputStream(

@@ -69,17 +69,19 @@ final class PluginInvocation<T> {
 
   /// Held while a request is being served. It is fair, so that a busy writer can't starve the
   /// periodic checks.
-  private final ReentrantLock lock = new ReentrantLock(true);
+  private final ReentrantLock lock = new ReentrantLock(/* fair= */ true);
 
   @GuardedBy("lock")
   private boolean abandoned;
 
-  /// How the plug-in's code ended. The initial value remains if even copying its exception fails.
+  /// How the plug-in's code ended. An exception is stored as a copy (`PluginFailure.copyOf`). If
+  /// even making that copy fails, the initial value remains, and reports an unknown failure.
   private volatile End<T> end = new Threw<>(PluginFailure.unknown());
 
   /// The thread that is running the plug-in's code, or null before and after the call.
   private volatile @Nullable Thread thread;
 
+  /// Runs once if the call is stopped before it has ended.
   private volatile Runnable onStop = () -> {};
 
   /// @param instruction the instruction's name, or empty if that isn't known yet
@@ -121,7 +123,8 @@ final class PluginInvocation<T> {
     while (stopReason.get() == null && !awaitEnd(POLL_NANOS)) {
       serve(periodicCheck);
     }
-    awaitStop(() -> {});
+    // The call has either ended, in which case this returns at once, or been stopped.
+    awaitStop(/* cleanUp= */ () -> {});
     return result();
   }
 
@@ -131,6 +134,7 @@ final class PluginInvocation<T> {
   /// @throws MillraceException as for [#runOnTaskThread]
   T runWithTimeout(Body<T> body) {
     long limitNanos = plugin.timeouts().responseNanos();
+    // The periodic check runs every `POLL_NANOS`, so it can add up the time waited.
     long[] waited = {0};
     try {
       return runOnPluginThread(
@@ -182,6 +186,8 @@ final class PluginInvocation<T> {
     }
   }
 
+  /// Returns the plug-in's value, or throws. The reason for stopping the call takes precedence over
+  /// whatever the plug-in returned or threw.
   private T result() throws IOException {
     switch (stopReason.get()) {
       case null -> {}
@@ -221,6 +227,8 @@ final class PluginInvocation<T> {
     } catch (InstructionException e) {
       end = new Threw<>(refusal(e));
     } catch (MillraceException e) {
+      // PLUGIN_FAILED already blames the plug-in. Any other code is treated like an ordinary
+      // exception from the plug-in.
       end = new Threw<>(e.code() == ErrorCode.PLUGIN_FAILED ? e : PluginFailure.copyOf(e));
     } catch (Throwable e) {
       end = new Threw<>(PluginFailure.copyOf(e));
@@ -278,6 +286,7 @@ final class PluginInvocation<T> {
     return frames == 0 ? 0 : 1 + requireStack(frames - 1);
   }
 
+  /// Runs a request, unless the call was stopped. A failure isn't thrown, but stops the call.
   private void serve(Request request) {
     lock.lock();
     try {
@@ -330,6 +339,6 @@ final class PluginInvocation<T> {
 
   /// Returns the error for something that the plug-in isn't allowed to do.
   MillraceException failure(String what) {
-    return plugin.failure(instruction, step + ": " + what, null);
+    return plugin.failure(instruction, step + ": " + what, /* cause= */ null);
   }
 }

@@ -36,8 +36,11 @@ final class PluginJar implements AutoCloseable {
       "META-INF/services/dev.millrace.compute.program.Instruction";
 
   private static final Pattern NAME = Pattern.compile("[a-z0-9][a-z0-9-]{0,63}");
+
+  /// The prefix of `ServiceLoader`'s error messages, which is removed before they are shown.
   private static final String SERVICE_ERROR =
       ServiceConfigurationError.class.getName() + ": " + Instruction.class.getName() + ": ";
+
   private static final int MAX_REASON_CHARS = 500;
   private static final int MAX_EXAMPLE_CHARS = 500;
   private static final int MAX_DESCRIPTION_CHARS = 1000;
@@ -90,6 +93,7 @@ final class PluginJar implements AutoCloseable {
       }
       long version = version(file);
       URL[] urls = {file.toUri().toURL()};
+      // The parent loader exposes only the JDK, the plug-in interface and the logging API.
       URLClassLoader loader = new URLClassLoader("plug-in " + name(file), urls, new PluginView());
       return new PluginJar(file, version, loader, timeouts);
     } catch (IOException e) {
@@ -100,7 +104,7 @@ final class PluginJar implements AutoCloseable {
   }
 
   private static Unusable unusable(String why, String remedy) {
-    return new Unusable(why + ": " + remedy, null, Set.of());
+    return new Unusable(why + ": " + remedy, /* cause= */ null, /* names= */ Set.of());
   }
 
   String name() {
@@ -122,7 +126,8 @@ final class PluginJar implements AutoCloseable {
 
   /// Instantiates the jar's instructions, and validates their descriptions.
   List<GuardedInstruction> load() throws Unusable {
-    PluginInvocation<List<GuardedInstruction>> call = new PluginInvocation<>(plugin, "", "loading");
+    PluginInvocation<List<GuardedInstruction>> call =
+        new PluginInvocation<>(plugin, /* instruction= */ "", /* step= */ "loading");
     List<GuardedInstruction> found;
     try {
       found = call.runWithTimeout(this::find);
@@ -152,6 +157,8 @@ final class PluginJar implements AutoCloseable {
     return found;
   }
 
+  /// Reads the name, description, example and options of a plug-in's instruction, and wraps it in
+  /// the `GuardedInstruction` through which Millrace calls it.
   private GuardedInstruction described(Instruction instruction) {
     return new GuardedInstruction(
         plugin,
@@ -160,7 +167,7 @@ final class PluginJar implements AutoCloseable {
             text(instruction.name()),
             text(instruction.description()),
             example(text(instruction.example())),
-            false,
+            /* files= */ false,
             instruction.options()),
         version);
   }
@@ -175,6 +182,9 @@ final class PluginJar implements AutoCloseable {
     return given == null ? "" : given;
   }
 
+  /// Checks an instruction's name, description and options.
+  ///
+  /// @param names the names of all the jar's instructions, which are only passed to [Unusable]
   private static void validate(InstructionInfo instruction, Set<String> names) throws Unusable {
     String name = instruction.name();
     String shown = "its instruction '" + Text.printable(name) + "'";
@@ -198,6 +208,8 @@ final class PluginJar implements AutoCloseable {
     }
     Set<String> optionSpellings = new HashSet<>();
     for (Option option : instruction.options()) {
+      // `typed()` lists an option's spellings, such as `-l` and `--lines`. A positional argument
+      // has none, so its name is checked instead.
       for (String one : option.typed().isEmpty() ? List.of(option.name()) : option.typed()) {
         if (!optionSpellings.add(one)) {
           throw new Unusable(shown + " has two options '" + one + "': rename one", null, names);
@@ -210,7 +222,9 @@ final class PluginJar implements AutoCloseable {
     return text.isBlank() || text.length() > most || text.chars().anyMatch(Character::isISOControl);
   }
 
-  /// Why loading failed, and the remedy.
+  /// Explains why loading failed. If loading the plug-in's code threw an exception
+  /// (`PluginFailure`), the remedy is chosen from the text of that exception and its causes. Any
+  /// other failure, such as a timeout, keeps its own message, without the plug-in's name.
   private String reason(MillraceException failure) {
     if (!(failure.getCause() instanceof PluginFailure thrown)) {
       // NOLINT: the message is inspected only to avoid repeating the name

@@ -19,12 +19,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Loads a node's plug-ins, which are jars that add *instructions* (programs). Every jar in one
-/// folder is loaded, in name order, each with its own class loader below Millrace's. An unusable
-/// jar is skipped entirely, with one line in the log, and the others are still loaded. See decision
-/// 14.
+/// folder is loaded, in name order. Each gets its own class loader, which exposes only the JDK, the
+/// plug-in interface and the logging API. An unusable jar is skipped entirely, with one line in the
+/// log, and the others are still loaded. See decision 14.
 public final class Plugins implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Plugins.class);
 
+  /// The value in `owners` for a built-in instruction.
   private static final String BUILT_IN_OWNER = "one that comes with Millrace";
 
   /// The names of built-in instructions that were added after release 0.2. An existing plug-in may
@@ -37,7 +38,8 @@ public final class Plugins implements AutoCloseable {
   private final List<PluginJar> jars = new ArrayList<>();
   private final Map<String, Instruction> byName = new HashMap<>();
 
-  /// For each instruction name that is taken, who has it, worded for an error message.
+  /// The instruction names that are taken. Each value says where that instruction comes from, as a
+  /// phrase that completes the error "its instruction 'x' has the name of …".
   private final Map<String, String> owners = new HashMap<>();
 
   /// For each instruction of a plug-in, the digest of its jar.
@@ -95,8 +97,8 @@ public final class Plugins implements AutoCloseable {
             "the limit of "
                 + MAX_JARS
                 + " plug-ins has been reached: remove any that you don't need",
-            null,
-            Set.of());
+            /* cause= */ null,
+            /* names= */ Set.of());
       }
       PluginJar jar = PluginJar.open(file, timeouts);
       jars.add(jar); // closed with the others, even when it is left out
@@ -106,6 +108,7 @@ public final class Plugins implements AutoCloseable {
     }
   }
 
+  /// Registers all of a jar's instructions, or none of them if any name is taken.
   private void addAll(PluginJar jar, List<GuardedInstruction> instructions)
       throws PluginJar.Unusable {
     for (GuardedInstruction instruction : instructions) {
@@ -117,12 +120,13 @@ public final class Plugins implements AutoCloseable {
                     instruction.info().name(),
                     owner,
                     owner.equals(BUILT_IN_OWNER) ? ": rename it" : ": remove one of the two"),
-            null,
-            Set.of());
+            /* cause= */ null,
+            /* names= */ Set.of());
       }
     }
     for (GuardedInstruction instruction : instructions) {
       String name = instruction.info().name();
+      // After the check above, only one of the `OVERRIDABLE_NAMES` can be replaced.
       if (byName.put(name, instruction) != null) {
         LOG.warn(
             "event=instruction-replaced plugin={} instruction={} remedy=\"rename it to use Millrace's own\"",
@@ -138,6 +142,9 @@ public final class Plugins implements AutoCloseable {
         instructions.stream().map(instruction -> instruction.info().name()).toList());
   }
 
+  /// Records that a plug-in is skipped.
+  ///
+  /// @param names the names of its instructions, as far as they are known
   private void leaveOut(String plugin, Set<String> names, String why) {
     LOG.warn("event=plugin-left-out plugin={} reason=\"{}\"", plugin, why);
     skipped.add(new SkippedPlugin(plugin, names, why));

@@ -26,10 +26,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Gives commands folders for temporary files on disk, through one FUSE mount. Each execution of a
-/// command gets its own [ScratchTree] and an encryption key that exists only in memory, so data
-/// left behind by a killed process or a power cut can't be read. Nothing on the machine is changed
-/// before first use. Thread-safe. See decision 118.
+/// Provides disk-backed folders for the temporary files of users' commands. Each execution of a
+/// command gets its own [ScratchTree], a writable file system that appears as a randomly named
+/// folder in one shared FUSE mount.
+///
+/// Each tree's data is encrypted with a key that exists only in memory, so data left behind by a
+/// killed process or a power cut can't be read. Nothing on the machine is changed before first use.
+/// Thread-safe. See decision 118.
 public final class EncryptedScratch implements DiskScratch {
   private static final Logger LOG = LoggerFactory.getLogger(EncryptedScratch.class);
 
@@ -108,8 +111,8 @@ public final class EncryptedScratch implements DiskScratch {
     return Text.hex(bytes);
   }
 
-  /// Creates the storage for one run. The scratch folder's parent isn't created, because it may be
-  /// on a disk that isn't mounted.
+  /// Creates the encrypted storage for one tree. It fails if the scratch folder's parent is
+  /// missing, rather than creating it, because that may mean that its disk isn't mounted.
   private EncryptedFiles createEncryptedFiles() {
     try {
       if (!Files.isDirectory(Objects.requireNonNull(disk.folder().getParent()))) {
@@ -121,6 +124,8 @@ public final class EncryptedScratch implements DiskScratch {
     }
   }
 
+  /// Returns the FUSE mount, and starts it if it is missing or has died. If that fails, the result
+  /// is empty, and the next attempt waits for `RETRY_AFTER`.
   private synchronized Optional<InodeMount> mount(Path point) {
     if ((mount == null || !mount.mounted()) && clock.nanoTime() - nextTryNanos >= 0) {
       unmount();
@@ -134,7 +139,8 @@ public final class EncryptedScratch implements DiskScratch {
     return Optional.ofNullable(mount);
   }
 
-  /// Returns the owner that the files appear to have, which is the user that commands run as.
+  /// Returns the owner that the files appear to have, which is the user that commands run as. That
+  /// is an unprivileged user if this process is root, and otherwise this process's own user.
   private static Owner owner() {
     return ProcessUser.isRoot()
         ? new Owner(RunAs.UNPRIVILEGED_HOST_ID, RunAs.UNPRIVILEGED_HOST_ID)
@@ -153,6 +159,7 @@ public final class EncryptedScratch implements DiskScratch {
     }
   }
 
+  /// Unmounts and removes all scratch data, including the leftovers of a killed process.
   @Override
   public synchronized void clear(Path mountPoint) {
     unmount();

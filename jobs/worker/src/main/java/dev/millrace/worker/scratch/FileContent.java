@@ -13,13 +13,14 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The bytes of one file in a [ScratchTree]. Thread-safe.
+/// The bytes of one file in a [ScratchTree], the writable file system that a job's command sees.
+/// Thread-safe.
 ///
 /// The bytes are in exactly one of four places: in memory, on the local disk, in an upload that is
 /// in progress, or in the store. A new file starts in memory, and moves to disk when it grows. If
 /// it is only appended to and becomes large, it may be uploaded while it is being written. The
 /// upload is finished when the file is closed or read, and the bytes are then in the store. A file
-/// that was attached from the store starts there.
+/// that the command is given from the store starts there.
 ///
 /// Changing a file whose bytes are in the store copies them back to memory or disk. Such a file is
 /// not uploaded again while it is being written, so no access pattern can copy it back and forth
@@ -34,7 +35,10 @@ final class FileContent {
   private static final int COPY_BYTES = (int) (128 * ByteUnits.KIB);
   private static final byte[] EMPTY = {};
 
+  /// Holds the files that are on the local disk, by `number`, and enforces the limits on disk space
+  /// and memory.
   private final ScratchSpace space;
+
   private final int number;
 
   /// Written only under the lock, but volatile so that `stat` doesn't wait for a slow write.
@@ -53,6 +57,9 @@ final class FileContent {
   @GuardedBy("this")
   private @Nullable Upload upload;
 
+  /// Whether the file may be uploaded while it is being written. It becomes false after a write
+  /// anywhere but at the end, a resize, or a write to a file that is in the store. Truncating the
+  /// file to 0 bytes makes it true again.
   @GuardedBy("this")
   private boolean onlyAppended = true;
 
@@ -80,8 +87,9 @@ final class FileContent {
     return Optional.ofNullable(stored);
   }
 
-  /// Fills `target`, up to the end of the file. If the bytes are in the store, returns the stored
-  /// file instead, so that the caller can fetch them without holding the lock.
+  /// Reads local bytes into `target`, up to the end of the file, and returns empty. If the bytes
+  /// are in the store, it reads nothing and returns the stored file, so that the caller can fetch
+  /// them without holding the lock.
   synchronized Optional<StoredFile> read(ByteBuffer target, long offset) {
     Optional<StoredFile> remote = finishUploadAndGetStored();
     int length = Math.clamp(sizeBytes - offset, 0, target.remaining());
@@ -101,6 +109,7 @@ final class FileContent {
   synchronized void write(ByteBuffer source, long offset, Supplier<Optional<Upload>> uploads) {
     long end = offset + source.remaining();
     onlyAppended &= offset == sizeBytes && stored == null;
+    // Only the write that crosses the threshold tries to start an upload.
     if (onlyAppended && sizeBytes < UPLOAD_AFTER_BYTES && end >= UPLOAD_AFTER_BYTES) {
       uploads.get().ifPresent(this::beginUpload);
     }
@@ -116,6 +125,7 @@ final class FileContent {
   /// Sends the bytes written so far to the upload, and frees their local space.
   private synchronized void beginUpload(Upload begun) {
     transferTo(0, sizeBytes, begun.stream());
+    // Freeing the local space sets `sizeBytes` to 0, so restore it afterwards.
     long sentBytes = sizeBytes;
     resizeLocally(0);
     memory = null;
@@ -133,6 +143,7 @@ final class FileContent {
     }
   }
 
+  /// Truncates the file to 0 bytes, wherever its bytes are, so that it behaves like a new file.
   @GuardedBy("this")
   private void clear() {
     if (stored == null && upload == null) {
@@ -155,6 +166,7 @@ final class FileContent {
     if (source == null) {
       return;
     }
+    // Start from an empty local file. Resizing it decides whether the copy goes to memory or disk.
     memory = EMPTY;
     sizeBytes = 0;
     try {
@@ -177,7 +189,9 @@ final class FileContent {
     }
   }
 
-  /// Fills the local copy, possibly on another thread, while the caller holds the lock.
+  /// The stream into which [#copyFromStore] downloads. It writes to the array `inMemory`, or to the
+  /// disk if that is null. It may be called on another thread, while `copyFromStore` holds the
+  /// lock, so it must not take the lock itself.
   private final class LocalCopy extends BlockOutput {
     private final byte @Nullable [] inMemory;
     private long position;
@@ -233,6 +247,7 @@ final class FileContent {
   /// large, or if the worker's memory budget for small files is used up.
   @GuardedBy("this")
   private void grow(byte[] buffer, long newBytes) {
+    // At least double the array, up to the limit.
     int capacity = Math.clamp(Math.max(newBytes, 2L * buffer.length), 0, MAX_IN_MEMORY_BYTES);
     if (newBytes <= capacity && space.tryTakeMemory(capacity - buffer.length)) {
       memory = Arrays.copyOf(buffer, capacity);
@@ -245,7 +260,7 @@ final class FileContent {
     memory = null;
   }
 
-  /// Writes a range of the bytes, wherever they are.
+  /// Copies a range of the file to `sink`, wherever the bytes are.
   synchronized void transferTo(long offset, long length, OutputStream sink) {
     ByteBuffer block = ByteBuffer.allocate((int) Math.min(COPY_BYTES, length));
     for (long done = 0; done < length; done += block.capacity()) {

@@ -19,9 +19,9 @@ import java.util.function.Supplier;
 /// only as an error number, such as ENOSPC. If the cause is on the worker's side, [#failure] keeps
 /// the full error.
 final class ScratchSpace implements AutoCloseable {
-  /// The heap budgets, in bytes, that all runs of a worker share.
+  /// The heap budgets that all commands on a worker share. Each permit stands for one byte.
   ///
-  /// @param names the budget for file names. A run that exceeds it fails
+  /// @param names the budget for file names and open handles. A command that exceeds it fails
   /// @param contents the budget for the contents of small files. Files that don't fit are written
   ///   to disk
   record Heap(Semaphore names, Semaphore contents) {}
@@ -32,12 +32,15 @@ final class ScratchSpace implements AutoCloseable {
   @GuardedBy("this")
   private final EncryptedFiles files;
 
+  /// How much of the command's scratch limit is left, in blocks of `BLOCK_BYTES`.
   @GuardedBy("this")
   private long freeBlocks;
 
+  /// What this command has taken from `heap.names()`, and must return when it closes.
   @GuardedBy("this")
   private int nameBytes;
 
+  /// What this command has taken from `heap.contents()`, and must return when it closes.
   @GuardedBy("this")
   private int contentBytes;
 
@@ -108,7 +111,7 @@ final class ScratchSpace implements AutoCloseable {
     freeBlocks -= more;
   }
 
-  /// Fills `target` from a file on the disk.
+  /// Fills `target` from a file on the disk. Here and below, `file` is the file's inode number.
   synchronized void read(int file, ByteBuffer target, long offset) {
     onDisk(encrypted -> encrypted.read(file, target, offset));
   }
@@ -155,7 +158,8 @@ final class ScratchSpace implements AutoCloseable {
     }
   }
 
-  /// Rejects calls after close. The kernel can still send them after a file's process has ended.
+  /// Rejects calls after close. The kernel can still send calls for a file after the process that
+  /// used it has exited.
   @GuardedBy("this")
   private void requireOpen() {
     if (closed) {
@@ -163,6 +167,7 @@ final class ScratchSpace implements AutoCloseable {
     }
   }
 
+  /// Remembers `why` if it is the first failure, and returns the exception for the caller to throw.
   private synchronized Errno.ErrnoException fail(Errno number, MillraceException why) {
     failure = failure.or(() -> Optional.of(why));
     return number.errnoException();

@@ -28,10 +28,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The writable file system that one command sees through FUSE. Names and attributes are kept in
-/// memory. Files and folders from the store can be attached before the command starts. The stored
-/// entry is the inode's `origin`, and its attributes, folder listing or link target are read only
-/// when they are first needed. An inode is `pinned` if it is an attachment point or a folder above
-/// one.
+/// memory, and the FUSE methods identify files and folders by inode number.
+///
+/// Files and folders from the store can be *attached* (mounted) before the command starts. The
+/// stored entry is then the inode's `origin`, from which it is loaded on first use. Until then,
+/// `attributesPending` is set for its mode and time, and `contentsPending` for a folder's listing
+/// or a link's target. An attachment point and the folders above it are `pinned`, which means that
+/// they can't be removed or renamed.
 ///
 /// Thread-safe. The tree's lock is never held while a [FileContent] is read or changed, so a slow
 /// transfer delays only the programs that use that file.
@@ -67,6 +70,7 @@ public final class ScratchTree implements InodeTree, AutoCloseable {
     this.cache = cache;
     this.uploads = uploads;
     this.clock = clock;
+    // The first inode is the root. It counts as having one name, so that it is never dropped.
     newInode(Entry.Kind.FOLDER, TEMPORARY_MODE, now()).links = 1;
   }
 
@@ -81,7 +85,8 @@ public final class ScratchTree implements InodeTree, AutoCloseable {
   }
 
   private Inode newInode(TreeEntry stored, boolean readOnly) {
-    Inode inode = newInode(stored.kind(), 0, Instant.EPOCH);
+    // The mode and time are placeholders until `withAttributesLoaded` reads them.
+    Inode inode = newInode(stored.kind(), /* mode= */ 0, Instant.EPOCH);
     inode.origin = stored;
     inode.readOnly = readOnly;
     inode.attributesPending = true;
@@ -109,7 +114,7 @@ public final class ScratchTree implements InodeTree, AutoCloseable {
   /// Shows a stored file or folder at an absolute path, in place of whatever is there. As with a
   /// mount point, programs can't remove or rename it. Attach outer paths before inner ones.
   public synchronized void attach(String path, TreeEntry stored, boolean writable) {
-    attach(path, newInode(stored, !writable));
+    attach(path, newInode(stored, /* readOnly= */ !writable));
   }
 
   /// Like [#attach], for an empty folder.
@@ -183,6 +188,9 @@ public final class ScratchTree implements InodeTree, AutoCloseable {
     return folder.children;
   }
 
+  /// Estimates the heap that one name of an inode uses. A link's `target` counts only if the link
+  /// was created here. A stored link loads its target later, and the estimate must be the same when
+  /// the name is added and removed.
   private static int heapBytes(String name, Inode inode) {
     int targetLength = inode.origin == null ? inode.target.length() : 0;
     return ENTRY_BYTES + Character.BYTES * (name.length() + targetLength);
@@ -229,6 +237,7 @@ public final class ScratchTree implements InodeTree, AutoCloseable {
     return inode.links == 0 && inode.handles == 0;
   }
 
+  /// Counts that the inode is being returned to the kernel, which releases it with `forget`.
   private Node addKernelReference(Inode inode) {
     withAttributesLoaded(inode).references++;
     return node(inode);
@@ -350,6 +359,7 @@ public final class ScratchTree implements InodeTree, AutoCloseable {
     }
   }
 
+  /// Changes a file's bytes, and updates its modification time.
   void change(Inode file, Consumer<FileContent> change) {
     file.modified =
         space.withStore(() -> {
@@ -358,6 +368,8 @@ public final class ScratchTree implements InodeTree, AutoCloseable {
         });
   }
 
+  /// Starts uploading a file to the store while the command is still writing it. Returns empty if
+  /// the file has been deleted, or if `uploads` declines its path.
   Optional<Upload> beginUpload(Inode file) {
     String path;
     synchronized (this) {
@@ -374,6 +386,7 @@ public final class ScratchTree implements InodeTree, AutoCloseable {
     Inode file;
     synchronized (this) {
       file = requireWritable(number);
+      // Any size but 0 keeps some of the stored bytes, so the stored file counts as read.
       if (sizeBytes > 0 && file.origin != null) {
         file.origin.noteOpened();
       }
@@ -526,6 +539,8 @@ public final class ScratchTree implements InodeTree, AutoCloseable {
       }
     }
 
+    /// Returns the entry in the store that has the same contents, if one is known. It is either the
+    /// unchanged origin, or a file's finished upload.
     @Override
     public Optional<StoredFile> storedEquivalent() {
       if (inode.kind == Entry.Kind.FILE) {

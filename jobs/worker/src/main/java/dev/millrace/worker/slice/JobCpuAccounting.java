@@ -10,9 +10,12 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /// Tracks the time that jobs have received on this worker, and decides which job gets a slot next.
-/// A *slot* is the capacity to run one task. Jobs are grouped into `QueueLevels` by how much time
-/// they have used, with the smallest jobs in level 0. This class uses start-time fair queueing
-/// (Goyal, Vin and Cheng, 1996) twice: among the levels, and among the jobs in each level.
+/// A *slot* is the capacity to run one task, and tasks take turns in the slots for one *quantum*
+/// (time slice) at a time.
+///
+/// Jobs are grouped into `QueueLevels` by how much time they have used, with the smallest jobs in
+/// level 0. This class uses start-time fair queueing (Goyal, Vin and Cheng, 1996) twice: among the
+/// levels, and among the jobs in each level.
 ///
 /// Two counters decide the order, and the lowest value goes first:
 /// - A level's *pace* is the time that its jobs have received, weighted by priority. It is scaled
@@ -23,14 +26,14 @@ import java.util.concurrent.TimeUnit;
 /// Both counters advance only while some task is waiting, so using an uncontended slot costs
 /// nothing.
 ///
-/// A level that was idle, or had too few tasks to use its share, falls far behind in pace, and
-/// could then starve the others until it caught up. To prevent this, the class keeps a *virtual
-/// pace*, which is the pace of the level that most recently got a slot. Each level likewise has a
-/// *virtual served time*, which is that of the job in it that most recently got a slot. When a job
-/// starts waiting or changes level, its served time and its level's pace are raised to at least
-/// these virtual values. They get their share from then on, but no credit for the past.
+/// A level that was idle falls far behind in pace, and could then starve the others until it caught
+/// up. For example, if it returns at pace 0 while the others are at 100 s, it would get every slot
+/// for a long time. To prevent this, a returning level's pace is first raised to the *virtual
+/// pace*, which is the highest pace at which any level has been given a slot. It gets its share
+/// from then on, but no credit for the past. In the same way, a job's served time is raised to its
+/// level's *virtual served time*. Both happen whenever a job starts waiting or changes level.
 ///
-/// The exception is level 0, which may keep a credit of one small quantum (time slice) per slot.
+/// The exception is level 0, whose pace may stay behind by a credit of one small quantum per slot.
 /// This lets a small job start immediately in as many slots as it can use.
 ///
 /// Not thread-safe. Times are nanoseconds of one monotonic clock.
@@ -42,6 +45,7 @@ final class JobCpuAccounting {
   /// The most CPU time that one report can charge beyond the time for which the slot was held.
   static final long MAX_EXTRA_CPU_NANOS = TimeUnit.SECONDS.toNanos(30);
 
+  // The accounts (usage counters) of the jobs with and without a task on this worker.
   private final Map<JobId, JobCpuUsage> activeJobs = new LinkedHashMap<>();
   private final Map<JobId, JobCpuUsage> idle =
       new LinkedHashMap<>() {
@@ -81,8 +85,8 @@ final class JobCpuAccounting {
     return lastChargeNanos;
   }
 
-  /// Registers a new task of a job, and returns the job's *account*, which holds its counters. The
-  /// job's earlier usage is preserved.
+  /// Registers a new task of a job, and returns the job's account. The job's earlier usage is
+  /// preserved.
   JobCpuUsage open(JobId job, Priority priority) {
     JobCpuUsage usage = activeJobs.get(job);
     if (usage == null) {
@@ -131,8 +135,8 @@ final class JobCpuAccounting {
     return level == 0 ? QueueLevels.SMALL_QUANTUM_NANOS * slots : 0;
   }
 
-  /// Advances the virtual times when a task of the job starts a quantum. No waiting task ranks
-  /// ahead of it.
+  /// Advances the virtual times when a task of the job starts a quantum. The caller must have
+  /// chosen the task so that no waiting task comes before it in `order`.
   void dispatched(JobCpuUsage usage) {
     int level = usage.level;
     virtualPaceNanos = Math.max(virtualPaceNanos, paceNanos[level]);
@@ -159,6 +163,10 @@ final class JobCpuAccounting {
   /// Charges a job for slot time. If the job moves to another level during that time, each level is
   /// charged only for its own part. Otherwise a long slice that began at level 0 would be charged
   /// entirely to that level, and would delay all small jobs.
+  ///
+  /// The time is added to `unreportedNanos`, where it stands in for CPU time until [#report] is
+  /// called. A job's level depends on `chargedNanos()`, which is its reported plus its unreported
+  /// time, weighted by priority.
   private void chargeSlotTime(JobCpuUsage usage, long nanos, boolean contended) {
     for (long left = nanos; left > 0; ) {
       long part =
@@ -172,17 +180,19 @@ final class JobCpuAccounting {
     }
   }
 
+  /// Advances the two counters that decide the order: the job's served time and its level's pace.
   private void serve(JobCpuUsage usage, long nanos) {
     long charged = QueueLevels.charge(usage.priority, nanos);
     usage.servedNanos += charged;
     paceNanos[usage.level] += QueueLevels.pace(usage.level, charged);
   }
 
-  /// Accounts for a task's report of its CPU time. Until now, the time for which the task held its
-  /// slot has stood in for CPU time in determining the job's level, and the reported time now
-  /// replaces it. If the task used more CPU time than slot time, the excess is also charged as if
-  /// it had held a slot that much longer, up to 30 s. For example, if four threads use 4 s of CPU
-  /// time while the task holds its slot for 1 s, another 3 s are charged.
+  /// Accounts for a task's report that it used `cpuNanos` of CPU time while it held its slot for
+  /// `heldNanos`. In the total that decides the job's level, the CPU time replaces the slot time.
+  ///
+  /// If the task used more CPU time than slot time, the excess is also charged as if it had held a
+  /// slot that much longer, up to 30 s. For example, if four threads use 4 s of CPU time while the
+  /// task holds its slot for 1 s, another 3 s are charged.
   ///
   /// @param contended whether a task is waiting
   void report(JobCpuUsage usage, long heldNanos, long cpuNanos, boolean contended) {

@@ -33,7 +33,8 @@ public final class SliceGate {
   @GuardedBy("lock")
   private final Map<SliceQueue.Entry, SlotHandle> handles = new HashMap<>();
 
-  /// Whether any task is waiting for a slot or has overrun its turn. Written only under the lock.
+  /// Whether any task is waiting for a slot, or is still running after its slot was taken away.
+  /// While it is false, running tasks needn't check whether to yield. Written only under the lock.
   private volatile boolean contended;
 
   /// @param slots how many tasks may run at once
@@ -80,7 +81,7 @@ public final class SliceGate {
     return contended;
   }
 
-  /// Waits until the task has a slot or is abandoned.
+  /// Queues a new task, and waits until it has a slot or [#abandon] is called for it.
   ///
   /// @return the time waited, in nanoseconds
   long enter(SlotHandle handle) {
@@ -140,7 +141,8 @@ public final class SliceGate {
     }
   }
 
-  /// Releases the slot until [#reacquireSlot] is called.
+  /// Releases the slot while the task blocks on something else, such as a disk. The task doesn't
+  /// compete for a slot again until it calls [#reacquireSlot].
   ///
   /// @param cpuNanos see [#mustYield]
   /// @return false if the task isn't running
@@ -179,6 +181,9 @@ public final class SliceGate {
     }
   }
 
+  /// Removes a task that has ended, and passes its slot on.
+  ///
+  /// @param cpuNanos see [#mustYield]
   void leave(SlotHandle handle, OptionalLong cpuNanos) {
     lock.lock();
     try {
@@ -193,6 +198,7 @@ public final class SliceGate {
     }
   }
 
+  /// Makes the task stop waiting for a slot, now and in later calls, and wakes its thread.
   void abandon(SlotHandle handle) {
     lock.lock();
     try {
@@ -214,6 +220,7 @@ public final class SliceGate {
         : null;
   }
 
+  /// Charges the task's job for the time used. The more a job has used, the lower its tasks rank.
   @GuardedBy("lock")
   private void report(SliceQueue.Entry entry, OptionalLong cpuNanos, long now) {
     queue.report(entry, cpuNanos.orElse(entry.heldNanos(now)), now);
@@ -249,6 +256,8 @@ public final class SliceGate {
     return now - since;
   }
 
+  /// Gives the free slots to waiting tasks and wakes them. Then updates the time at which each
+  /// running task must next check whether to yield.
   @GuardedBy("lock")
   private void grantAndSignal(long now) {
     for (SliceQueue.Entry entry : queue.grant(now)) {
@@ -258,13 +267,14 @@ public final class SliceGate {
     }
     queue.updateCheckTimes(now);
     contended = queue.contended();
-    // Wake the tasks that are parked in `SlotHandle.park`, because they may have to check sooner.
+    // A running task may be asleep in `SlotHandle.park` until its next check. Wake it, because
+    // that check may be due sooner.
     if (contended) {
       handles.values().forEach(SlotHandle::unpark);
     }
   }
 
-  /// Checks the invariants.
+  /// Checks the invariants. "Pipeline" is [SliceQueue]'s word for a task.
   void verify() {
     lock.lock();
     try {

@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /// A multilevel feedback queue that decides which pipelines hold a slot. A *pipeline* is one
-/// attempt of a job's task. Small and urgent jobs overtake large ones, but no job starves. See
-/// decision 15.
+/// attempt of a job's task, and a *slot* is a worker's capacity to run one pipeline. Small and
+/// high-priority jobs overtake large ones, but no job starves. See decision 15.
 ///
 /// | from | to | by |
 /// |---|---|---|
@@ -31,8 +31,8 @@ import java.util.concurrent.TimeUnit;
 ///
 /// Running pipelines check regularly whether they must yield. One that is 5 ms late in doing so
 /// loses its slot to another pipeline, and keeps running without a slot in the LATE state. A
-/// pipeline that hangs therefore blocks no other. Nor does one that waits for memory held by a
-/// pipeline without a slot.
+/// pipeline that hangs therefore blocks no other. This also prevents a deadlock in which a running
+/// pipeline waits for memory, while the pipeline that holds the memory waits for its slot.
 ///
 /// **Order.** A job's level depends on the CPU time that its pipelines have used on this worker
 /// ([QueueLevels]), and [JobCpuAccounting] chooses the next level and job. Within a job the oldest
@@ -43,7 +43,8 @@ import java.util.concurrent.TimeUnit;
 /// *urgent*. A waiting pipeline is urgent in two cases:
 /// - Its job is small (level 0), and has used less time than the running job by at least
 ///   `QueueLevels.SMALL_QUANTUM_NANOS`.
-/// - It is returning from OUTSIDE, and is expected to leave again soon.
+/// - It is returning from OUTSIDE. Such a pipeline is expected to block again soon, and so to need
+///   the slot only briefly.
 ///
 /// No slot therefore has to be kept empty for small jobs: they take over the slots of larger jobs
 /// at the next check, even if there is only one slot.
@@ -74,8 +75,8 @@ final class SliceQueue {
 
   /// The queue's state for one pipeline.
   static final class Entry {
-    private final JobCpuUsage usage;
-    private final long arrival;
+    private final JobCpuUsage usage; // shared by all pipelines of the job
+    private final long arrival; // a sequence number, which is lower for older pipelines
     private State state = State.WAITING;
     private int slot;
     private boolean returnedFromOutside;
@@ -127,8 +128,8 @@ final class SliceQueue {
   private int waiting;
   private int running;
   private int late;
-  private long arrivals;
-  private long grantCount;
+  private long arrivals; // how many pipelines have been added so far
+  private long grantCount; // how many times a slot has been granted so far
 
   SliceQueue(int slots, long now) {
     Check.that(slots > 0, "%d slots", slots);
@@ -139,8 +140,10 @@ final class SliceQueue {
             .thenComparingLong(entry -> entry.arrival);
   }
 
+  /// Charges the running jobs for the time since the previous call. This must precede any change of
+  /// state, because it assumes that the current states have held for all of that time.
   private void chargeUpTo(long now) {
-    accounting.chargeRunningJobs(now, waiting > 0);
+    accounting.chargeRunningJobs(now, /* contended= */ waiting > 0);
   }
 
   /// Adds a new pipeline in the WAITING state.
@@ -258,7 +261,7 @@ final class SliceQueue {
     chargeUpTo(now);
     move(entry, State.GONE, now);
     // Clear any slot time that the pipeline hasn't reported, without adding CPU time for it.
-    accounting.report(entry.usage, entry.heldNanos, 0, false);
+    accounting.report(entry.usage, entry.heldNanos, /* cpuNanos= */ 0, /* contended= */ false);
     entry.heldNanos = 0;
     entries.remove(entry);
     accounting.close(entry.usage);
@@ -302,6 +305,7 @@ final class SliceQueue {
       // because `revokeLate` measures from it how late the pipeline is.
       return alreadyAsked && entry.nextCheckNanos - now < 0 ? entry.nextCheckNanos : now;
     }
+    // Check at the end of the quantum, or sooner if an urgent waiter may come to rank ahead.
     long left = entry.quantumEndNanos() - now;
     boolean urgentWaiter =
         entries.stream()
@@ -310,7 +314,7 @@ final class SliceQueue {
   }
 
   /// Returns the earliest time at which [#revokeLate] may have work to do, if nothing changes
-  /// before then.
+  /// before then. The time is at most one full quantum away, even if nothing is running.
   long nextRevokeNanos(long now) {
     long soonest = QueueLevels.QUANTUM_NANOS;
     for (Entry entry : entries) {
@@ -321,7 +325,8 @@ final class SliceQueue {
     return now + Math.max(soonest, 0);
   }
 
-  /// Whether running pipelines need to check the time at all.
+  /// Whether any pipeline is WAITING or LATE. If none is, no pipeline can have to yield, so they
+  /// can all skip their checks.
   boolean contended() {
     return waiting + late > 0;
   }

@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
 /// by time slicing. The scheduler calls such an attempt a *pipeline*. A pipeline is charged for the
 /// CPU time of its thread, and of any *external work*, such as a child process.
 ///
+/// The gate is *contended* while some pipeline is waiting for a slot, or has lost its slot for not
+/// yielding in time. Only then does a running pipeline have to check whether to yield.
+///
 /// The handle belongs to the thread that calls `enter`, which must be a platform thread. Other
 /// threads may call only [#abandon], [#evict] and [#slot].
 ///
@@ -36,16 +39,21 @@ public final class SlotHandle {
   /// waiting.
   volatile boolean abandoned;
 
-  /// The entry in the queue, from [#enter] to the end. This field and the following ones belong to
-  /// the pipeline's thread.
+  /// This pipeline's entry in the gate's queue, or null before [#enter]. It belongs to the
+  /// pipeline's thread, as do the other mutable fields that aren't volatile.
   SliceQueue.@Nullable Entry entry;
 
   /// The current or most recent slot number. Written by the gate.
   volatile int slot;
 
   private final SliceGate gate;
+
+  /// The thread that is currently in [#park], so that the gate can wake it.
   private volatile @Nullable Thread parked;
+
+  /// The pipeline's thread, between [#enter] and [#leave].
   private @Nullable Thread owner;
+
   private @Nullable ExternalWork externalWork;
 
   /// The thread's CPU clock when it was last sampled, or empty if the system doesn't report it.
@@ -77,8 +85,8 @@ public final class SlotHandle {
   }
 
   /// Yields the slot if another pipeline should have it, and waits until this pipeline gets a slot
-  /// again or is abandoned. Call this at least every 100 ms. It costs about a nanosecond if no
-  /// other pipeline is waiting, and about 30 otherwise. It does nothing on threads other than the
+  /// again or is abandoned. Call this at least every 100 ms. The check costs about 1 ns if no other
+  /// pipeline is waiting, and about 30 ns otherwise. It does nothing on threads other than the
   /// pipeline's own.
   public void yieldIfDue() {
     if (!gate.contended() || !Thread.currentThread().equals(owner)) {
@@ -111,6 +119,7 @@ public final class SlotHandle {
     LockSupport.unpark(parked);
   }
 
+  /// Gives up the slot and waits for another one. Any external work is suspended in the meantime.
   private void giveWay() {
     ExternalWork work = externalWork;
     if (work == null) {
@@ -128,6 +137,7 @@ public final class SlotHandle {
   /// Runs an action that blocks for a long time without using the CPU, and meanwhile yields the
   /// slot if another pipeline wants it. A pipeline with external work keeps its slot.
   public void runWithoutSlot(Runnable action) {
+    // The last condition releases the slot. It returns false if there was no slot to release.
     if (!gate.contended()
         || !Thread.currentThread().equals(owner)
         || externalWork != null
@@ -155,8 +165,8 @@ public final class SlotHandle {
     gate.abandon(this);
   }
 
-  /// Takes the slot away from a thread that is stuck, for example in a plug-in. All its time in the
-  /// slot is charged.
+  /// Takes the slot away from a thread that is stuck, for example in a plug-in. No CPU time is
+  /// reported, so the gate charges the pipeline for all the time that it held the slot.
   public void evict() {
     gate.leave(this, OptionalLong.empty());
   }
@@ -180,7 +190,9 @@ public final class SlotHandle {
     return Thread.currentThread().equals(owner);
   }
 
-  /// The total CPU time of its thread and its external work.
+  /// The total CPU time of the pipeline's thread and its external work. On the pipeline's thread,
+  /// this includes the time used since the last report to the gate. After [#leave], it is the total
+  /// at that report.
   public long cpuNanos() {
     if (!isCurrentThread()) {
       return chargedCpuNanos;

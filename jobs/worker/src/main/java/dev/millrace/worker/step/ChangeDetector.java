@@ -30,13 +30,17 @@ import org.jspecify.annotations.Nullable;
 /// a/x y`, the changes are a copy of `a/x` to `y`, the removal of `a/x`, and the new marker `a/` if
 /// `a` is now empty.
 final class ChangeDetector {
-  /// A file, link or folder marker whose bytes must be stored.
+  /// A file, link or folder marker whose bytes must be stored. In contrast, a `Copied` file reuses
+  /// the bytes of a version that is already stored.
   record NewFile(ObjectKey key, TreeEntry content, FileAttributes attributes) {}
 
   private final List<NewFile> newFiles = new ArrayList<>();
   private final List<Copied> copied = new ArrayList<>();
   private final Set<ObjectKey> removed = new LinkedHashSet<>();
+
+  /// The keys of all entries in `newFiles` and `copied`.
   private final Set<ObjectKey> writtenKeys = new HashSet<>();
+
   private final Set<String> mountPoints;
 
   /// @param mountPoints the paths of all binds and temporary folders. Each hides whatever the
@@ -53,8 +57,8 @@ final class ChangeDetector {
     return copied;
   }
 
-  /// Returns the removed keys. A key that is visible through two binds is kept if it was changed in
-  /// one and removed in the other.
+  /// Returns the keys to remove. If the command wrote a key through one bind and removed it through
+  /// another, the write wins, and the key is not in this list.
   List<ObjectKey> removed() {
     return removed.stream().filter(key -> !writtenKeys.contains(key)).toList();
   }
@@ -64,7 +68,8 @@ final class ChangeDetector {
   /// @throws MillraceException INVALID_KEY, TOO_LARGE, BAD_INPUT
   void add(Step.Bind bind, TreeEntry before, TreeEntry after) {
     if (bind.isFolder()) {
-      compareFolder(bind.path(), bind.key(), (Snapshot.Folder) before, after, true);
+      compareFolder(
+          bind.path(), bind.key(), (Snapshot.Folder) before, after, /* isBindRoot= */ true);
     } else {
       var _ = compare(bind.path(), bind.key(), before, after);
     }
@@ -91,7 +96,7 @@ final class ChangeDetector {
       compareFile(new ObjectKey(key), before, after);
     } else if (after != null && kind == Entry.Kind.FOLDER) {
       Snapshot.Folder folder = before instanceof Snapshot.Folder old ? old : null;
-      compareFolder(path, key + "/", folder, after, false);
+      compareFolder(path, key + "/", folder, after, /* isBindRoot= */ false);
     }
     return isFile || kind == Entry.Kind.FOLDER;
   }
@@ -100,12 +105,15 @@ final class ChangeDetector {
     if (folder.hasMarker()) {
       removed.add(new ObjectKey(prefix));
     }
-    folder.children().forEach((name, child) -> compare("", prefix + name, child, null));
+    // The container path is only used for folders that still exist, so it can be empty here.
+    folder
+        .children()
+        .forEach((name, child) -> compare(/* path= */ "", prefix + name, child, /* after= */ null));
   }
 
-  /// Records a file or link that exists after the command. If its bytes are those of a stored file,
-  /// it is recorded as a copy of that version, or not at all if it is the same file with the same
-  /// attributes. Otherwise it is recorded as a new file.
+  /// Records a file or link that exists after the command. If it has the bytes of a stored file
+  /// (its `storedEquivalent`), it is a copy of that version, and otherwise a new file. Nothing is
+  /// recorded for a stored file that is still in its place with the same attributes.
   private void compareFile(ObjectKey key, @Nullable TreeEntry before, TreeEntry after) {
     FileAttributes attributes = attributes(after.entry());
     if (after.storedEquivalent().orElse(null) instanceof Snapshot.PinnedFile source) {
@@ -122,9 +130,11 @@ final class ChangeDetector {
   /// Records the changes in a folder and below it. A folder that is still equivalent to its stored
   /// original is skipped.
   ///
-  /// A marker is written if the folder's mode has changed. An empty folder also gets one, unless it
-  /// already has a marker with the same modification time, or is a bind's root that was empty
-  /// before too.
+  /// A marker is written in these cases:
+  ///
+  /// - The folder's mode has changed or, for a new folder, isn't the default.
+  /// - The folder is empty and has a marker, but its modification time has changed.
+  /// - The folder is empty and has no marker, except for a bind's root that was empty before too.
   ///
   /// @param isBindRoot whether this is the bound folder itself, which may not have existed before
   private void compareFolder(
@@ -146,7 +156,7 @@ final class ChangeDetector {
     names.addAll(current.keySet());
     boolean hasChildren = false;
     for (String name : names) {
-      // Another mount hides this name, so whatever the store has there stays as it is.
+      // If another mount hides this name, whatever the store has there stays as it is.
       hasChildren |=
           mountPoints.contains(path + "/" + name)
               ? old.containsKey(name)
@@ -186,6 +196,6 @@ final class ChangeDetector {
         link ? FileAttributes.Kind.LINK : FileAttributes.Kind.FILE,
         Optional.of(entry.modified()),
         link ? Optional.empty() : Optional.of(entry.mode() & FileAttributes.MODE_BITS),
-        false);
+        /* sparse= */ false);
   }
 }

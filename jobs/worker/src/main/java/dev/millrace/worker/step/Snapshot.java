@@ -53,7 +53,10 @@ final class Snapshot implements AutoCloseable {
 
   private final Function<ListRequest, ListPage> lister;
   private final Function<ObjectRef, StoredFile> opener;
+
+  /// Runs each request to the store, and fails it if it stalls or the snapshot is cancelled.
   private final Deadline deadline = new Deadline(IDLE_TIMEOUT, Clock.system());
+
   private final Set<VersionId> opened = ConcurrentHashMap.newKeySet();
 
   Snapshot(Function<ListRequest, ListPage> lister, Function<ObjectRef, StoredFile> opener) {
@@ -68,6 +71,7 @@ final class Snapshot implements AutoCloseable {
     if (bind.isFolder()) {
       return new Folder(bind.bucket(), bind.key());
     }
+    // If the file exists, it is the first entry of a listing that has its key as the prefix.
     return list(ListRequest.all(bind.bucket(), bind.key()).limitedTo(1)).entries().stream()
         .filter(listed -> listed.key().value().equals(bind.key()))
         .map(listed -> new PinnedFile(bind.bucket(), listed))
@@ -103,11 +107,14 @@ final class Snapshot implements AutoCloseable {
   final class PinnedFile implements TreeEntry {
     private final ObjectRef ref;
     private final Entry entry;
+
+    /// The opened file, which is kept between reads unless it is small.
     private volatile @Nullable StoredFile bytes;
 
     PinnedFile(BucketName bucket, Listed listed) {
       FileAttributes attributes = listed.file();
-      // A link's bytes are its target. If they can't be a valid target, show it as a regular file.
+      // A symbolic link's bytes are its target. If they can't be a valid target, show it as a
+      // regular file. As on Linux, a link has all permission bits (`MODE_BITS`).
       boolean link =
           attributes.link() && listed.sizeBytes() > 0 && listed.sizeBytes() <= MAX_LINK_BYTES;
       this.ref = listed.in(bucket);
@@ -117,7 +124,7 @@ final class Snapshot implements AutoCloseable {
               listed.sizeBytes(),
               modified(listed),
               link ? FileAttributes.MODE_BITS : attributes.mode().orElse(FILE_MODE),
-              1);
+              /* links= */ 1);
     }
 
     VersionId version() {
@@ -152,8 +159,8 @@ final class Snapshot implements AutoCloseable {
               progress -> {
                 StoredFile cached = bytes;
                 StoredFile file = cached == null ? opener.apply(ref) : cached;
-                // An open small file holds its bytes in memory, so caching all of them would fill
-                // the heap.
+                // Keep only a large file open. A small (inline) file holds its whole content in
+                // memory while it is open, and many of those would fill the heap.
                 bytes = entry.sizeBytes() > Limits.INLINE_BYTES ? file : null;
                 file.transferTo(offset, length, progress.watching(sink));
                 return length;
@@ -176,16 +183,24 @@ final class Snapshot implements AutoCloseable {
     @GuardedBy("this")
     private Optional<Listed> marker = Optional.empty();
 
-    /// The request for the next page that hasn't been read.
+    /// The request for the next unread page, or empty once the whole listing has been read.
     @GuardedBy("this")
     private Optional<ListRequest> next;
 
     Folder(BucketName bucket, String prefix) {
       this.request =
-          new ListRequest(bucket, prefix, "/", false, Optional.empty(), Limits.PAGE_ENTRIES);
+          new ListRequest(
+              bucket,
+              prefix,
+              /* delimiter= */ "/",
+              /* allVersions= */ false,
+              /* after= */ Optional.empty(),
+              Limits.PAGE_ENTRIES);
       this.next = Optional.of(request);
     }
 
+    /// Adds the next page's files and subfolders (common prefixes) to `children`. Names that a file
+    /// system can't have, such as `..`, are left out.
     @GuardedBy("this")
     private void readPage() {
       ListPage page = list(next.orElseThrow());
@@ -235,7 +250,7 @@ final class Snapshot implements AutoCloseable {
     public Entry entry() {
       Instant modified = marker().map(Snapshot::modified).orElse(FOLDER_TIME);
       int mode = marker().flatMap(listed -> listed.file().mode()).orElse(FOLDER_MODE);
-      return new Entry(Entry.Kind.FOLDER, 0, modified, mode, 1);
+      return new Entry(Entry.Kind.FOLDER, /* sizeBytes= */ 0, modified, mode, /* links= */ 1);
     }
 
     @Override

@@ -30,9 +30,13 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Provides the files and folders that a workflow step's container sees: its binds (stored files
-/// and folders) and its temporary folders. They form one tree with the same paths as in the
-/// container, which is exposed through FUSE or as a copy. Only the task's thread uses it.
+/// Provides the files and folders that a workflow step's container sees: its temporary folders, and
+/// its *binds*, which are stored files and folders that appear at given paths.
+///
+/// `mountIn` assembles them into one virtual tree, with the same paths as in the container. It
+/// exposes the tree on the host through FUSE, or as a copy on disk if FUSE doesn't work, and mounts
+/// it in the container. After the command has run, `changes` finds what it changed. Only the task's
+/// thread uses this class.
 final class StepFolders implements AutoCloseable {
   /// How many bound files are looked up at the same time.
   private static final int LOOKUPS_AT_ONCE = 16;
@@ -41,7 +45,10 @@ final class StepFolders implements AutoCloseable {
   private static final String SHARED_MEMORY = "/dev/shm";
 
   private final Step step;
+
+  /// The stored files, as they were when the step was accepted.
   private final Snapshot snapshot;
+
   private final StepWriter writer;
   private final Sandbox sandbox;
   private final EncryptedScratch scratch;
@@ -74,6 +81,7 @@ final class StepFolders implements AutoCloseable {
     paths.addAll(binds.keySet());
     paths.addAll(step.temporaryDirectories());
     paths.add(MountPoints.TMP);
+    // The root comes from the image, and `/dev/shm` from the sandbox unless the step binds it.
     paths.removeIf(path -> path.equals("/") || (path.equals(SHARED_MEMORY) && !isBind(path)));
     this.tree = scratch.newTree(scratchBytes, this::beginUpload);
   }
@@ -108,6 +116,8 @@ final class StepFolders implements AutoCloseable {
     });
   }
 
+  /// Looks up each bind in the store, and adds the binds and the empty temporary folders to the
+  /// tree.
   private void attachAll() {
     List<TreeEntry> found = Concurrently.map(step.binds(), LOOKUPS_AT_ONCE, snapshot::find);
     for (int i = 0; i < found.size(); i++) {
@@ -135,8 +145,8 @@ final class StepFolders implements AutoCloseable {
   }
 
   /// Returns the sandbox mount for a path of the tree. It is writable if the path, or any bind or
-  /// temporary folder below it, is writable. The paths below `path` sort between `path + "/"` and
-  /// `path + "0"`, because '0' is the character after '/'.
+  /// temporary folder below it, is writable. The returned `Bind` is a bind mount from the host into
+  /// the sandbox, not a `Step.Bind`.
   private Bind mount(Path hostRoot, String path) {
     Entry.Kind kind = tree.root().find(path).orElseThrow().kind();
     if (kind == Entry.Kind.LINK) {
@@ -145,6 +155,8 @@ final class StepFolders implements AutoCloseable {
           "bind '%s': the stored file is a symbolic link: bind the file that it leads to"
               .formatted(Text.printable(path)));
     }
+    // The paths below `path` sort between `path + "/"` and `path + "0"`, because '0' is the
+    // character after '/'.
     boolean writable =
         !isReadOnly(path)
             || paths.subSet(path + "/", path + "0").stream().anyMatch(inner -> !isReadOnly(inner));
@@ -197,8 +209,8 @@ final class StepFolders implements AutoCloseable {
             .formatted(Text.printable(bind.path())));
   }
 
-  /// Runs work that uses the tree. If the tree has had a disk or store failure, that failure is
-  /// thrown as the real cause.
+  /// Runs work that uses the tree. If the tree has had a disk or store failure, before or during
+  /// the work, this throws that failure instead of the work's own result or error.
   <T> T runCheckingTree(Supplier<T> work) {
     try {
       requireIntact();

@@ -24,11 +24,14 @@ import java.util.Map;
 import java.util.Optional;
 
 /// Runs the command of a workflow step in its container image on this worker, and collects its exit
-/// status, its output streams and the stored files that it changed.
+/// status, its output streams and the stored files that it changed. A step is like `docker run`:
+/// its *binds* mount stored files and folders at paths in the container.
 public final class StepRun {
   private final Step step;
   private final Optional<ObjectRef> image;
   private final JobOptions options;
+
+  /// This worker's sandbox, container images (`environments`) and scratch space.
   private final StepCall.Machine machine;
 
   /// Receives the bytes of a stream for the live log.
@@ -45,8 +48,12 @@ public final class StepRun {
 
   /// Runs the command, and stores what it wrote. Every exit status is a result, not a failure.
   ///
+  /// @param data gives access to the stored files that the step reads
+  /// @param writer stores the output streams and the changed files
+  /// @param stdoutLog the live log for standard output. Standard error goes to the log of `context`
   /// @throws MillraceException CANCELLED, and the failures of the store and the disk
   public StepReport execute(TaskData data, StepWriter writer, Log stdoutLog, TaskContext context) {
+    // Only a process that runs steps has scratch space.
     if (machine.scratch().isEmpty()) {
       throw StepCall.notOnClusterWorker();
     }
@@ -59,6 +66,8 @@ public final class StepRun {
             context,
             logged(stdout, stdoutLog),
             logged(stderr, context::log));
+    // `snapshot` is a read-only view of the bound files as they were when the step was accepted.
+    // `held` keeps the unpacked image on disk, and `folders` is the tree that the container sees.
     try (var snapshot = new Snapshot(data::listMounted, file -> open(data, file));
         Environments.Hold held =
             machine.environments().hold(image.orElseThrow(StepRun::noImage), context);
@@ -81,15 +90,17 @@ public final class StepRun {
         int status = container.reportStartFailure(e);
         return new StepReport(
             status,
-            Optional.empty(),
+            /* stdout= */ Optional.empty(),
             stderr.finishStream(),
-            List.of(),
-            List.of(),
-            List.of(),
-            List.of());
+            /* written= */ List.of(),
+            /* copied= */ List.of(),
+            /* removed= */ List.of(),
+            /* opened= */ List.of());
       }
       Optional<StoredFile> stdin = step.stdin().map(file -> open(data, file));
       int status = container.run(root, command(unpacked), variables(unpacked), stdin);
+      // Store the new files. If the tree has had a disk or store failure, `runCheckingTree` throws
+      // that failure as the real cause.
       ChangeDetector changes = folders.changes();
       return new StepReport(
           status,
@@ -117,7 +128,8 @@ public final class StepRun {
         : step.workingDirectory();
   }
 
-  /// As in Docker, replacing the entry point also drops the image's default arguments.
+  /// Returns the entry point followed by its arguments. As in Docker, the image's default arguments
+  /// apply only if the step specifies neither arguments nor an entry point.
   private List<String> command(UnpackedImage unpacked) {
     List<String> words = new ArrayList<>(step.entrypoint().orElse(unpacked.entrypoint()));
     boolean usesDefaults = step.arguments().isEmpty() && step.entrypoint().isEmpty();

@@ -32,7 +32,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/// Stores the bytes that one attempt of a workflow step produces. Thread-safe.
+/// Stores the bytes that one attempt of a workflow step produces. A step is one command that runs
+/// in a container. It ends with a *report*, which lists the files that it changed. Thread-safe.
 ///
 /// Standard output and standard error are stored as they are written. A large file may be stored by
 /// an *early upload*, while the command is still writing it. All other changed files are stored
@@ -62,7 +63,10 @@ public final class StepWriter implements AutoCloseable {
   private final TaskOrder order;
   private final long maxBytes;
   private final Runnable checkCancelled;
+
+  /// The versions that this writer still owns, and will free when it is closed.
   private final Set<Version> versions = ConcurrentHashMap.newKeySet();
+
   private final Semaphore earlyUploads = new Semaphore(MAX_EARLY_UPLOADS);
 
   /// The number of versions begun so far. Each version's id is derived from its index.
@@ -80,17 +84,18 @@ public final class StepWriter implements AutoCloseable {
     this.checkCancelled = checkCancelled;
   }
 
-  /// Starts uploading a file that the command is still writing, unless too many uploads are in
-  /// progress.
+  /// Starts uploading a file that the command is still writing. Returns empty if too many uploads
+  /// are in progress, or too many version ids have been used.
   Optional<Upload> beginEarlyUpload(ObjectKey key) {
     return nextIndex.get() < MAX_EARLY_VERSIONS && earlyUploads.tryAcquire()
-        ? Optional.of(new Version(key, false, false, earlyUploads::release))
+        ? Optional.of(
+            new Version(key, /* inline= */ false, /* md5= */ false, earlyUploads::release))
         : Optional.empty();
   }
 
   /// Begins standard output or standard error.
   Version beginStream(String name) {
-    return new Version(new ObjectKey(name), true, false, () -> {});
+    return new Version(new ObjectKey(name), /* inline= */ true, /* md5= */ false, () -> {});
   }
 
   /// Stores the new files, reusing their early uploads where possible. Files of up to 4 KiB are
@@ -105,8 +110,8 @@ public final class StepWriter implements AutoCloseable {
     long inlineBytes = 0;
     for (ChangeDetector.NewFile file : files) {
       long sizeBytes = file.content().sizeBytes();
-      // If several hard links refer to one early upload, only the first can own its chunks. The
-      // others are stored again.
+      // Reuse a finished early upload that has the file's exact bytes. If several hard links refer
+      // to one upload, only the first can own its chunks, and the others are stored again.
       if (file.content().storedEquivalent().orElse(null) instanceof Version early
           && used.add(early)) {
         written.add(early.finishAs(file.key(), file.attributes()));
@@ -117,14 +122,17 @@ public final class StepWriter implements AutoCloseable {
         (sizeBytes <= Limits.FRAME_BYTES ? small : large).add(file);
       }
     }
-    written.addAll(Concurrently.map(inline, INLINE_THREADS, file -> store(file, true)));
-    written.addAll(Concurrently.map(small, SMALL_FILES_AT_ONCE, file -> store(file, false)));
-    written.addAll(Concurrently.map(large, LARGE_FILES_AT_ONCE, file -> store(file, false)));
+    written.addAll(
+        Concurrently.map(inline, INLINE_THREADS, file -> store(file, /* inline= */ true)));
+    written.addAll(
+        Concurrently.map(small, SMALL_FILES_AT_ONCE, file -> store(file, /* inline= */ false)));
+    written.addAll(
+        Concurrently.map(large, LARGE_FILES_AT_ONCE, file -> store(file, /* inline= */ false)));
     return written;
   }
 
   private Written store(ChangeDetector.NewFile file, boolean inline) {
-    Version version = new Version(file.key(), inline, true, () -> {});
+    Version version = new Version(file.key(), inline, /* md5= */ true, () -> {});
     long sizeBytes = file.content().sizeBytes();
     if (sizeBytes > 0) {
       file.content().transferTo(0, sizeBytes, version);
@@ -146,7 +154,7 @@ public final class StepWriter implements AutoCloseable {
   }
 
   /// One new file version that is being written. Its `ContentWriter` is created with the first
-  /// byte. Thread-safe.
+  /// byte. Once it is finished, it can also be read back as a `StoredFile`. Thread-safe.
   final class Version extends BlockOutput implements Upload, StoredFile {
     private final VersionWriteSpec output;
     private final Runnable whenEnded;
@@ -167,7 +175,15 @@ public final class StepWriter implements AutoCloseable {
               order.tried().number(),
               nextIndex.getAndIncrement());
       this.output =
-          new VersionWriteSpec(job.bucket(), key, id, job.dataKey(), 0, inline, md5, false);
+          new VersionWriteSpec(
+              job.bucket(),
+              key,
+              id,
+              job.dataKey(),
+              /* piece= */ 0,
+              inline,
+              md5,
+              /* requireFull= */ false);
       this.whenEnded = whenEnded;
       versions.add(this);
     }
@@ -205,7 +221,7 @@ public final class StepWriter implements AutoCloseable {
     public synchronized StoredFile finish() {
       if (written == null) {
         try {
-          written = writer().finish(true);
+          written = writer().finish(/* lastPiece= */ true);
         } catch (RuntimeException e) {
           discard();
           throw e;
@@ -243,12 +259,19 @@ public final class StepWriter implements AutoCloseable {
     @Override
     public void transferTo(long offset, long length, OutputStream sink) {
       Content content = finished().content();
-      data.open(Stored.plain(sizeBytes(), "", content, output.dataKey(), Optional.empty()))
+      data.open(
+              Stored.plain(
+                  sizeBytes(),
+                  /* etag= */ "",
+                  content,
+                  output.dataKey(),
+                  /* producer= */ Optional.empty()))
           .transferTo(offset, length, sink);
     }
 
     @Override
     public synchronized void discard() {
+      // Do nothing if the version has already been discarded, or was handed over with `keep`.
       if (!versions.remove(this)) {
         return;
       }

@@ -28,9 +28,11 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/// An unencrypted copy, on the worker's disk, of the stored files that a workflow step mounts. It
-/// is used on machines without FUSE. It can't tell which files the command opens, so all of them
-/// count as opened.
+/// An unencrypted copy, on the worker's disk, of the stored files that a workflow step's command
+/// works on. Normally these files (the *tree*) are mounted through FUSE. On a machine without FUSE,
+/// [#fill] copies them before the command runs, and [#root] reads back what the command has left.
+///
+/// Unlike a mount, a copy can't tell which files the command opens, so all of them count as opened.
 final class TreeCopy implements AutoCloseable {
   private static final int TYPE_BITS = 0170000;
   private static final int PERMISSION_BITS = 01777;
@@ -50,8 +52,9 @@ final class TreeCopy implements AutoCloseable {
   private final Map<Map<String, Object>, StoredFile> originals = new HashMap<>();
 
   /// @param folder an empty folder, which is removed on close
-  /// @param readOnly whether a path of the tree is in a read-only bind. The sandbox can't protect
-  ///   such a copy if it is inside a writable bind, so its write permissions are removed
+  /// @param readOnly whether a path of the tree must be read-only for the command. The sandbox
+  ///   can't enforce that if the path is inside a writable bind mount, so the path's copy has its
+  ///   write permissions removed
   TreeCopy(Path folder, Predicate<String> readOnly) {
     this.folder = folder;
     this.readOnly = readOnly;
@@ -81,6 +84,9 @@ final class TreeCopy implements AutoCloseable {
     }
   }
 
+  /// Copies a file, link or folder with its modification time and mode.
+  ///
+  /// @param path the entry's path within the tree
   private void copy(TreeEntry from, Path to, String path, Runnable progress) throws IOException {
     Entry entry = from.entry();
     switch (entry.kind()) {
@@ -94,6 +100,7 @@ final class TreeCopy implements AutoCloseable {
         try (OutputStream out = Files.newOutputStream(to, StandardOpenOption.CREATE_NEW)) {
           from.transferTo(0, from.sizeBytes(), out);
         }
+        // `storedEquivalent` is the stored file with the same content. Count it as opened.
         if (from.storedEquivalent().orElse(null) instanceof TreeEntry stored) {
           stored.noteOpened();
         }
@@ -137,6 +144,7 @@ final class TreeCopy implements AutoCloseable {
     Folders.remove(folder);
   }
 
+  /// A file, link or folder of the copy, as it is on disk. Any special file is reported as a pipe.
   private final class OnDisk implements TreeEntry {
     private final Path path;
     private final Entry entry;
@@ -145,6 +153,7 @@ final class TreeCopy implements AutoCloseable {
     /// program can't set.
     private final Map<String, Object> fingerprint;
 
+    /// Empty until the children are first requested.
     private Optional<Map<String, TreeEntry>> children = Optional.empty();
 
     OnDisk(Path path) throws IOException {
@@ -161,7 +170,7 @@ final class TreeCopy implements AutoCloseable {
               kind == Entry.Kind.FOLDER ? 0 : sizeBytes,
               modified.toInstant(),
               mode & PERMISSION_BITS,
-              1);
+              /* links= */ 1);
     }
 
     @Override

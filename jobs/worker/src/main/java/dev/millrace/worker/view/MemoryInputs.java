@@ -54,7 +54,10 @@ final class MemoryInputs {
   private static final String PREFIX = "millrace-inputs-";
   private static final int PAGE_BYTES = 4096;
   private static final OptionalInt USER = ProcessUser.id();
+
+  /// The fixed modification time of all inputs, so that a job's result can't depend on it.
   private static final FileTime MODIFIED = FileTime.from(View.MODIFIED);
+
   private static final Set<PosixFilePermission> READ_ONLY = mode("r--r--r--");
 
   private final Path tmpfs;
@@ -65,6 +68,7 @@ final class MemoryInputs {
   @GuardedBy("this")
   private @Nullable Path root;
 
+  /// Set when creating the root has failed. It is then not tried again.
   @GuardedBy("this")
   private boolean unusable;
 
@@ -140,6 +144,7 @@ final class MemoryInputs {
     if (parent == null || !freeBytes.tryAcquire(reservedBytes)) {
       return Optional.empty();
     }
+    // A folder under an earlier root can't be reused.
     Optional<Path> reused = emptyFolders.get().filter(folder -> folder.startsWith(parent));
     Path folder = reused.orElseGet(() -> parent.resolve(randomNames.get()));
     Copy copy = new Copy(folder, inputs.keySet(), reservedBytes);
@@ -207,8 +212,9 @@ final class MemoryInputs {
     Files.createSymbolicLink(viewFolder.resolve(LINK), folder);
     Files.createDirectory(folder, PosixFilePermissions.asFileAttribute(mode("rwx------")));
     requireExecutableFiles(folder);
-    // Root runs commands as a separate user, which gets access through its group. Any other user
-    // runs commands as itself, and must not grant group access, because others may share its group.
+    // A node that runs as the superuser runs commands as a separate user, which gets access through
+    // its group. Any other node runs commands as its own user, and must not grant group access,
+    // because other users may share its group.
     if (ProcessUser.isRoot()) {
       Files.setAttribute(folder, "unix:gid", RunAs.UNPRIVILEGED_HOST_ID);
       Files.setPosixFilePermissions(folder, mode("rwx--x---"));
@@ -227,7 +233,7 @@ final class MemoryInputs {
     }
   }
 
-  /// Removes a folder that [Copy#deleteFiles] has left. Does nothing if its parent, the root, no
+  /// Removes a folder that [Copy#deleteFiles] has emptied. Does nothing if its parent, the root, no
   /// longer belongs to this user (see [#root]).
   static void removeFolder(Path folder) {
     if (isFolderOwnedByProcessUser(folder.resolveSibling(""))) {

@@ -32,29 +32,39 @@ final class View implements FileTree, AutoCloseable {
   /// contents.
   static final Instant MODIFIED = Instant.parse("2000-01-01T00:00:00Z");
 
-  static final Entry FOLDER = new Entry(Entry.Kind.FOLDER, 0, MODIFIED, 0555, 1);
+  static final Entry FOLDER =
+      new Entry(Entry.Kind.FOLDER, /* sizeBytes= */ 0, MODIFIED, /* mode= */ 0555, /* links= */ 1);
   private static final int FILE_MODE = 0444;
 
   /// How long a read may go without progress. It is longer than the store's own retries take, so
   /// that the store's more specific error is reported.
   private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(2);
 
-  /// The limit on cached file records. A small file's record contains its bytes, so those of a
-  /// large folder can't all stay in memory.
+  /// The limit on cached `StoredFile`s. For a small file, that object contains the file's bytes, so
+  /// keeping one for every file of a large folder would take too much memory.
   private static final int MAX_CACHED_FILES = 2000;
 
   private final BlockCache cache;
   private final Deadline deadline = new Deadline(IDLE_TIMEOUT, Clock.system());
+
+  /// The files that the view was given directly, which need no lookup and are never evicted.
   private final Map<String, StoredFile> preloadedFiles = new ConcurrentHashMap<>();
+
   private final LruMap<String, StoredFile> fileCache = new LruMap<>(MAX_CACHED_FILES);
+
+  /// Counts the bytes read from large files, which bypass the page cache for their first scans.
   private final DirectReads directReads = new DirectReads();
+
+  /// The paths of all files. Folders aren't listed: one exists if a path lies below it.
   private volatile NavigableSet<String> paths;
 
   /// Whether this view holds the inputs of a `Subprocess` such as the SQL engine. Those files are
   /// read in ranges, and large ones may bypass the kernel's page cache.
   private volatile boolean randomAccess;
 
+  /// Looks a path up in the store.
   private volatile Function<String, StoredFile> finder;
+
   private volatile @Nullable MillraceException failure;
 
   View(Collection<String> paths, Function<String, StoredFile> finder, BlockCache cache) {
@@ -72,20 +82,21 @@ final class View implements FileTree, AutoCloseable {
     return paths;
   }
 
-  /// Gives an empty view the inputs of a [Subprocess]. Call this before the process looks into the
-  /// view.
+  /// Gives an empty view the inputs of a [Subprocess]. This is the only time that a view's contents
+  /// change, so call it before the process looks into the view.
   void fill(Map<String, StoredFile> files) {
     randomAccess = true;
     preloadedFiles.putAll(files);
     paths = new TreeSet<>(files.keySet());
   }
 
-  /// Replaces the function that looks up files from now on.
+  /// Replaces the function that looks up files. When a job's tasks share a view, lookups must go
+  /// through the newest task, whose permission to read the store is the most recent.
   void setFinder(Function<String, StoredFile> other) {
     finder = other;
   }
 
-  /// The latest store failure that was reported to a program as an error number.
+  /// The latest failure to look up or read a stored file. The program saw only an `errno` for it.
   Optional<MillraceException> failure() {
     return Optional.ofNullable(failure);
   }
@@ -111,15 +122,22 @@ final class View implements FileTree, AutoCloseable {
     }
   }
 
-  // Returns the paths below a folder. '0' is the character after '/'.
+  /// Returns the paths below a folder, where `""` is the root. `0` is the character after `/`, so
+  /// the range from `a/` up to `a0` holds exactly the paths that start with `a/`.
   private SortedSet<String> under(String folder) {
     return folder.isEmpty() ? paths : paths.subSet(folder + "/", folder + "0");
   }
 
   @Override
   public Entry stat(String path) {
+    // The root, and any path with files below it, is a folder. Any other is a file, or missing.
     return !path.isEmpty() && under(path).isEmpty()
-        ? new Entry(Entry.Kind.FILE, fileOrRecordFailure(path).sizeBytes(), MODIFIED, FILE_MODE, 1)
+        ? new Entry(
+            Entry.Kind.FILE,
+            fileOrRecordFailure(path).sizeBytes(),
+            MODIFIED,
+            FILE_MODE,
+            /* links= */ 1)
         : FOLDER;
   }
 

@@ -43,11 +43,11 @@ import org.slf4j.LoggerFactory;
 /// Each *run* (one execution of a command) has its own view of its input. How the input is exposed
 /// depends on its size:
 ///
-/// - The smallest inputs are copied to memory by [MemoryInputs].
-/// - Other small inputs appear in a mount that the kernel doesn't cache. Successive runs of a job
-///   reuse the same folders for small inputs, so that they can also reuse their sandboxes (decision
-///   208).
-/// - A large input gets a new folder in a second mount, which the kernel does cache.
+/// - Up to 256 KiB, the input is normally copied to memory by [MemoryInputs].
+/// - Up to 8 MiB, it appears in a mount that the kernel doesn't cache. Successive runs of a job
+///   reuse the same folders for such small inputs, so that they can also reuse their sandboxes
+///   (decision 208).
+/// - A larger input gets a new folder in a second mount, which the kernel does cache.
 ///
 /// The extra files that a job mounts with `--with` have one view per job. All runs of the job
 /// therefore share the kernel's cache of those files or, if FUSE doesn't work, one copy of them.
@@ -64,8 +64,8 @@ public final class Views implements AutoCloseable {
   private static final long CACHE_BYTES = 24 * ByteUnits.MIB;
 
   /// The size up to which an input counts as small. A larger input gets a new folder in the mount
-  /// that the kernel caches. The new folder prevents reusing the sandbox, but above this size the
-  /// cache saves more time than reuse would.
+  /// that the kernel caches. A new folder needs a new sandbox, but above this size the cache saves
+  /// more time than reusing the sandbox would.
   private static final long SMALL_INPUT_BYTES = 8 * ByteUnits.MIB;
 
   /// The maximum number of jobs that keep their views while none of their commands is running. The
@@ -80,6 +80,7 @@ public final class Views implements AutoCloseable {
   ///   must not be cached
   private record Place(
       Path folder, ViewMount mount, ViewMount uncached, BlockCache cache, MemoryInputs memory) {
+    /// Gives a view its own folder in `target`, which is one of the two mounts.
     MountedView add(View view, ViewMount target) {
       return new MountedView(view, randomName(), target, folder);
     }
@@ -93,14 +94,14 @@ public final class Views implements AutoCloseable {
     return Text.hex(name);
   }
 
-  /// The views of one job. `emptyInputs` and `emptyInMemory` hold the input folders that are free
-  /// for the job's next run, and `with` is the view of its `--with` files. The fields are guarded
-  /// by the lock of [Views].
+  /// The views of one job. The two queues hold input folders that are free for the job's next run:
+  /// `emptyInputs` in the uncached mount, and `emptyInMemory` for in-memory copies. `with` is the
+  /// view of the job's `--with` files. The fields are guarded by the lock of [Views].
   private static final class OfJob {
     final Deque<MountedView> emptyInputs = new ArrayDeque<>();
     final Deque<Path> emptyInMemory = new ArrayDeque<>();
     @Nullable MountedView with;
-    int runs; // the number of uses by runs that are in progress
+    int runs; // uses in progress: a run can count twice, for its input and for `with`
     boolean ended; // whether to drop the views as soon as `runs` is 0
     boolean usedLately; // whether a run has ended since the last call of `removeIdle`
 
@@ -122,7 +123,7 @@ public final class Views implements AutoCloseable {
 
   /// The views of each job, least recently used first.
   @GuardedBy("this")
-  private final Map<JobId, OfJob> jobs = new LinkedHashMap<>(16, 0.75f, true);
+  private final Map<JobId, OfJob> jobs = new LinkedHashMap<>(16, 0.75f, /* accessOrder= */ true);
 
   public Views(Sandbox sandbox) {
     this(sandbox, _ -> {});
@@ -144,6 +145,8 @@ public final class Views implements AutoCloseable {
 
   /// Makes the files of one run visible. The caller closes the result.
   ///
+  /// @param input the run's input, if the command reads it as a file. It is ignored if the task has
+  ///   an *input group* (an input with related files), which is exposed instead
   /// @param unsandboxed whether the run has no sandbox
   /// @throws MillraceException when a copy fails
   public RunFiles expose(
@@ -195,6 +198,7 @@ public final class Views implements AutoCloseable {
     return folder.map(path -> new EmptyInputs(mountedView, path, INPUT_FOLDER));
   }
 
+  /// Creates a view that has no files yet, so its lookup function is never called.
   private MountedView placeEmpty() {
     return placeView(
         List.of(),
@@ -204,6 +208,7 @@ public final class Views implements AutoCloseable {
   }
 
   private void addInput(RunFiles files, InputFile file, boolean unsandboxed, TaskContext context) {
+    // The command finds its input's path in the environment variable `MILLRACE_FILE`.
     files.setVariable(Placeholder.VARIABLE, INPUT_FOLDER + "/" + file.name());
     addInputs(files, Map.of(file.name(), file), unsandboxed, context, file::close);
   }
@@ -219,13 +224,15 @@ public final class Views implements AutoCloseable {
       TaskContext context,
       Runnable cleanUp) {
     Place mounts = place();
-    // Only a mount namespace makes the copies read-only, and hides them from other runs.
+    // Try in-memory copies first. They need a sandbox with a mount namespace, because nothing else
+    // would make them read-only and hide them from other runs.
     if (!unsandboxed
         && sandbox.report().level().hasNamespaces()
         && addCopies(files, byName, mounts.memory(), context, cleanUp)) {
       return;
     }
     View view = new View(byName, mounts.cache());
+    // A large input gets a new folder in the cached mount, so the run's sandbox can't be reused.
     if (byName.values().stream().mapToLong(StoredFile::sizeBytes).sum() > SMALL_INPUT_BYTES) {
       MountedView mountedView = mounts.add(view, mounts.mount());
       files.markSingleUse();
@@ -239,6 +246,7 @@ public final class Views implements AutoCloseable {
           });
       return;
     }
+    // A small input borrows one of the job's reusable folders in the uncached mount.
     OfJob job = beginRun(context.job());
     MountedView mountedView = takeFolder(job, view);
     files.addView(
@@ -333,6 +341,7 @@ public final class Views implements AutoCloseable {
     addInputs(files, byName, unsandboxed, context, () -> {});
   }
 
+  /// Exposes the job's `--with` files at `/with`. The job's first run creates the shared view.
   private void addWith(RunFiles files, WithOptionFiles with, TaskContext context) {
     Function<String, StoredFile> finder =
         path -> context.openWith(Objects.requireNonNull(with.files().get(path)));
@@ -433,7 +442,8 @@ public final class Views implements AutoCloseable {
     dropped.forEach(OfJob::close);
   }
 
-  /// Tests whether a FUSE mount works, for `doctor`.
+  /// Tests whether a FUSE mount works, for `millrace doctor`. In the messages, `{}` is literal: it
+  /// is what users write in a command for the input's path.
   public Property test() {
     return place()
         .mount()
@@ -441,17 +451,17 @@ public final class Views implements AutoCloseable {
         .map(why ->
             new Property(
                 "FUSE",
-                false,
-                false,
+                /* holds= */ false,
+                /* needed= */ false,
                 "a mount failed, so {} and --with copy whole files to scratch on this disk, unencrypted",
                 String.valueOf(why.getMessage())))
         .orElse(
             new Property(
                 "FUSE",
-                true,
-                false,
+                /* holds= */ true,
+                /* needed= */ false,
                 "a mount works, so {} and --with fetch only what is read",
-                ""));
+                /* remedy= */ ""));
   }
 
   /// Removes the mount and the copies that a killed process left.
@@ -463,6 +473,7 @@ public final class Views implements AutoCloseable {
     }
   }
 
+  /// Removes leftover copies and dead mounts. Keeps `folder` itself while a mount is still in it.
   private static void remove(Path folder) {
     MemoryInputs.removeLeftovers(folder);
     List<MountPoint> points =

@@ -8,6 +8,11 @@ import java.util.Optional;
 /// The keys of `millrace.toml`. Each constant gives the key's path, its unit, its default, its
 /// minimum and maximum (both 0 if it isn't numeric), and its description. The reference page
 /// `docs/reference/configuration.md` is generated from this list.
+///
+/// In the descriptions, the *home* is a node's data directory. *Masters* are the nodes that store
+/// the catalog (the metadata database), and *gateways* serve clients' requests. A *monitor*
+/// supervises the nodes on one machine. A *volume* is a group of chunks, and is *sealed* when it is
+/// closed to writes.
 enum ConfigKey {
   API_HOST(
       "api.host",
@@ -316,12 +321,15 @@ enum ConfigKey {
   /// The type and unit of a value.
   enum Unit {
     TEXT,
+    /// A list of strings.
     TEXTS,
+    /// A whole number without a unit.
     COUNT,
     BYTES,
     DAYS,
     SECONDS,
     MILLISECONDS,
+    /// A list of absolute paths.
     PATHS;
 
     String display() {

@@ -47,6 +47,10 @@ import java.util.stream.Collectors;
 
 /// Reads `millrace.toml`. An unknown key, a wrong type or an out-of-range value keeps the node from
 /// starting, with a message that gives the key and the expected value.
+///
+/// The reader first collects the explicitly set values by their dotted *path*, such as `api.port`,
+/// from the file and then from any overrides. Accessors such as `text` and `number` then validate
+/// each value, or supply the default that its [ConfigKey] declares.
 public final class ConfigReader {
   private static final int MAX_BYTES = (int) ByteUnits.MIB;
 
@@ -98,6 +102,7 @@ public final class ConfigReader {
     values.put(key, value(key, text));
   }
 
+  /// Converts the text of an override to the value that the TOML file would have produced.
   static JsonNode value(ConfigKey key, String text) {
     return switch (key.unit()) {
       case TEXT, BYTES -> TextNode.valueOf(text);
@@ -192,8 +197,8 @@ public final class ConfigReader {
     signInSettings.put(path, text);
   }
 
-  /// Validates the values and builds the configuration. The last argument holds, as text, those of
-  /// the explicitly set values that backups include (`StoreSettings`).
+  /// Validates the values and builds the configuration. The last constructor argument maps paths to
+  /// values for the settings that backups save (`StoreSettings.KEYS`), if they were explicitly set.
   private NodeConfig config() {
     return new NodeConfig(
         text(ConfigKey.API_HOST),
@@ -226,6 +231,8 @@ public final class ConfigReader {
                             : Long.toString(number(key)))));
   }
 
+  /// Returns the folder for temporary files, or empty for the value `home`, which selects the
+  /// node's data directory.
   private Optional<Path> scratchFolder() {
     String folder = text(ConfigKey.SCRATCH_FOLDER);
     if (folder.equals("home")) {
@@ -295,6 +302,7 @@ public final class ConfigReader {
       throw invalidSetting("api.key is set without api.certificate", "set both, or neither");
     }
     TrustedProxies proxies = TrustedProxies.parse(texts(ConfigKey.API_PROXIES));
+    // Without `api.key`, the private key is read from the certificate's file.
     return new SiteConfig(
         new Site(names, url, proxies, isOn(ConfigKey.API_PLAIN_HTTP)),
         isOn(ConfigKey.API_CONSOLE),
@@ -347,6 +355,7 @@ public final class ConfigReader {
                         "use a value such as \"https://files.example.org\"")));
   }
 
+  /// Returns a key's text, or empty if the key is unset or set to `auto`.
   private Optional<String> unlessAuto(ConfigKey key) {
     return textIfSet(key).filter(text -> !text.equals("auto"));
   }
@@ -448,6 +457,7 @@ public final class ConfigReader {
 
   private long size(ConfigKey key, String text) {
     try {
+      // `\h` matches any horizontal space, such as a non-breaking space in pasted text.
       return ByteUnits.parse(text.replaceAll("\\h", " "));
     } catch (MillraceException _) {
       throw invalidSetting(

@@ -96,10 +96,13 @@ public final class FileRestore {
   /// and adds that to the plan. Empty if the bucket didn't exist when the restore began.
   private final Optional<WriteForecast> forecast;
 
-  /// The move history, present only if a file has ever been moved out of the selection.
+  /// Finds the current names of moved files. It is present only if a file has ever been moved out
+  /// of the files and folders that the user selected.
   private final Optional<MoveTrail> moves;
 
   private final Semaphore commits = new Semaphore(MAX_COMMITS);
+
+  /// The first fatal error on a commit thread, which `checkProgress` rethrows.
   private final AtomicReference<@Nullable RuntimeException> failure = new AtomicReference<>();
 
   /// The erasures that were added after `erasedAtStart` was read.
@@ -132,7 +135,8 @@ public final class FileRestore {
     this.bucket =
         UncheckedVersionLookup.unlessMissing(
             () -> store.catalog().query(new CatalogQuery.GetBucket(selection.to().bucket())));
-    this.choices = request.choices().orElse(new Choices(OnDifference.REPLACE, false));
+    this.choices =
+        request.choices().orElse(new Choices(OnDifference.REPLACE, /* skipMoved= */ false));
     this.forecast =
         bucket.map(it -> new WriteForecast(store.catalog(), it, store.clock(), plan::add));
     this.moves =
@@ -156,6 +160,7 @@ public final class FileRestore {
       // Taking all permits waits for the commits that are still in progress.
       commits.acquireUninterruptibly(MAX_COMMITS);
       if (!request.dryRun()) {
+        // Also restore the records of the jobs that produced the restored files.
         jobs.run(tally::note);
       }
     }
@@ -174,7 +179,7 @@ public final class FileRestore {
   }
 
   private void checkProgress() {
-    progress.report(doneBytes, 0);
+    progress.report(doneBytes, /* totalBytes= */ 0);
     RuntimeException first = failure.get();
     if (first != null) {
       throw first;
@@ -188,10 +193,11 @@ public final class FileRestore {
   private void scan(Bucket saved, KeyScope scope, Predicate<StoredVersion> erased) {
     long before = selectedFiles;
     try {
+      // The scan stops at the first key outside the scope, such as `a.txt2` after the file `a.txt`.
       files.scan(
           saved,
-          scope.path(),
-          scope.path(),
+          /* prefix= */ scope.path(),
+          /* from= */ scope.path(),
           history -> {
             boolean selected = scope.covers(KeyScope.of(saved.name(), history.getFirst().key()));
             if (selected) {
@@ -226,6 +232,7 @@ public final class FileRestore {
       return;
     }
     selectedFiles++;
+    // Earlier versions are restored only if the user asked for them (`request.versions()`).
     List<StoredVersion> earlier =
         history.stream()
             .skip(1)
@@ -273,9 +280,10 @@ public final class FileRestore {
             : moves
                 .flatMap(it -> it.currentNameIfMoved(saved))
                 .filter(it -> !it.equals(destination));
-    // When files are restored to their original place, the user may choose to skip those that have
-    // been moved since. Otherwise, if a different file is in the way, the user's choice decides
-    // whether to replace it, keep it, or keep it and restore the saved file next to it (`RENAME`).
+    // There are three cases:
+    // 1. The restore is to the original place, and the user chose to skip files that have moved.
+    // 2. No different file is in the way, or the user chose to replace such files.
+    // 3. The different file is kept. With `RENAME`, the saved file is restored next to it.
     if (movedTo.isPresent() && choices.skipMoved() && selection.from().equals(selection.to())) {
       note(Consequence.MOVED_SKIPPED, destination, movedTo);
     } else if (same || present.isEmpty() || choices.differing() == OnDifference.REPLACE) {
@@ -308,6 +316,8 @@ public final class FileRestore {
         .orElseThrow();
   }
 
+  /// Adds a consequence to the plan, unless the destination is a folder marker (an empty object
+  /// that stands for a folder).
   private void note(Consequence consequence, KeyScope destination, Optional<KeyScope> movedTo) {
     if (!destination.folder()) {
       plan.add(consequence, destination + movedTo.map(it -> " (moved to " + it + ")").orElse(""));
@@ -342,9 +352,9 @@ public final class FileRestore {
       tally.add(Figure.UNCHANGED, 1);
       return;
     }
-    // The write destroys data if it replaces a null version, unless that is the current version and
-    // is identical to the saved file. Overwriting such a version, even a damaged one, loses
-    // nothing.
+    // Without versioning, the write destroys the key's null version. That loses nothing if the null
+    // version is a delete marker, or is the current version and a copy of the saved file (even a
+    // damaged copy).
     boolean destroys =
         overwritesPermanently()
             && history.stream()
@@ -409,9 +419,9 @@ public final class FileRestore {
   }
 
   /// Checks a stored version by reading it, because the catalog doesn't know about damage until a
-  /// scrub finds it. The version counts as intact without being read in two cases: if it needs a
-  /// customer-provided key, or if this is a dry run with a cutoff, which repeats an earlier
-  /// preview.
+  /// scrub (a background verification) finds it. Unless it is known to be lost, the version counts
+  /// as intact without being read in two cases: if it needs a customer-provided key, or if this is
+  /// a dry run with a cutoff, which repeats an earlier preview.
   private boolean isIntact(StoredVersion version) {
     ObjectRef ref = ObjectRef.of(version);
     if (store.files().isLost(ref)) {
@@ -470,8 +480,9 @@ public final class FileRestore {
               .formatted(destination.bucket()));
     }
     List<StoredVersion> written = new ArrayList<>();
-    // `read` copies a version's data, and returns the action that commits it. Each commit requires
-    // the destination to have the previous version's ETag, so a concurrent change makes it fail.
+    // `copyData` copies a version's data, and returns the action that commits it. Each commit
+    // requires the destination to have the previous version's ETag, so a concurrent change makes it
+    // fail.
     Function<StoredVersion, Runnable> copyData =
         version ->
             writer.write(

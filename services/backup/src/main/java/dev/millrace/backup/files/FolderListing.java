@@ -44,9 +44,12 @@ public final class FolderListing {
     this.previous = after;
   }
 
-  /// Lists a folder, omitting the files that were erased (permanently removed) after the snapshot
-  /// was taken. Unlike [FileRestore], it doesn't also trace their copies and derived results,
-  /// because that needs the snapshot's whole catalog.
+  /// Lists a folder, or the buckets if the request names no folder. A request with search terms is
+  /// passed to `SnapshotSearch` instead.
+  ///
+  /// Files that were erased (permanently removed) after the snapshot was taken are omitted. Their
+  /// copies and derived results are still listed. [FileRestore] traces those too, but doing so
+  /// needs the snapshot's whole catalog.
   ///
   /// @param storeErasures the running store's erasures, which the backup target may not know about
   ///   yet
@@ -91,6 +94,8 @@ public final class FolderListing {
     }
     Bucket bucket = files.bucket(scope.bucket());
     String prefix = scope.path();
+    // Scan from the last listed name. `visit` stops the scan inside a large subfolder, and the loop
+    // then starts a new scan after that subfolder.
     String from = previous;
     do {
       skippedRows = 0;
@@ -102,7 +107,7 @@ public final class FolderListing {
         }
         failures.add(String.valueOf(e.getMessage()));
       }
-      // Skip the subfolder: `0` is the character that sorts directly after `/`.
+      // Turn `docs/` into `docs0`. Since `0` sorts directly after `/`, that skips all of `docs/`.
       from = previous.replaceFirst("/\\z", "0");
     } while (isInLargeSubfolder());
   }
@@ -115,6 +120,8 @@ public final class FolderListing {
   ///
   /// @param history the key's versions, newest first
   private boolean visit(List<ObjectVersion> history, String prefix) {
+    // In the folder `a/`, the key `a/b.txt` is listed as `b.txt`, and `a/c/d.txt` as `c/`. A key
+    // counts only if its newest version is neither a delete marker nor erased.
     String below = history.getFirst().key().value().substring(prefix.length());
     String name = below.contains("/") ? below.substring(0, below.indexOf('/') + 1) : below;
     if (name.equals(previous)) {

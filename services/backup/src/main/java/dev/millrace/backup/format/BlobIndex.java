@@ -19,21 +19,25 @@ import java.util.stream.IntStream;
 /// files that hold many blobs each. The index is rebuilt from the backup target for each task.
 /// Rebuilding detects missing packs, and finds the packs of an interrupted run.
 ///
-/// Each stored copy of a blob is called a *place*. A blob has several places after an interrupted
-/// prune, or if it was copied again. The places are kept off the heap in an `IdTable`, where each
-/// is identified by a *slot* number. The heap holds only three bits for each place. Packs have slot
-/// numbers of their own, from the `PackList`.
+/// Each stored copy of a blob is called a *place*. A blob has several places if it was backed up
+/// twice, or if a prune (the removal of unneeded data) was interrupted while it was moving blobs to
+/// new packs. The places are kept off the heap in an `IdTable`, where each is identified by a
+/// *slot* number: `places.find` gives a blob's first slot, and `places.next` its other slots. The
+/// heap holds only three bits for each place. Packs are numbered separately, by the `PackList`, and
+/// a pack's number is called `packSlot`.
 ///
 /// Several threads may read and verify concurrently, but everything else must be done by one
 /// thread.
 public final class BlobIndex implements AutoCloseable {
 
-  // The fields of a place.
+  // The fields of a place in the `IdTable`. `PACK` holds the pack's number.
   private static final int PACK = 0;
   private static final int OFFSET = 1;
   private static final int ENCRYPTED_BYTES = 2;
 
   /// A subset of the blobs of one pack, ordered by offset.
+  ///
+  /// @param fileBytes the size of the whole pack file
   public record Selection(Id128 pack, int fileBytes, List<Pack.Blob> blobs) {
     public long encryptedBytes() {
       return blobs.stream().mapToLong(Pack.Blob::encryptedBytes).sum();
@@ -70,6 +74,7 @@ public final class BlobIndex implements AutoCloseable {
   public static BlobIndex load(
       Repository repository, Path scratch, Runnable heartbeat, Consumer<Pack> unindexed) {
     var packs = new PackList(repository, scratch, heartbeat);
+    // What to close after a failure: the pack list, until the index exists and owns that list.
     Runnable close = packs::close;
     try {
       packs.list();
@@ -89,6 +94,7 @@ public final class BlobIndex implements AutoCloseable {
   }
 
   private void add(Pack pack) {
+    // This reports the pack as damaged if its file has the wrong size, and returns its number.
     int packSlot = packs.checkSize(pack);
     for (Pack.Blob blob : pack.blobs()) {
       int slot = places.add(blob.id());
@@ -140,6 +146,7 @@ public final class BlobIndex implements AutoCloseable {
     return select(IntStream.of(slots));
   }
 
+  /// Groups places by pack.
   private List<Selection> select(IntStream slots) {
     Map<Integer, Selection> byPack = new LinkedHashMap<>();
     slots.forEachOrdered(slot ->
@@ -165,6 +172,7 @@ public final class BlobIndex implements AutoCloseable {
     List<Pack.Blob> bad = reader.read(selection, sink);
     markFailed(selection.pack(), bad);
     Set<Id128> unread = bad.stream().map(Pack.Blob::id).collect(Collectors.toSet());
+    // Try the other packs that hold the unread blobs, skipping each blob once it has been read.
     for (Selection other : select(unread.stream().flatMapToInt(this::placesOf))) {
       other.blobs().removeIf(blob -> !unread.contains(blob.id()));
       if (!other.pack().equals(selection.pack()) && !packs.isDeleted(other.pack())) {
@@ -201,8 +209,8 @@ public final class BlobIndex implements AutoCloseable {
     }
   }
 
-  /// Marks a blob as needed. Returns false if it was already marked, and true otherwise. A blob
-  /// that doesn't exist can't be marked, so the result for it is always true.
+  /// Marks a blob as needed by a snapshot, so that it is kept. Returns false only if it was already
+  /// marked. A blob that doesn't exist can't be marked, so the result for it is always true.
   ///
   /// @param catalog whether the blob is a catalog row or a page (a list of blob ids), as opposed to
   ///   a chunk
@@ -259,6 +267,9 @@ public final class BlobIndex implements AutoCloseable {
             .toList());
   }
 
+  /// Whether a pack must keep a blob, by the rule in [#neededBlobsIn].
+  ///
+  /// @param first the slot of the blob's first place
   private synchronized boolean isKeeperPack(int first, int packSlot) {
     int best = IdTable.ABSENT;
     for (int slot = first; slot != IdTable.ABSENT; slot = places.next(slot)) {

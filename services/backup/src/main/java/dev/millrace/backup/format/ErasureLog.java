@@ -15,20 +15,22 @@ import java.util.Optional;
 /// backup target, so that restoring an older snapshot doesn't bring those files back.
 ///
 /// An erasure normally applies to every snapshot. The exception is a snapshot that was created
-/// after the erasure, by a store that didn't know about it. Such a snapshot lists the erasure as
-/// *foreign*, and is restored without applying it.
+/// after the erasure, by a store (a Millrace installation) that didn't know about it. Such a
+/// snapshot lists the erasure as *foreign*, and is restored without applying it.
 public final class ErasureLog {
 
   public static final String FILE = "millrace-erased";
 
   private ErasureLog() {}
 
-  /// Adds the store's erasures to the log. Returns the erasures that only the target has, in the
-  /// form of [Snapshot#foreignErasures].
+  /// Adds the store's erasures to the log. Returns the foreign erasures, which the target has but
+  /// the store doesn't, or empty if there are none. They are Base64-encoded, ready to be stored in
+  /// [Snapshot#foreignErasures].
   public static Optional<String> extend(Repository repository, ErasedList storeErasures) {
     Optional<ErasedList> stored = find(repository);
     // If the log is lost, recover the erasures that only the target had from the newest snapshot.
     ErasedList targetErasures = stored.orElseGet(() -> foreignOfNewest(repository));
+    // Write the log if it is missing, or lacks any of the store's erasures.
     if (stored.isEmpty() || !storeErasures.notIn(targetErasures).isEmpty()) {
       repository.write(FILE, bytes(storeErasures.plus(targetErasures)));
     }
@@ -63,10 +65,11 @@ public final class ErasureLog {
 
   /// Returns the erasures that restores must apply, or empty if the log is missing or unreadable.
   ///
-  /// In an S3 bucket with object lock, the erasures come from the oldest version of the log that is
-  /// still locked. Otherwise a store could get around the lock, by adding erasures that make the
-  /// files in locked snapshots impossible to restore. The store can't remove that version of the
-  /// log, so new erasures take effect only as the locks expire.
+  /// An S3 bucket with object lock protects snapshots from deletion. If new erasures applied at
+  /// once, a store could get around that protection by erasing the snapshots' files. In such a
+  /// bucket, the erasures therefore come from the oldest version of the log that is still locked,
+  /// which the store can't remove. New erasures take effect only as the older versions' locks
+  /// expire.
   static Optional<ErasedList> effectiveErasures(Repository repository) {
     return repository
         .target()
@@ -77,6 +80,7 @@ public final class ErasureLog {
 
   /// Returns a message that says until when object lock delays erasures, if it delays any.
   public static Optional<String> describeDelayedErasures(Repository repository) {
+    // An erasure is delayed if it is in the current log, but not in the oldest locked version.
     return repository
         .target()
         .earlierLockedState(FILE)
@@ -90,9 +94,13 @@ public final class ErasureLog {
                 .formatted(Instant.ofEpochSecond(earlier.untilMillis() / 1000)));
   }
 
+  /// Reconstructs a lost log from the newest snapshot: the erasures recorded in its copy of the
+  /// catalog, plus its foreign erasures.
   private static ErasedList fromNewestSnapshot(BlobIndex index) {
-    Snapshot newest = index.repository().snapshots().choose(Optional.empty());
+    Snapshot newest = index.repository().snapshots().choose(/* requestedId= */ Optional.empty());
     var pages = new PageReader(index);
+    // The erasure records are in the snapshot's "general" pages, which hold all catalog rows other
+    // than file versions. If any of those is damaged, an erasure could be missed.
     if (!newest.general().stream().allMatch(page -> pages.rows(page).complete())) {
       throw index
           .repository()
@@ -105,6 +113,7 @@ public final class ErasureLog {
     return ErasedList.of(pages.records(newest)).plus(foreign(newest));
   }
 
+  /// Returns the foreign erasures of the newest snapshot that can be read.
   private static ErasedList foreignOfNewest(Repository repository) {
     Snapshots snapshots = repository.snapshots();
     return snapshots.ids().reversed().stream()

@@ -15,14 +15,17 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.stream.IntStream;
 
-/// An off-heap hash table that maps ids to three integers. An id may have several slots. A large
-/// table is kept in a memory-mapped file, so the kernel decides how much of it stays in memory.
-/// Several threads may read it as long as none modifies it.
+/// An off-heap hash table for the index of a backup. Each entry (*slot*) has a 128-bit id and three
+/// `int` fields, numbered 0 to 2, whose meaning is up to the caller. An id may be added several
+/// times: [#find] returns its first slot, and [#next] the others.
+///
+/// A large table is kept in a memory-mapped file, so the kernel decides how much of it stays in
+/// memory. Several threads may read it as long as none modifies it.
 ///
 /// The table uses linear probing, and grows when it is three-quarters full. Sizes are in bytes:
 ///
 /// ```
-/// a slot: | id 16 | 1 when it is used: 4 | three fields: 3 × 4 |
+/// a slot: | id: 16 | used flag (0 or 1): 4 | three fields: 3 × 4 |
 /// ```
 final class IdTable implements AutoCloseable {
 
@@ -128,12 +131,13 @@ final class IdTable implements AutoCloseable {
     return slots.get(ValueLayout.JAVA_INT, slot * SLOT_BYTES + USED_AT) != 0;
   }
 
+  /// Reads the high 64 bits of a slot's id if `which` is 0, or the low 64 bits if it is 1.
   private static long idHalf(MemorySegment slots, int slot, long which) {
     return slots.get(ValueLayout.JAVA_LONG, slot * SLOT_BYTES + which * Long.BYTES);
   }
 
-  /// Hashes an id to a slot. The upper 64 bits of `hash * capacity` are always below `capacity`, so
-  /// no division is needed.
+  /// Hashes an id to a slot. Instead of a slow `hash % capacity`, it takes the upper half of the
+  /// 128-bit product `hash * capacity`, which is also always below `capacity`.
   private int initialSlot(Id128 id) {
     return (int)
         Math.unsignedMultiplyHigh(
@@ -144,6 +148,7 @@ final class IdTable implements AutoCloseable {
     return slot + 1 == capacity ? 0 : slot + 1;
   }
 
+  /// Searches from slot `first` to the next unused slot for the id with these halves.
   private int probe(int first, long high, long low) {
     for (int slot = first; used(slot); slot = followingSlot(slot)) {
       if (idHalf(slots, slot, 1) == low && idHalf(slots, slot, 0) == high) {
@@ -153,6 +158,7 @@ final class IdTable implements AutoCloseable {
     return ABSENT;
   }
 
+  /// Copies all entries to a larger table, and takes over that table's memory.
   private void grow() {
     var larger = new IdTable(scratch, 2L * size);
     slots()

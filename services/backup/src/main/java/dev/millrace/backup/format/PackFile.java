@@ -9,8 +9,9 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
-/// A reusable buffer for reading and decrypting one copy of a [Pack] (a backup file of many
-/// encrypted blobs), or a range of it. Not thread-safe.
+/// A reusable buffer for reading and decrypting a [Pack] (a backup file of many encrypted blobs),
+/// or a range of it, from the backup *target* (the place where the backup is stored). Not
+/// thread-safe.
 ///
 /// All reads go through `Repository.tryRead`. It returns the number of bytes read, a negative
 /// number if the file doesn't exist, or empty if the disk reports a read error.
@@ -25,7 +26,8 @@ final class PackFile {
 
   private final Repository repository;
 
-  /// The selected pack's cipher for each recovery key, since it may still use a replaced key.
+  /// The ciphers to try on the selected pack. There is one for each of the backup's recovery keys,
+  /// because a pack may still be encrypted with a key that has since been replaced.
   private final List<SegmentCipher> ciphers = new ArrayList<>();
 
   private byte[] encrypted = new byte[0];
@@ -63,26 +65,29 @@ final class PackFile {
     if (count.orElse(-1) == fileBytes) {
       return Optional.of(Parity.correct(encrypted, fileBytes));
     }
-    // If the whole target is unavailable, don't report this file as damaged.
+    // If the whole target is unavailable, so that neither its marker file nor any snapshot can be
+    // found, fail instead of reporting this file as damaged.
     if (repository.marker().isEmpty() && !repository.exists()) {
       throw repository.target().noBackupError();
     }
     if (count.orElse(0) < 0) {
       return Optional.empty();
     }
-    // The file is too short, or the disk has reported a read error.
+    // Either the file is too short, or the disk has reported a read error (`count` is empty).
     Arrays.fill(encrypted, count.orElse(0), fileBytes, (byte) 0);
     failedReads = 0;
     if (count.isEmpty()) {
       salvage(file, 0, fileBytes);
     }
-    // Such a file is at best CORRECTED. If it can't be corrected and some reads have failed, it is
-    // UNREADABLE rather than LOST, because the unread bytes may be intact.
+    // A file that wasn't read completely at first is never reported as better than CORRECTED. If it
+    // can't be corrected and some reads have failed, it is UNREADABLE rather than LOST, because the
+    // unread bytes may be intact.
     Integrity found = Parity.correct(encrypted, fileBytes).worse(Integrity.CORRECTED);
     return Optional.of(found.contentAvailable() || failedReads == 0 ? found : Integrity.UNREADABLE);
   }
 
-  /// Reads around bad sectors, by bisection.
+  /// Reads as much of a range as possible. If the read fails, the range is split in two at a sector
+  /// boundary and each half is tried again, until only the bad sectors remain unread.
   private void salvage(String file, int offset, int length) {
     if (failedReads >= MAX_FAILED_READS) {
       return;
@@ -101,7 +106,7 @@ final class PackFile {
     }
   }
 
-  /// Decrypts blobs from the buffer, and returns those that are damaged.
+  /// Decrypts blobs from the buffer. Passes the intact ones to `sink`, and returns the others.
   List<Pack.Blob> decrypt(List<Pack.Blob> blobs, PackReader.Sink sink) {
     List<Pack.Blob> bad = new ArrayList<>();
     for (Pack.Blob blob : blobs) {
@@ -114,8 +119,11 @@ final class PackFile {
     return bad;
   }
 
-  /// The table of contents of the file that was loaded.
+  /// The table of contents of the file that was loaded, or empty if it is damaged or none of the
+  /// ciphers decrypts it.
   Optional<Pack> tableOfContents(int fileBytes) {
+    // Find the end of the *payload*, which is the part of the file before its parity. Use -1 if the
+    // file is too short even for an empty payload.
     int end = fileBytes < Parity.fileBytes(0) ? -1 : Parity.payloadBytes(encrypted, fileBytes);
     if (end < Integer.BYTES || end > fileBytes) {
       return Optional.empty();
@@ -128,6 +136,7 @@ final class PackFile {
         : Optional.empty();
   }
 
+  /// Decrypts the bytes at this offset of the file into `plain`. Returns false if no cipher can.
   private boolean decrypt(int offset, int encryptedBytes) {
     plain = atLeast(plain, encryptedBytes);
     for (int i = 0; i < ciphers.size(); i++) {
@@ -147,6 +156,8 @@ final class PackFile {
     return tableOfContents(fileBytes).isPresent();
   }
 
+  /// Returns `buffer` if it has at least `length` bytes, and otherwise a new array. The new one is
+  /// twice as long as needed, unless that would exceed the size of a pack.
   private static byte[] atLeast(byte[] buffer, int length) {
     return buffer.length >= length
         ? buffer

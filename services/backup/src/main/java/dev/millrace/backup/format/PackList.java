@@ -36,16 +36,22 @@ public final class PackList implements AutoCloseable {
   /// A callback that is run regularly during long operations.
   private final Runnable heartbeat;
 
+  /// The size of each index file, keyed by its name.
   private final Map<String, Long> indexFiles = new TreeMap<>();
+
+  /// Maps each pack's id to the three fields above.
   private final IdTable packs;
+
+  /// The slots of the packs that `delete` has removed. They remain in `packs`.
   private final BitSet deleted = new BitSet();
 
   PackList(Repository repository, Path scratch, Runnable heartbeat) {
     this.repository = repository;
     this.heartbeat = heartbeat;
-    this.packs = new IdTable(scratch, 0);
+    this.packs = new IdTable(scratch, /* expected= */ 0);
   }
 
+  /// Fills this list by listing the target's index files, packs and second copies.
   void list() {
     BackupTarget target = repository.target();
     target.list(
@@ -61,6 +67,9 @@ public final class PackList implements AutoCloseable {
         (file, size) -> recordListedFile(file, size, SECOND_COPY_FIELD));
   }
 
+  /// Stores the size of one copy of a pack. A file whose name isn't that of a pack is ignored.
+  ///
+  /// @param copy `FIRST_COPY_FIELD` or `SECOND_COPY_FIELD`
   private void recordListedFile(String file, long size, int copy) {
     heartbeat.run();
     Pack.idOf(Repository.firstCopyName(file))
@@ -100,7 +109,8 @@ public final class PackList implements AutoCloseable {
   /// Passes each pack's table of contents to one of two consumers.
   ///
   /// @param indexed receives the packs that are listed in an index file
-  /// @param unindexed receives the packs that aren't in any index file
+  /// @param unindexed receives the packs that aren't in any index file. Their tables are read from
+  ///   the packs themselves, and a pack whose table is unreadable is skipped
   void visit(Consumer<Pack> indexed, Consumer<Pack> unindexed) {
     // Deleted packs start out as seen, so that they are skipped.
     var seen = (BitSet) deleted.clone();
@@ -163,7 +173,7 @@ public final class PackList implements AutoCloseable {
     return packs.get(packs.find(pack), SECOND_COPY_FIELD) > 0;
   }
 
-  /// The size of all packs, without their second copies.
+  /// The size of all listed packs, without their second copies. Packs deleted since still count.
   public long bytes() {
     return packs.slots().mapToLong(this::fileBytes).sum();
   }

@@ -39,7 +39,8 @@ public final class PackReader {
     List<Pack.Blob> blobs = selection.blobs();
     List<Pack.Blob> bad = new ArrayList<>();
     // Split the blobs, which are sorted by offset, into runs at each large gap. Each run is fetched
-    // with one read. If that read fails, all blobs of the run count as bad.
+    // with one read. If that read fails, all blobs of the run count as bad. Otherwise only those
+    // that `decrypt` returns do, because they are damaged.
     for (int first = 0, next = 1; first < blobs.size(); next++) {
       if (next == blobs.size()
           || blobs.get(next).offset() - blobs.get(next - 1).end() > GAP_BYTES) {
@@ -50,7 +51,9 @@ public final class PackReader {
         first = next;
       }
     }
-    return bad.isEmpty() ? bad : readWhole(name, selection.fileBytes(), bad, false, sink);
+    return bad.isEmpty()
+        ? bad
+        : readWhole(name, selection.fileBytes(), bad, /* checkBothCopies= */ false, sink);
   }
 
   /// Reads and authenticates every byte of a pack, and returns the blobs that couldn't be read.
@@ -66,22 +69,25 @@ public final class PackReader {
   /// Reads blobs from the whole pack file, using parity and the second copy to recover from damage.
   /// Returns the blobs that still couldn't be read.
   ///
-  /// Each damaged copy is recorded in the repository. It is recorded as CORRECTED if all blobs were
-  /// read in the end. Otherwise it is recorded as LOST, or as UNREADABLE (which counts as worse) if
-  /// the target reported a read error. A missing second copy counts as damage only if
-  /// `checkBothCopies` is set, because not every pack has one.
+  /// Each damaged copy is recorded in the repository: as CORRECTED if all blobs were read in the
+  /// end, and otherwise as LOST, or as UNREADABLE if the backup's disk or bucket reported a read
+  /// error. A missing second copy counts as damage only if `checkBothCopies` is set, because not
+  /// every pack has one.
   ///
   /// @param checkBothCopies whether to read the second copy even if the first is complete
   private List<Pack.Blob> readWhole(
       String name, int fileBytes, List<Pack.Blob> blobs, boolean checkBothCopies, Sink sink) {
     List<Pack.Blob> bad = blobs;
     List<String> damaged = new ArrayList<>();
+    // The state to record if some blobs stay bad. A read error worsens it to UNREADABLE.
     Integrity worst = Integrity.LOST;
     for (String copy : List.of(name, Repository.secondCopyName(name))) {
+      // Whether this copy must exist and be checked. If not, it is read only for the bad blobs.
       boolean expected = checkBothCopies || copy.equals(name);
       if (!expected && bad.isEmpty()) {
         break;
       }
+      // The result is empty if this copy doesn't exist.
       Optional<Integrity> found = file.load(copy, fileBytes);
       boolean intact = false;
       if (found.isPresent()) {
@@ -124,7 +130,8 @@ public final class PackReader {
 
   /// Whether a pack is known to be encrypted under the newest key.
   ///
-  /// @param hasSecondCopy whether it has a second copy, which is written last
+  /// @param hasSecondCopy whether it has a second copy. That copy is written last, so if it has the
+  ///   newest key, the first copy has it too
   public boolean hasNewestKey(Pack pack, boolean hasSecondCopy) {
     String name = Pack.file(pack.id());
     return file.load(hasSecondCopy ? Repository.secondCopyName(name) : name, pack.fileBytes())

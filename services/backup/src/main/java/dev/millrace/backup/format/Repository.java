@@ -20,8 +20,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
-/// A backup target (a folder or bucket) together with its recovery key. Thread-safe. See decision
-/// 87.
+/// A backup target (a folder or bucket) together with the *recovery key* that encrypts its files.
+/// Thread-safe. See decision 87.
 ///
 /// The backed-up data is stored as *blobs* in [Pack] files. This class reads and writes all other
 /// files, which are called *documents*: snapshots, index files, and the [TargetMarker] that names
@@ -36,6 +36,8 @@ public final class Repository {
 
   private static final String TITLE = "millrace backup ";
   private static final byte[] HEADER = (TITLE + "1\n").getBytes(UTF_8);
+
+  /// The maximum number of damaged files that are remembered.
   private static final int MAX_DAMAGED = 10_000;
 
   /// The size of the first read for a document of unknown size.
@@ -48,9 +50,11 @@ public final class Repository {
   /// @param plain the decrypted content, or empty if the copy is incomplete
   /// @param current whether it is encrypted with the newest key
   private record Copy(Integrity integrity, Bytes plain, boolean current) {
-    static final Copy MISSING = new Copy(Integrity.LOST, Bytes.EMPTY, true);
-    static final Copy GARBLED = new Copy(Integrity.LOST, Bytes.EMPTY, false);
-    static final Copy UNREADABLE = new Copy(Integrity.UNREADABLE, Bytes.EMPTY, false);
+    // `MISSING` and `GARBLED` must not be equal, and differ only in `current`.
+    static final Copy MISSING = new Copy(Integrity.LOST, Bytes.EMPTY, /* current= */ true);
+    static final Copy GARBLED = new Copy(Integrity.LOST, Bytes.EMPTY, /* current= */ false);
+    static final Copy UNREADABLE =
+        new Copy(Integrity.UNREADABLE, Bytes.EMPTY, /* current= */ false);
   }
 
   private final BackupTarget target;
@@ -119,6 +123,7 @@ public final class Repository {
     return !snapshots().ids().isEmpty() || has(BackupTarget.MARKER);
   }
 
+  /// Whether either copy of a file exists. Reading a missing file returns -1.
   boolean has(String file) {
     return Stream.of(file, secondCopyName(file))
         .anyMatch(it -> target.read(it, 0, new byte[1], 1) >= 0);
@@ -195,8 +200,8 @@ public final class Repository {
     return !document.startsWith(IndexWriter.FOLDER + "/");
   }
 
-  /// Writes a file. The second copy is written last and deleted first, so an interruption never
-  /// looks like data loss.
+  /// Writes a file. The second copy is written last and deleted first. An interruption therefore
+  /// never leaves only a second copy, which would look as if the first had been lost.
   void store(String file, byte[] bytes, int length, boolean hasSecondCopy) {
     Check.that(length < MAX_FILE_BYTES, "backup file of %d bytes", length);
     for (String name :
@@ -245,9 +250,11 @@ public final class Repository {
   public boolean needsRepair(String file) {
     Copy first = load(file, INITIAL_READ_BYTES);
     Copy second = isStoredTwice(file) ? load(secondCopyName(file), INITIAL_READ_BYTES) : first;
+    // Nothing needs repair if the first copy is intact and uses the newest key, and the second
+    // equals it. For a document that is stored once, `second` is `first`, so that test passes.
     return choose(file, first, isStoredTwice(file) ? second : Copy.MISSING)
         .filter(plain ->
-            !first.equals(new Copy(Integrity.INTACT, plain, true))
+            !first.equals(new Copy(Integrity.INTACT, plain, /* current= */ true))
                 || (writesSecondCopies && !second.equals(first)))
         .isPresent();
   }
@@ -280,6 +287,7 @@ public final class Repository {
     return plain;
   }
 
+  /// Reads one copy of a document, corrects it with its parity data if necessary, and decrypts it.
   private Copy load(String name, long expectedBytes) {
     byte[] bytes = new byte[(int) Math.min(expectedBytes + 1, MAX_FILE_BYTES)];
     Optional<Integer> read = tryRead(name, 0, bytes, bytes.length);
@@ -297,7 +305,7 @@ public final class Repository {
         : open(firstCopyName(name), bytes, Parity.payloadBytes(bytes, length), found);
   }
 
-  /// Calls [BackupTarget#read], and returns nothing if the disk fails to read these bytes.
+  /// Returns the number of bytes read, -1 if the file doesn't exist, or empty after a read error.
   Optional<Integer> tryRead(String file, long offset, byte[] into, int length) {
     return Failures.emptyOn(ErrorCode.IO_ERROR, () -> target.read(file, offset, into, length));
   }
@@ -315,7 +323,7 @@ public final class Repository {
       for (int i = 0; i < keys.size(); i++) {
         Optional<byte[]> plain = keys.get(i).decrypt(file, encrypted);
         if (plain.isPresent()) {
-          return new Copy(found, Bytes.copyOf(plain.get()), i == 0);
+          return new Copy(found, Bytes.copyOf(plain.get()), /* current= */ i == 0);
         }
       }
     } else if (new String(bytes, 0, TITLE.length(), UTF_8).equals(TITLE)) {
@@ -371,9 +379,9 @@ public final class Repository {
   }
 
   /// Returns a pack or index file that the target failed to read, if any. As long as there is one,
-  /// a blob that wasn't found may still be intact. Index files are recognized as the only documents
-  /// that aren't stored twice.
+  /// a blob that wasn't found may still be intact.
   public Optional<String> firstUnreadable() {
+    // `!isStoredTwice` selects the index files, which are the only documents with a single copy.
     return damage().keySet().stream()
         .filter(file -> Pack.idOf(firstCopyName(file)).isPresent() || !isStoredTwice(file))
         .filter(file -> integrity(file) == Integrity.UNREADABLE)
@@ -385,7 +393,7 @@ public final class Repository {
     return new TreeMap<>(damage);
   }
 
-  /// The size of all files that were written since it was opened.
+  /// The total size of the files written since the repository was opened.
   public long writtenBytes() {
     return writtenBytes.get();
   }

@@ -18,11 +18,15 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// Lists, reads and writes the [Snapshot] files at a backup target. Thread-safe.
+/// Lists, reads and writes the [Snapshot] files at a backup target (the folder or bucket that holds
+/// the backups). Each file describes one backup. The [Repository] stores it twice, with the second
+/// copy in a separate folder. Thread-safe.
 public final class Snapshots {
 
   private static final String FOLDER = "snapshots";
   private static final Pattern FILE = Pattern.compile(FOLDER + "/(\\d{8}-[0-9a-f]{8})");
+
+  /// The length of the sequence number at the start of an id.
   private static final int DIGITS = 8;
 
   private final Repository repository;
@@ -66,7 +70,8 @@ public final class Snapshots {
     return String.format(Locale.ROOT, "%08d-%08x", last + 1, (int) Ids.random().low());
   }
 
-  /// Reads a snapshot; absent when its file is lost.
+  /// Reads a snapshot, or returns empty if its file is lost. Fails if a newer release wrote it in a
+  /// format that this one doesn't support.
   public Optional<Snapshot> find(String id) {
     Optional<Snapshot> found =
         repository.read(file(id)).map(json -> RecordJson.read(json, Snapshot.class));
@@ -81,7 +86,7 @@ public final class Snapshots {
     return find(id).orElseThrow(() -> unreadable(id));
   }
 
-  /// The snapshot with this id, or else the newest one.
+  /// Returns the snapshot with this id, or the newest one if no id is given.
   public Snapshot choose(Optional<String> requestedId) {
     List<String> ids = ids();
     if (ids.isEmpty()) {
@@ -115,6 +120,8 @@ public final class Snapshots {
   public SnapshotList list() {
     List<SnapshotSummary> snapshots = new ArrayList<>();
     List<String> failures = new ArrayList<>();
+    // The damage note is the file in which that task recorded its findings. An empty `Optional`
+    // means that the note exists but can't be read. A target without a note gives `EMPTY`.
     Optional<DamageNote> note = DamageNote.find(repository);
     if (note.isEmpty()) {
       failures.add(String.valueOf(repository.unreadable(DamageNote.FILE).getMessage()));

@@ -31,10 +31,11 @@ import java.util.stream.Stream;
 /// Copies the chunks that a restored catalog refers to from a backup into the store's volumes.
 /// Chunks keep their ids, because their encryption is tied to them. Copying a chunk twice is
 /// harmless.
+///
+/// In the backup, each chunk is a *blob* inside a *pack*, a file that holds many blobs.
 public final class ChunkRestore {
 
-  /// The number of chunks that are looked up at a time, and grouped by the backup file that holds
-  /// them.
+  /// The number of chunks that are looked up at a time, and grouped by the pack that holds them.
   private static final int WINDOW_CHUNKS = 16_384;
 
   private final BlobIndex index;
@@ -52,8 +53,9 @@ public final class ChunkRestore {
     this.progress = progress;
   }
 
-  /// Fills a range of volumes, in order.
+  /// Fills a range of volumes, in order. A first pass adds up the sizes of their chunks.
   ///
+  /// @param restorer opens each volume for writes on suitable nodes, and closes it again
   /// @param onVolumeFilled receives each volume's number once it is durable
   /// @return the failure to report if the backup is missing chunks
   public Optional<String> run(
@@ -101,13 +103,15 @@ public final class ChunkRestore {
     referencedChunks(volume.id())
         .gather(Gatherers.windowFixed(WINDOW_CHUNKS))
         .forEach(ids -> {
-          // Count all these chunks as missing at first, and subtract those that are read. This also
-          // covers the chunks that the backup doesn't have, which `locate` omits. `index.read`
-          // returns the number of chunks that it couldn't read.
+          // `locate` returns one selection for each pack, and silently omits the chunks that the
+          // backup doesn't have. So count all chunks as missing at first, and subtract those that
+          // are read.
           missing.addAndGet(ids.size());
           for (BlobIndex.Selection selection : index.locate(ids)) {
             pool.submit(reader -> {
               var batch = new Batch(volume);
+              // `index.read` returns the number of unreadable chunks, so this sum subtracts the
+              // number that were read.
               missing.addAndGet(
                   index.read(reader, selection, batch::add) - selection.blobs().size());
               batch.flush();

@@ -40,19 +40,23 @@ import java.util.stream.Stream;
 /// Reads individual files from a backup snapshot, without needing a store. It omits files that have
 /// been erased (permanently removed) since the snapshot was taken. Not thread-safe.
 ///
-/// A snapshot contains the store's catalog rows, in sorted order and divided into *pages*. The
-/// pages in `snapshot.versions()` describe file versions. The pages in `snapshot.general()`
-/// describe everything else, such as accounts and buckets. The *target* is the place where the
-/// backups are stored.
+/// A snapshot contains the rows of the store's catalog (its metadata), sorted and divided into
+/// *pages*. `snapshot.versions()` lists the ids of the pages that describe file versions.
+/// `snapshot.general()` lists those for everything else: *general records* such as accounts, and
+/// after them buckets and jobs. The *target* is the place where the backups are stored.
 public final class SnapshotFiles implements AutoCloseable {
-
   private final Snapshot snapshot;
   private final MasterKeys keys;
   private final Path scratch;
   private final Runnable heartbeat;
+
+  /// Locates each blob (a page, or a chunk of file content) in the target's *pack* files.
   private final BlobIndex index;
+
   private final PageReader pages;
   private final PackReader packs;
+
+  /// The buffer for one frame, which is the unit in which a chunk is decrypted.
   private final byte[] frame = new byte[Limits.FRAME_BYTES];
 
   /// Opens the snapshot with this id, or the newest one.
@@ -109,8 +113,9 @@ public final class SnapshotFiles implements AutoCloseable {
             scan(
                 bucket,
                 prefix,
-                prefix,
+                /* from= */ prefix,
                 history -> {
+                  // The newest entry isn't a `StoredVersion` if it is a delete marker.
                   if (history.getFirst() instanceof StoredVersion stored && !erased.test(stored)) {
                     action.accept(stored);
                   }
@@ -118,20 +123,25 @@ public final class SnapshotFiles implements AutoCloseable {
                 }));
   }
 
-  /// Visits the versions of each key with a prefix, newest first, including erased versions.
+  /// Calls `visitor` once for each key under a prefix, with that key's versions, newest first.
+  /// Erased versions are included.
   ///
   /// @param from the key to start at, or a string that sorts before it
   /// @param visitor returns whether to continue
   /// @throws MillraceException `CORRUPT_DATA` at the end, if rows in the scanned range are lost
   public void scan(
       Bucket bucket, String prefix, String from, Predicate<List<ObjectVersion>> visitor) {
+    // `gaps` notes where rows are lost, and describes each place by the readable rows around it.
+    // Those may belong to other buckets, for which a placeholder is enough.
     var gaps = new VersionGaps(id -> id == bucket.id() ? bucket : RowImport.standInBucket(id));
+    // Collects one key's versions. They are passed to the visitor when the next key begins.
     List<ObjectVersion> history = new ArrayList<>();
     for (String page :
         snapshot.versions().subList(firstPage(bucket, from), snapshot.versions().size())) {
       PageReader.Rows found = pages.rows(page);
       gaps.examine(found);
       for (CatalogRow row : found.rows()) {
+        // `compareToPrefix` is 0 for a row under the prefix, and positive for a row after those.
         if (row.compareToPrefix(bucket, prefix) == 0 && row.compareToPrefix(bucket, from) >= 0) {
           ObjectVersion version = row.version(bucket.name());
           if (!history.isEmpty() && !version.key().equals(history.getFirst().key())) {
@@ -183,6 +193,7 @@ public final class SnapshotFiles implements AutoCloseable {
       }
       boolean any =
           buckets.addAll(found.rows().stream().flatMap(row -> row.bucket().stream()).toList());
+      // Once buckets have been found, an undamaged page without any shows that there are no more.
       if (!any && found.complete() && !buckets.isEmpty()) {
         break;
       }
@@ -211,6 +222,8 @@ public final class SnapshotFiles implements AutoCloseable {
           "bucket '%s': not in snapshot %s: check the name, or choose another --snapshot"
               .formatted(name, snapshot.id()));
     }
+    // Some rows are lost, and the bucket's may be among them. The files of such a bucket can still
+    // be read under the placeholder name `unnamed-ID`, so accept or suggest those names.
     List<Bucket> unnamed = standInsForLostBuckets();
     return unnamed.stream()
         .filter(it -> it.name().equals(name))
@@ -274,8 +287,8 @@ public final class SnapshotFiles implements AutoCloseable {
         for (Extent extent : manifest.extents()) {
           var cipher = new ChunkCipher(key, extent.chunk(), extent.lengthBytes());
           List<BlobIndex.Selection> found = index.locate(List.of(Ids.ofChunk(extent.chunk())));
-          // `index.read` passes the chunk to the callback, and returns how many chunks it couldn't
-          // read.
+          // Fail if the backup lacks the chunk, or if it can't be read. `index.read` passes the
+          // chunk to the callback, and returns the number of chunks that it couldn't read.
           if (found.isEmpty()
               || index.read(packs, found.getFirst(), (_, blob, _) -> decryptTo(cipher, blob, sink))
                   > 0) {

@@ -36,12 +36,14 @@ import java.util.Optional;
 import java.util.function.BinaryOperator;
 import java.util.function.Function;
 
-/// Creates a new store from a backup snapshot. The store starts paused, has a new identity, and
-/// nothing in it refers to the old machines. See decision 89.
+/// Creates a new store from a backup snapshot. The store has a new identity, and nothing in it
+/// refers to the old machines. It stays paused until an administrator confirms the restore. See
+/// decision 89.
 ///
-/// The restore installs the snapshot's master keys, loads its catalog rows, and reassigns the
-/// volumes (the groups of chunks that hold file data). [RestoredState] then prepares the catalog
-/// for use. Finally, on a single machine, [ChunkRestore] copies the file data to the local disks.
+/// The restore installs the snapshot's master encryption keys, loads the rows of its catalog (the
+/// metadata database), and reassigns the volumes (the groups of chunks that hold file data).
+/// [RestoredState] then prepares the catalog for use. Finally, on a single machine, [ChunkRestore]
+/// copies the file data to the local disks.
 public final class StoreRestore {
 
   private static final StoragePolicy ONE_COPY = new StoragePolicy.Replicated(1);
@@ -61,8 +63,12 @@ public final class StoreRestore {
   /// The disks of this machine.
   public record LocalDisks(VolumeService volumes, StorageNodes nodes) {}
 
+  /// The address and keys of the backup *target*, the folder or bucket that holds the backups.
   private final TargetSecrets source;
+
+  /// The opened target. It remembers any damage that is found while reading it.
   private final Repository repository;
+
   private final Snapshot snapshot;
   private final TaskProgress progress;
   private final List<String> notes = new ArrayList<>();
@@ -78,10 +84,11 @@ public final class StoreRestore {
 
   /// Creates the store, and reports what was restored.
   ///
-  /// With local disks, every volume is assigned to this node and filled from the backup
-  /// immediately. For a cluster, there are no disks yet. Each volume that is in use is then marked
-  /// as LOST, and the `Restored` record notes that the volumes must still be filled, starting with
-  /// volume 1.
+  /// With local disks, every volume is assigned to this node, and its chunks are copied from the
+  /// backup immediately. Volumes are numbered from 1 to `lastVolume`.
+  ///
+  /// A cluster has no disks yet, so its chunks are copied later. Until then, each volume that is in
+  /// use is marked as LOST, and the `Restored` record notes that copying must start at volume 1.
   public BackupReport restoreInto(Destination destination) {
     CatalogConfig config = destination.catalog();
     MasterKeys keys =
@@ -96,9 +103,10 @@ public final class StoreRestore {
           SnapshotCatalog.read(
               snapshot, new PageReader(index), catalog, done -> progress.report(done, 0)));
       notes.addAll(destination.settings().apply(settings(catalog)));
+      // Make sure that new ids sort after all the restored ones.
       config.ids().startAfter(catalog.lastId());
-      // `used` is true if the volume has a referenced chunk. The final argument of each `Volume` is
-      // its epoch, which restarts at 1.
+      // `used` is true if any file refers to one of the volume's chunks. The final argument of each
+      // `Volume` is its epoch (a version number), which restarts at 1.
       catalog
           .rows()
           .placeVolumes((old, used) ->
@@ -110,16 +118,15 @@ public final class StoreRestore {
               .mapToLong(it -> it.id().value())
               .max()
               .orElse(0);
-      // This catalog record keeps the store paused until an administrator confirms the restore. Its
-      // fourth argument is the next volume to fill, which only a cluster needs.
+      // This catalog record keeps the store paused until an administrator confirms the restore.
       var restored =
           new BackupRecords.Restored(
               source.encrypt(keys),
               snapshot.id(),
               snapshot.createdMillis(),
-              destination.disks().isEmpty() ? Optional.of(1L) : Optional.empty(),
+              /* nextVolume= */ destination.disks().isEmpty() ? Optional.of(1L) : Optional.empty(),
               lastVolume,
-              Optional.empty());
+              /* unreadVolume= */ Optional.empty());
       notes.addAll(
           new RestoredState(catalog, config.ids(), config.clock())
               .prepare(restored, ErasureLog.read(index, snapshot), keys));
@@ -155,9 +162,9 @@ public final class StoreRestore {
     return new BackupReport(Optional.of(snapshot.id()), snapshot.figures(), notes, failures);
   }
 
-  /// Returns the settings to restore. How long job results are kept is recorded twice: in the saved
-  /// settings, and in the catalog, which has it even in a snapshot from release 0.3.0. If they
-  /// differ, the longer time wins.
+  /// Returns the settings to restore, which are the snapshot's, with one adjustment. The time for
+  /// which job results are kept (`compute.keep-results`) is also recorded in the catalog, even in a
+  /// snapshot from release 0.3.0. If the two values differ, the longer time wins.
   private Map<String, String> settings(Catalog catalog) {
     Map<String, String> settings = new HashMap<>(snapshot.settings());
     ExpiryForecast.retentionPerDownload(catalog)
@@ -185,6 +192,8 @@ public final class StoreRestore {
     }
   }
 
+  /// Returns the callback that opens a volume on the local disks, and then lets `writer` write the
+  /// volume's chunks.
   private static VolumeRestorer restorer(Catalog catalog, VolumeService volumes) {
     return (id, _, writer) -> {
       Volume volume = catalog.query(new CatalogQuery.GetVolume(id)).orElseThrow();

@@ -24,8 +24,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Copies chunks from the store into the pack files of a backup. A chunk that the store has lost is
-/// counted, and doesn't prevent the others from being saved.
+/// Copies chunks (pieces of file content) from the store into the pack files of a backup. A pack
+/// file holds many *blobs*, and a chunk's blob is its encrypted bytes followed by a trailer. A
+/// chunk that the store has lost is counted, and doesn't prevent the others from being saved.
 final class ChunkCopy {
 
   private static final Logger LOG = LoggerFactory.getLogger(ChunkCopy.class);
@@ -44,7 +45,10 @@ final class ChunkCopy {
 
   private final SnapshotWriter.Source store;
   private final TaskProgress progress;
+
+  /// The volumes (groups of chunks) that the catalog lists as lost. Their chunks aren't read.
   private final Set<VolumeId> lostVolumes = ConcurrentHashMap.newKeySet();
+
   private final AtomicLong missing = new AtomicLong();
   private final AtomicLong copied = new AtomicLong();
   private final AtomicLong copiedBytes = new AtomicLong();
@@ -56,7 +60,7 @@ final class ChunkCopy {
 
   /// Copies the chunks that the catalog rows refer to and that the backup doesn't have yet.
   ///
-  /// @param count the number of such chunks
+  /// @param count the number of such chunks, which is used to estimate the progress
   /// @param index lists what the backup already has
   /// @param newIndex receives the new pack files
   /// @return the number of chunks that couldn't be read
@@ -97,6 +101,7 @@ final class ChunkCopy {
         ChunkInfo info = store.chunks().info(chunk);
         int length = Blobs.length(info);
         if (length > worker.blob.length) {
+          // Allow for a longer recovery header, so that the next chunk of this size fits too.
           worker.blob = new byte[length + RecoveryCodec.MAX_BYTES];
         }
         store.chunks().read(info, worker.blob);
@@ -114,14 +119,15 @@ final class ChunkCopy {
   }
 
   /// Decides whether a failed read means that the chunk is lost. Returns false to try again, and
-  /// throws if the backup must stop.
+  /// throws if the backup must stop. The first case that matches applies:
   ///
-  /// The backup must stop if the catalog no longer lists the chunk, which means that it was freed
-  /// after the snapshot was taken. To find out, this method lists the volume's chunks, starting
-  /// after the preceding chunk id.
+  /// 1. The catalog no longer lists the chunk, so it was freed after the snapshot: stop.
+  /// 2. The chunk's volume is lost: the chunk is too.
+  /// 3. The chunk is reported as corrupt or gone: it is lost if retrying doesn't help.
+  /// 4. Any other failure: retry, and stop after the last attempt.
   private boolean isLost(ChunkId chunk, MillraceException failure, int attempt) {
-    // If the subtraction wraps around, no id precedes this one, and the listing starts at the
-    // beginning of the volume.
+    // To see whether the catalog lists the chunk, list its volume's chunks after the preceding id.
+    // If the subtraction wraps around, no id precedes this one, so list from the beginning.
     var previousChunk =
         Optional.of(new ChunkId(chunk.volumeNumber(), chunk.local() - 1))
             .filter(it -> it.compareTo(chunk) < 0);

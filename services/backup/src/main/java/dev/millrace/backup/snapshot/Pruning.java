@@ -23,9 +23,13 @@ import java.util.stream.Stream;
 /// no remaining snapshot needs. Blobs are stored in *pack* files, and each pack has a table of
 /// contents.
 ///
-/// A prune makes a plan first, and deletes nothing if it can't tell which blobs are needed. That is
-/// the case if an expected snapshot is missing, if a snapshot's file can't be read, or if a kept
-/// snapshot isn't `traced()`, which means that its lists of blobs couldn't all be read.
+/// A prune first marks the blobs that the kept snapshots need, and plans which packs to delete or
+/// to rewrite without their unneeded blobs. It deletes nothing if it can't tell which blobs are
+/// needed, which happens in three cases:
+///
+/// - An expected snapshot is missing.
+/// - A snapshot's file can't be read.
+/// - A kept snapshot's lists of blobs can't all be read, so that it isn't `traced()`.
 public final class Pruning {
 
   /// The number of snapshots that are deleted at a time. Before a batch is deleted, the store
@@ -88,9 +92,11 @@ public final class Pruning {
     try (TargetInspection inspection =
         TargetInspection.begin(repository, scratch, progress, _ -> {})) {
       List<SnapshotState> states = inspection.markNeeded(ids);
+      // Stop if a file of the target has newly become unreadable.
       inspection.requireReadable(dryRun);
       knownSnapshots.recordStates(states);
       ProblemMessages.missing(repository, knownSnapshots.expected(), ids).ifPresent(this::refuse);
+      // A snapshot has no summary if its file can't be read.
       states.stream().filter(it -> it.summary().isEmpty()).forEach(this::refuse);
       List<SnapshotSummary> all = states.stream().flatMap(it -> it.summary().stream()).toList();
       Set<String> chosen =
@@ -112,7 +118,7 @@ public final class Pruning {
       boolean thorough = policy.thorough.test(oldestMillis);
       var newIndex = new IndexWriter(repository);
       var repacking = new Repacking(inspection, newIndex, progress);
-      PackPlan plan = repacking.plan(_ -> true, thorough);
+      PackPlan plan = repacking.plan(/* chosen= */ _ -> true, thorough);
       inspection.requireReadable(dryRun);
       if (dryRun) {
         return new Outcome(kept, removed, plan.freedBytes(), Optional.empty());
@@ -123,8 +129,12 @@ public final class Pruning {
       delete(removed.stream().map(SnapshotSummary::id).toList());
       long writtenBytes = repository.writtenBytes();
       boolean noUnneededBlobs = deletePacks(inspection, repacking, plan, newIndex, states);
+      // The space freed is what was deleted, less what was written for new packs and index files.
       long freedBytes = repacking.deletedBytes() - (repository.writtenBytes() - writtenBytes);
+      // Note any known damage for later tasks. A failure to do so is ignored.
       var _ = inspection.writeDamageNote(states);
+      // If no unneeded blob is left, the target has nothing that was deleted from the store before
+      // the oldest kept snapshot.
       return new Outcome(
           kept,
           removed,
@@ -144,6 +154,7 @@ public final class Pruning {
       IndexWriter newIndex,
       List<SnapshotState> states) {
     BlobIndex index = inspection.index();
+    // Delete the temporary files of interrupted writes.
     repository.target().discardPartial();
     // A pack whose table of contents is lost is deleted if the kept snapshots are complete without
     // it. The call returns false if such a pack remains, and that pack may hold unneeded blobs.
@@ -161,6 +172,7 @@ public final class Pruning {
     // Keep missing packs in the index: they may reappear, and verification reports them until then.
     inspection.missingPacks().forEach(newIndex::add);
     newIndex.flush();
+    // The new index is complete, so delete the old index files.
     for (String file : index.packs().indexFiles()) {
       progress.requireSoleWriter();
       // An unreadable index file may hold the only copy of a pack's table of contents, so keep it
@@ -180,9 +192,10 @@ public final class Pruning {
     throw new MillraceException(ErrorCode.CORRUPT_DATA, finding + ". Nothing was pruned");
   }
 
-  /// Deletes one snapshot that is damaged or held. Its blobs remain until the next prune. The
-  /// deletion is refused unless another snapshot is undamaged, so that a faulty network share can
-  /// never cause the target to be emptied.
+  /// Deletes one snapshot that is damaged or `held`. Its blobs remain until the next prune.
+  ///
+  /// At least one other snapshot must be undamaged. A faulty network share can make every snapshot
+  /// look damaged, and that must never cause the target to be emptied.
   ///
   /// @param held true if prunes always keep this snapshot, because it may come from another store's
   ///   history

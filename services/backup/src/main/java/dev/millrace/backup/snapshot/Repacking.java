@@ -23,7 +23,8 @@ import java.util.function.Predicate;
 /// works even if the target (the backup's storage location) is full.
 final class Repacking {
 
-  /// The most extra space that repacking takes at a time.
+  /// Limits the extra space that repacking takes: the old packs whose blobs have been copied are
+  /// deleted as soon as they add up to this size.
   private static final long GROUP_BYTES = 8L * PackWriter.PACK_BYTES;
 
   private final TargetInspection inspection;
@@ -31,6 +32,8 @@ final class Repacking {
   private final Repository repository;
   private final TaskProgress progress;
   private final PackReader reader;
+
+  // Chunks and catalog rows go into separate packs, so each has its own writer.
   private final PackWriter chunks;
   private final PackWriter catalog;
 
@@ -55,6 +58,7 @@ final class Repacking {
   /// Plans what to do with the chosen packs, without changing anything. Packs whose table of
   /// contents is lost are left to [#deletePacksWithoutTable].
   ///
+  /// @param chosen selects, by id, the packs that may be deleted or rewritten
   /// @param thorough whether to remove all unneeded data, however much must be rewritten
   PackPlan plan(Predicate<Id128> chosen, boolean thorough) {
     Predicate<Id128> which =
@@ -81,18 +85,18 @@ final class Repacking {
     return PackPlan.of(uses, thorough);
   }
 
-  /// Describes a pack for the plan: its id, its number of copies, its needed and unneeded bytes,
-  /// whether it is damaged, and whether it is *pinned* (must be kept). It is pinned if one of its
-  /// needed blobs can't be read anywhere, or is shared with an unverified pack.
+  /// Describes a pack for the plan. The pack is *pinned* (must be kept) if one of its needed blobs
+  /// can't be read anywhere, or if it shares blobs with a pack that hasn't been verified.
   private PackPlan.Use use(Pack pack) {
     BlobIndex.Selection needed = index.neededBlobsIn(pack);
     return new PackPlan.Use(
         pack.id(),
-        index.packs().isStoredTwice(pack.id()) ? 2 : 1,
-        needed.encryptedBytes(),
-        pack.blobs().stream().mapToLong(Pack.Blob::encryptedBytes).sum() - needed.encryptedBytes(),
-        !repository.integrity(Pack.file(pack.id())).contentAvailable(),
-        !needed.blobs().stream().map(Pack.Blob::id).allMatch(index::has)
+        /* copies= */ index.packs().isStoredTwice(pack.id()) ? 2 : 1,
+        /* neededBytes= */ needed.encryptedBytes(),
+        /* unneededBytes= */ pack.blobs().stream().mapToLong(Pack.Blob::encryptedBytes).sum()
+            - needed.encryptedBytes(),
+        /* damaged= */ !repository.integrity(Pack.file(pack.id())).contentAvailable(),
+        /* pinned= */ !needed.blobs().stream().map(Pack.Blob::id).allMatch(index::has)
             || !inspection.hasVerified(index.packsSharingWith(pack)));
   }
 
@@ -105,6 +109,7 @@ final class Repacking {
     index
         .packs()
         .forEach(pack -> {
+          // Move each pack that the plan repacks. A pack stays if it is neither deleted nor moved.
           if (!plan.delete().contains(pack.id())
               && !(plan.repack().contains(pack.id()) && move(pack))) {
             staying.accept(pack);
@@ -118,6 +123,7 @@ final class Repacking {
   private boolean move(Pack pack) {
     PackReader.Sink sink =
         (id, blob, length) -> (index.isCatalogBlob(id) ? catalog : chunks).add(id, blob, length);
+    // `read` returns the number of blobs that couldn't be read.
     if (index.read(reader, index.neededBlobsIn(pack), sink) > 0) {
       return false;
     }
@@ -136,8 +142,12 @@ final class Repacking {
     moved.clear();
   }
 
-  /// Deletes the selected packs whose table of contents is lost, provided that the marked snapshots
-  /// are complete without them. Returns whether no such pack remains.
+  /// Deletes the packs whose table of contents is lost, provided that the marked snapshots are
+  /// complete without them.
+  ///
+  /// @param marked the snapshots whose blobs are needed
+  /// @param which selects, by id, the packs that may be deleted
+  /// @return true if the backup has no pack without a table of contents left
   boolean deletePacksWithoutTable(List<SnapshotState> marked, Predicate<Id128> which) {
     if (marked.stream().allMatch(it -> it.absentParts() == 0)) {
       index.packs().packsWithoutTable().stream().filter(which).forEach(this::delete);
@@ -148,7 +158,8 @@ final class Repacking {
   private void delete(Id128 pack) {
     progress.requireSoleWriter();
     deletedBytes += index.packs().delete(pack);
-    progress.report(deletedBytes, 0);
+    // A total of 0 means that it is unknown.
+    progress.report(deletedBytes, /* totalBytes= */ 0);
   }
 
   long deletedBytes() {

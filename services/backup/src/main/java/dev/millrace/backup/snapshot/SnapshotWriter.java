@@ -40,16 +40,19 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/// Creates one backup snapshot of the store's catalog and chunks. It writes the pack files that
-/// hold the data, then their index, and finally the snapshot's file. An interruption therefore
-/// leaves only packs, which the next run reuses.
+/// Creates one backup snapshot of the store's *catalog* (its metadata database) and *chunks* (the
+/// encrypted pieces of its files). Only data that the backup doesn't have yet is copied.
+///
+/// It writes the *packs* (large files that bundle the data), then their index, and finally the
+/// snapshot's own file. An interruption therefore leaves no partial snapshot, only packs that the
+/// next run reuses.
 public final class SnapshotWriter {
 
   /// The store to back up.
   ///
-  /// @param checkpoint writes this master's replica of the catalog into a new folder, once the
+  /// @param checkpoint copies this node's replica of the catalog into a new folder, once the
   ///   replica contains every acknowledged change
-  /// @param settings see [Snapshot#settings]
+  /// @param settings the `millrace.toml` settings that govern stored data, to save in the snapshot
   public record Source(
       Catalog catalog,
       Consumer<Path> checkpoint,
@@ -58,8 +61,8 @@ public final class SnapshotWriter {
       Clock clock,
       Map<String, String> settings) {}
 
-  /// A query for the record of the running backup task. Its revision is compared between the live
-  /// catalog and the checkpoint, to detect a checkpoint that is out of date.
+  /// A query for the catalog record of the running backup task. If the checkpoint has an older
+  /// revision of this record than the live catalog had just before, the checkpoint is out of date.
   private static final CatalogQuery.GetRecord TASK =
       new CatalogQuery.GetRecord(BackupRecords.RUNNING.name(), BackupRecords.SINGLETON_KEY);
 
@@ -91,18 +94,19 @@ public final class SnapshotWriter {
   ///
   /// 1. Inspect the target, to learn what it already has and whether it is readable.
   /// 2. Add the store's erasures (files removed with `millrace erase`) to the target's
-  ///    `ErasureLog`. The snapshot records the *foreign* erasures, which only the target knows.
+  ///    `ErasureLog`. Erasures that are in that log but unknown to the store are *foreign*. The
+  ///    snapshot lists them, because they don't apply to it.
   /// 3. Take a checkpoint of the catalog, and copy the rows and chunks that the target lacks.
-  /// 4. Record the snapshot in `knownSnapshots` as *unsettled*, which means that it may or may not
-  ///    exist, and then write the snapshot's file.
+  /// 4. Add the snapshot to `knownSnapshots`, the store's own list, and then write the snapshot's
+  ///    file. That write may fail, so the entry is marked *unsettled*: it may or may not exist.
   public Snapshot write(KnownSnapshots knownSnapshots) {
     repository.target().discardPartial();
     Path checkpoint = scratch.resolve("checkpoint");
     try (TargetInspection inspection =
         TargetInspection.begin(repository, scratch, progress, newIndex::add)) {
-      // Read the erasure log only so that the following check notices if it is unreadable.
+      // `requireReadable` considers the files that have been read so far, so read the erasure log.
       var _ = ErasureLog.find(repository);
-      inspection.requireReadable(false);
+      inspection.requireReadable(/* dryRun= */ false);
       newIndex.flush();
       long createdMillis = store.clock().latestMillis();
       Optional<String> foreignErasures =
@@ -149,13 +153,14 @@ public final class SnapshotWriter {
       long createdMillis,
       Optional<String> foreignErasures) {
     var packs = PackWriter.ofCatalog(repository, newIndex);
+    // Stores a blob unless the target already has an intact copy, and returns its id.
     Function<byte[], Id128> save =
         blob -> {
           Id128 id = Ids.ofContent(blob);
           if (!index.hasInUndamagedPack(id)) {
             packs.add(id, blob, blob.length);
           }
-          progress.report(repository.writtenBytes(), 0);
+          progress.report(repository.writtenBytes(), /* totalBytes= */ 0);
           return id;
         };
     var general = new PageWriter(save);
@@ -183,6 +188,7 @@ public final class SnapshotWriter {
     newIndex.flush();
     var totals =
         new Snapshot.Totals(versions, sizeBytes, repository.writtenBytes(), unreadableChunks);
+    // The new id must not repeat that of any snapshot that exists, should exist or might exist.
     return new Snapshot(
         repository
             .snapshots()
@@ -210,10 +216,11 @@ public final class SnapshotWriter {
     }
   }
 
-  /// Exports the master keys, and fails if this master doesn't have the newest one. A cluster
-  /// records a new key in its registry before any node uses it, and this master may receive the key
-  /// later than other nodes. A registry revision of 0 means that no registry is stored.
+  /// Exports the *master keys*, which encrypt the key of each file, and fails if this node lacks
+  /// the newest one. During a key rotation, other nodes may already use a key that hasn't arrived
+  /// here yet. The cluster's *registry* in the catalog records each key before any node uses it.
   private String masterKeys() {
+    // Revision 0 means that no registry is stored.
     StoredRegistry registry = store.catalog().query(new CatalogQuery.GetRegistry());
     if (registry.revision() > 0
         && store.keys().current()

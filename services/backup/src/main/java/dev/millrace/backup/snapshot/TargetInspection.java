@@ -45,8 +45,12 @@ final class TargetInspection implements AutoCloseable {
   /// The damage that the last task recorded, or empty if its note exists but can't be read.
   private final Optional<DamageNote> previousNote;
 
+  /// The packs that this inspection has read in full.
   private final Set<Id128> verified = new HashSet<>();
+
+  /// Up to `TRACED_BLOBS` blobs that a marked snapshot needs, but that the target doesn't have.
   private final Set<Id128> lostBlobs = new HashSet<>();
+
   private final List<Pack> missingPacks = new ArrayList<>();
 
   private TargetInspection(
@@ -70,6 +74,8 @@ final class TargetInspection implements AutoCloseable {
             previousNote,
             progress);
     try {
+      // Map each damaged file to the id of its pack, whichever of the pack's copies it is. Files
+      // that aren't packs are skipped.
       inspection.verify(
           Stream.concat(
                   inspection.recordedDamage().files().stream(),
@@ -139,6 +145,7 @@ final class TargetInspection implements AutoCloseable {
                 unreadable.get()
                     + " can't be read: check the disk or network share, and run 'millrace backup verify'");
       }
+      // Record the file in the damage note before failing, so that it doesn't stop the next task.
       var _ = write(recordedDamage().snapshots());
       throw repository.unreadable(unreadable.get());
     }
@@ -150,8 +157,9 @@ final class TargetInspection implements AutoCloseable {
     return repository.damage().keySet().stream().filter(it -> !known.contains(it)).toList();
   }
 
-  /// Returns the names of the target's metadata files (its marker, its erasure log and the snapshot
-  /// files), each of which has a second copy. The damage note is excluded.
+  /// Returns the names of the target's metadata files, each of which has a second copy: the marker
+  /// that identifies the target, the log of erased files, and the snapshot files. The damage note
+  /// is excluded.
   static List<String> documents(List<String> snapshots) {
     return Stream.concat(
             Stream.of(BackupTarget.MARKER, ErasureLog.FILE),
@@ -170,15 +178,17 @@ final class TargetInspection implements AutoCloseable {
     List<SnapshotState> states = new ArrayList<>();
     for (String id : ids.reversed()) {
       Optional<Snapshot> snapshot = repository.snapshots().find(id);
+      // `chunks()` gives the pages that list chunks. The snapshot's other pages list catalog rows.
       Set<String> chunkPages = Set.copyOf(snapshot.map(Snapshot::chunks).orElse(List.of()));
+      // A snapshot whose own file can't be read counts as missing one part.
       long absent = snapshot.isPresent() ? 0 : 1;
       boolean allPagesRead = snapshot.isPresent();
       for (String page : snapshot.map(Snapshot::pages).orElse(List.of())) {
         progress.check();
         // Snapshots share pages. `markNeeded` returns false if the page is already marked, and the
-        // earlier findings in `absentOfPage` and `lostPages` are then reused. Its second argument
-        // is true for a page or a catalog row, and false for a chunk.
-        if (index.markNeeded(Id128.parse(page), true)) {
+        // earlier findings in `absentOfPage` and `lostPages` are then reused. Its argument
+        // `catalog` is true for a page or a catalog row, and false for a chunk.
+        if (index.markNeeded(Id128.parse(page), /* catalog= */ true)) {
           Optional<List<Id128>> blobs = pages.ids(page);
           blobs.ifPresentOrElse(
               all -> all.forEach(blob -> index.markNeeded(blob, !chunkPages.contains(page))),
@@ -235,6 +245,9 @@ final class TargetInspection implements AutoCloseable {
             .collect(Collectors.toMap(SnapshotState::id, SnapshotState::absentParts)));
   }
 
+  /// Writes the damage note if it has changed, and returns an error message if that fails.
+  ///
+  /// @param snapshots the number of missing parts in each damaged snapshot, by its id
   private Optional<String> write(Map<String, Long> snapshots) {
     var next = new DamageNote(List.copyOf(repository.damage().keySet()), snapshots);
     try {

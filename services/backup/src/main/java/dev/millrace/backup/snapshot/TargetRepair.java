@@ -17,9 +17,10 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// The last phase of a backup run. It checks each snapshot against the backup target's contents,
-/// rewrites damaged files from their parity data or second copy, and adds missing second copies. If
-/// the recovery key has been replaced, it re-encrypts all files with the new key.
+/// The last phase of a backup run, which repairs the *target*: the folder or bucket that holds the
+/// backups. It checks that the target has everything that each snapshot needs, rewrites damaged
+/// files from their parity data or second copy, and adds missing second copies. If the recovery key
+/// has been replaced, it re-encrypts all files with the new key.
 ///
 /// The data is stored as *blobs* (chunks and catalog rows) in *pack* files, and index files hold
 /// the packs' tables of contents. A *document* is a metadata file, such as a snapshot's file. A
@@ -46,9 +47,11 @@ public final class TargetRepair {
     this.newIndex = new IndexWriter(repository);
   }
 
-  /// Repairs the target. Lost packs are deleted only if it is known which blobs every snapshot
-  /// needs: no snapshot is missing, and the lists of blobs of all snapshots could be read. Replaced
-  /// recovery keys are removed from the target's marker file once no damage is left.
+  /// Repairs the target's documents, packs and index files, in that order.
+  ///
+  /// @param marker the file that identifies the target's owner. It also lists any replaced recovery
+  ///   keys, which are removed from it once no damage is left
+  /// @param scratch a folder for temporary files
   public Outcome run(TargetMarker marker, Path scratch) {
     List<String> ids = repository.snapshots().ids();
     try (TargetInspection inspection =
@@ -60,17 +63,20 @@ public final class TargetRepair {
       boolean keyWasReplaced = !marker.earlierKeys().isEmpty();
       TargetInspection.documents(ids).forEach(this::repair);
       repairPacks(inspection.index(), keyWasReplaced);
-      // An `unsettled` snapshot is one that was being written or deleted, and a `traced` one is one
-      // whose lists of blobs were all read.
+      // Lost packs may be deleted only if it is known which blobs every snapshot needs. So no
+      // snapshot may be missing, not even one that was being written or deleted (`unsettled`), and
+      // all of each snapshot's lists of blobs must have been read (`traced`).
       boolean allBlobsKnown =
           missing.isEmpty()
               && ids.containsAll(knownSnapshots.unsettled())
               && states.stream().allMatch(SnapshotState::traced);
+      // Whether the table of contents of every remaining pack is known.
       boolean hasAllTables = allBlobsKnown && removeLostPacks(inspection, states);
       newIndex.flush();
       repairIndex(inspection.index(), keyWasReplaced, hasAllTables);
       List<String> failures = new ArrayList<>(missing.stream().toList());
       failures.addAll(failures(inspection, states));
+      // Record the damage for the next run. This returns an error message if it fails.
       inspection.writeDamageNote(states).ifPresent(failures::add);
       boolean undamaged =
           failures.isEmpty()
@@ -116,7 +122,7 @@ public final class TargetRepair {
                   progress.requireSoleWriter();
                   reader.rewrite(pack, storeTwice);
                 }
-                progress.report(repository.writtenBytes(), 0);
+                progress.report(repository.writtenBytes(), /* totalBytes= */ 0);
               });
             }
           });
@@ -134,7 +140,7 @@ public final class TargetRepair {
             .collect(Collectors.toSet());
     var repacking = new Repacking(inspection, newIndex, progress);
     if (!lost.isEmpty()) {
-      repacking.run(repacking.plan(lost::contains, false), _ -> {});
+      repacking.run(repacking.plan(lost::contains, /* thorough= */ false), _ -> {});
     }
     return repacking.deletePacksWithoutTable(states, lost::contains);
   }
@@ -153,10 +159,12 @@ public final class TargetRepair {
     }
   }
 
-  /// Returns the failures to report. A loss that an earlier task already reported is left out, so
-  /// that it doesn't fail every later run. An unreadable file is reported on every run while any
-  /// snapshot is damaged, because that snapshot may need it. A damaged snapshot is reported if it
-  /// lacks more parts than the last task recorded.
+  /// Returns the failures to report. A known loss is left out, so that it doesn't fail every later
+  /// run. That leaves:
+  ///
+  /// - a newly damaged file whose content can't be recovered;
+  /// - a file that is still unreadable, as long as any snapshot is damaged and so may need it;
+  /// - a damaged snapshot that lacks more blobs than the last run recorded.
   private List<String> failures(TargetInspection inspection, List<SnapshotState> states) {
     boolean damaged = states.stream().anyMatch(SnapshotState::damaged);
     Set<String> newlyDamagedFiles = Set.copyOf(inspection.newDamage());

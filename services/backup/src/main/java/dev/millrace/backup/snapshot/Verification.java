@@ -19,13 +19,19 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 
-/// Verifies a backup target: it reads all metadata files and a fraction of the pack files that hold
-/// the data, and checks that every snapshot has all its parts. It records what it finds in the
-/// target's `DamageNote`, and changes nothing else.
+/// Verifies a backup target (the place where backups are stored): it reads all metadata files and a
+/// fraction of the pack files that hold the data, and checks that every snapshot has all its parts.
+/// It records what it finds in the target's `DamageNote`, a file that later backup tasks read, and
+/// changes nothing else in the target.
+///
+/// In every method, `scratch` is a local folder for temporary files.
 public final class Verification {
 
   private final Repository repository;
+
+  /// The store's own record of the target's snapshots, which reveals any that have disappeared.
   private final KnownSnapshots knownSnapshots;
+
   private final TaskProgress progress;
   private final AtomicLong readBytes = new AtomicLong();
 
@@ -46,20 +52,23 @@ public final class Verification {
     return run(
         _ -> credit.updateAndGet(before -> before % 100 + percent) >= 100,
         percent / 100.0,
-        false,
+        /* onlyNew= */ false,
         scratch);
   }
 
-  /// Records the damage that a reader has encountered, and its effect on each snapshot. Returns the
-  /// first problem, or empty if an earlier task had already recorded all of the damage. A failure
-  /// is returned as a message instead of being thrown, so that it can't hide the reader's own
-  /// outcome.
+  /// Records any damage that a task such as a restore ran into while reading the target, and its
+  /// effect on each snapshot. Returns a message about the first problem, or empty if there is no
+  /// new damage. If the recording itself fails, that is also returned as a message, because an
+  /// exception would hide the outcome of the task that was reading.
   public Optional<String> recordDamageAfterReading(Path scratch) {
     if (!repository.hasSeenDamage()) {
       return Optional.empty();
     }
     try {
-      return run(_ -> false, 0, true, scratch).failures().stream().findFirst();
+      return run(/* chosen= */ _ -> false, /* share= */ 0, /* onlyNew= */ true, scratch)
+          .failures()
+          .stream()
+          .findFirst();
     } catch (MillraceException e) {
       return Optional.of(
           ProblemMessages.message(
@@ -73,15 +82,16 @@ public final class Verification {
   /// on damaged data that hasn't been found yet.
   public void verifyAllIfNewestDamaged(Path scratch) {
     Set<String> damaged = DamageNote.find(repository).orElse(DamageNote.EMPTY).snapshots().keySet();
+    // Snapshot ids are listed oldest first, so this tests only the newest one.
     if (!damaged.isEmpty()
         && repository.snapshots().ids().reversed().stream().limit(1).anyMatch(damaged::contains)) {
-      var _ = run(100, scratch);
+      var _ = run(/* percent= */ 100, scratch);
     }
   }
 
-  /// Verifies the packs in a range of slices. Packs are divided into slices by their ids, so that
-  /// scheduled backups can verify the target a little at a time. Damage that an earlier task has
-  /// reported is not a failure.
+  /// Verifies the packs in a range of slices. Packs are divided by their ids into
+  /// `VerificationProgress.SLICES` slices, so that scheduled backups can verify the target a little
+  /// at a time. Damage is reported as a failure only if some of it is new.
   ///
   /// @param to the end of the range, exclusive
   public BackupReport readSlices(int from, int to, Path scratch) {
@@ -91,13 +101,15 @@ public final class Verification {
           long slice = Math.unsignedMultiplyHigh(pack.high(), VerificationProgress.SLICES);
           return slice >= from && slice < to;
         };
-    return run(chosen, (double) (to - from) / VerificationProgress.SLICES, true, scratch);
+    return run(
+        chosen, (double) (to - from) / VerificationProgress.SLICES, /* onlyNew= */ true, scratch);
   }
 
   /// Reads the metadata files and the chosen packs, and checks every snapshot for missing parts.
   ///
   /// @param share the expected fraction of packs that are chosen, for progress reports
-  /// @param onlyNew whether to report damage only if some of it wasn't recorded by an earlier task
+  /// @param onlyNew if true, damage is left out of the report when earlier tasks have already
+  ///   recorded all of it
   private BackupReport run(Predicate<Id128> chosen, double share, boolean onlyNew, Path scratch) {
     List<String> ids = repository.snapshots().ids();
     Optional<String> missing = ProblemMessages.missing(repository, knownSnapshots.expected(), ids);
@@ -105,8 +117,9 @@ public final class Verification {
       throw repository.snapshots().noSnapshotsError();
     }
     try (TargetInspection inspection =
-        TargetInspection.begin(repository, scratch, progress, _ -> {})) {
+        TargetInspection.begin(repository, scratch, progress, /* unindexed= */ _ -> {})) {
       if (!ids.isEmpty()) {
+        // The documents are the target's metadata files, each of which is stored twice.
         TargetInspection.documents(ids)
             .forEach(document -> {
               progress.check();
@@ -115,11 +128,14 @@ public final class Verification {
             });
       }
       readPacks(inspection.index(), chosen, share);
+      // Look up the parts that each snapshot needs, and count those that are missing.
       List<SnapshotState> states = inspection.markNeeded(ids);
       knownSnapshots.recordStates(states);
       List<String> failures = new ArrayList<>(missing.stream().toList());
       List<SnapshotState> incomplete =
           states.reversed().stream().filter(it -> it.absentParts() > 0).toList();
+      // List the target's damaged files, the incomplete snapshots (newest first), and the versions
+      // of users' files that are affected.
       if (!onlyNew || !inspection.newDamage().isEmpty()) {
         repository.damage().keySet().stream()
             .limit(ProblemMessages.MAX_LISTED)
@@ -129,9 +145,10 @@ public final class Verification {
             .forEach(it -> failures.add(ProblemMessages.damaged(repository, it)));
         failures.addAll(DamagedFiles.of(inspection.index(), incomplete, progress));
       }
+      // This returns an error message if the note can't be written.
       inspection.writeDamageNote(states).ifPresent(failures::add);
       return new BackupReport(
-          Optional.empty(),
+          /* snapshot= */ Optional.empty(),
           Map.of(
               "snapshots",
               (long) ids.size(),
@@ -139,7 +156,7 @@ public final class Verification {
               readBytes.get(),
               "damagedFiles",
               (long) repository.damage().size()),
-          List.of(),
+          /* notes= */ List.of(),
           failures);
     }
   }

@@ -23,11 +23,12 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.ObjLongConsumer;
 
-/// A backup target in a folder. It doesn't rely on links, locks, file owners or timestamps, so
-/// exFAT and network shares work.
+/// Stores a backup's files in a folder on this machine. It doesn't rely on links, locks, file
+/// owners or timestamps, so exFAT and network shares work.
 final class FolderTarget implements BackupTarget {
 
-  /// The folder of the files that are being written.
+  /// The subfolder in which each file is written under a random name, before it is moved into place
+  /// atomically.
   private static final String PARTIAL = "millrace-partial";
 
   /// Limits the size of each read and write, because the JDK copies it through a native buffer of
@@ -85,6 +86,7 @@ final class FolderTarget implements BackupTarget {
     }
   }
 
+  /// Returns the number of bytes read, or -1 if the file doesn't exist.
   @Override
   public int read(String file, long offset, byte[] into, int length) {
     try (FileChannel channel = FileChannel.open(root.resolve(file))) {
@@ -111,8 +113,9 @@ final class FolderTarget implements BackupTarget {
     return done;
   }
 
-  /// Returns whether the folder has either copy of the target's marker file. Without this check, a
-  /// write could fill the empty mount point of a disk that isn't mounted.
+  /// Returns whether the folder has the `MARKER` file that identifies a backup target, or its spare
+  /// copy under `COPIES`. Without this check, a write could fill the empty mount point of a disk
+  /// that isn't mounted.
   private boolean isMarked() {
     return Files.exists(root.resolve(MARKER)) || Files.exists(root.resolve(COPIES + MARKER));
   }

@@ -38,6 +38,7 @@ record S3Locks(S3Folder folder, Clock clock) {
   /// older than this file are locked until at least that time.
   static final String EXPIRY_FILE = "millrace-locked";
 
+  /// The prefixes to list in order to find all of the backup's files.
   private static final List<String> FILE_PREFIXES =
       List.of("millrace-", "snapshots/", "index/", "packs/", BackupTarget.COPIES);
 
@@ -53,13 +54,15 @@ record S3Locks(S3Folder folder, Clock clock) {
   /// The bucket's object lock configuration.
   ///
   /// @param readable false if the access key isn't allowed to read it
+  /// @param enabled whether the bucket has object lock
+  /// @param period the mode and period with which the server locks new files, if it does
   private record Setting(boolean readable, boolean enabled, Optional<DefaultRetention> period) {}
 
   /// A version that was replaced or deleted, and is still locked.
   record Replaced(ListedVersion version, long untilMillis) {}
 
-  /// Reads the object lock configuration. Servers without object lock reject the request in various
-  /// ways, or respond with a listing.
+  /// Reads the object lock configuration. A server without object lock may reject the request in
+  /// various ways, or return a bucket listing instead. Both count as not enabled.
   private Setting setting() {
     BufferedResponse response =
         folder.response(Request.get(folder.bucket(), Map.of("object-lock", "")));
@@ -68,25 +71,32 @@ record S3Locks(S3Folder folder, Clock clock) {
       if (errorResponse.temporary()) {
         throw folder.failure(errorResponse);
       }
-      return new Setting(errorResponse.status() != 403, false, Optional.empty());
+      return new Setting(
+          /* readable= */ errorResponse.status() != 403, /* enabled= */ false, Optional.empty());
     }
     if (!new String(response.body().toArray(), UTF_8).contains("ObjectLockEnabled")) {
-      return new Setting(true, false, Optional.empty());
+      return new Setting(/* readable= */ true, /* enabled= */ false, Optional.empty());
     }
     return response.read(
         "ObjectLockConfiguration",
         xml ->
             new Setting(
-                true,
+                /* readable= */ true,
                 xml.text("ObjectLockEnabled").orElse("").equals("Enabled"),
                 xml.optional("Rule")
                     .flatMap(it -> it.optional("DefaultRetention"))
                     .map(LockXml::defaultRetention)));
   }
 
-  /// Implements [BackupTarget#renewLocks]. Some servers change a file's timestamp when its lock is
-  /// extended. Once that has been observed, every run also writes an `S3Inventory`, so that earlier
-  /// states of the target can still be reconstructed.
+  /// Extends the locks of all backup files, and returns a warning for the user if there is one.
+  /// This implements [BackupTarget#renewLocks].
+  ///
+  /// The `--as-of` option reads the target as it was at an earlier time, which it normally works
+  /// out from the files' timestamps. Some servers, however, change a file's timestamp when its lock
+  /// is extended. Once that has been observed, every run also writes an `S3Inventory` (a list of
+  /// the current file versions) for `--as-of` to use instead.
+  ///
+  /// @param check runs after each file, and may throw to cancel the renewal
   Optional<String> renew(Runnable check) {
     Setting setting = setting();
     var inventory = new S3Inventory(folder);
@@ -94,7 +104,8 @@ record S3Locks(S3Folder folder, Clock clock) {
     if (hasInventory) {
       inventory.write(FILE_PREFIXES);
     }
-    // The call in this condition extends the locks, and returns true if that changed a timestamp.
+    // The `renew` call in this condition extends the locks, and returns true if the server changed
+    // a timestamp. The first time that happens, start keeping inventories, and warn the user.
     if (setting.period.isPresent() && renew(setting.period.get(), check) && !hasInventory) {
       inventory.write(FILE_PREFIXES);
       return Optional.of(
@@ -167,7 +178,8 @@ record S3Locks(S3Folder folder, Clock clock) {
   }
 
   /// Returns the time at which the backup run that wrote a snapshot finished extending the locks.
-  /// If that wasn't recorded, returns the snapshot's own time.
+  /// That is when `EXPIRY_FILE` was first written after the snapshot. Versions of that file with
+  /// the wrong length are ignored. If there is no such version, returns the snapshot's own time.
   long endOfRun(long snapshotMillis) {
     return folder.history(EXPIRY_FILE).stream()
         .filter(it ->
@@ -178,8 +190,9 @@ record S3Locks(S3Folder folder, Clock clock) {
   }
 
   /// Extends a file's lock, and returns the lock now in effect. The server refuses to shorten a
-  /// lock or weaken its mode. After a refusal, an existing lock that lasts long enough is accepted,
-  /// and a lock in another mode is extended in that mode.
+  /// lock, or to weaken its mode from compliance to governance. After a refusal, the existing lock
+  /// is accepted if it already lasts long enough. Otherwise, if it has a different mode, the
+  /// request is repeated with that mode.
   private Retention extend(ListedVersion file, Retention wanted) {
     var xml =
         new XmlWriter("Retention")
@@ -209,7 +222,8 @@ record S3Locks(S3Folder folder, Clock clock) {
   /// Returns the versions of a file that were replaced or deleted but are still locked, newest
   /// first.
   ///
-  /// @param state selects the version that counts as current
+  /// @param state the first version in the history (newest first) that passes this test counts as
+  ///   the current one. Only older versions are returned
   List<Replaced> lockedReplacedVersions(String file, Predicate<ListedVersion> state) {
     if (!setting().enabled) {
       return List.of();
@@ -224,6 +238,7 @@ record S3Locks(S3Folder folder, Clock clock) {
         .toList();
   }
 
+  /// Reads a version's lock, or returns empty if it has none.
   private Optional<Retention> retention(ListedVersion version) {
     BufferedResponse response =
         folder.response(Request.of("GET", folder.bucket(), version, Map.of("retention", "")));

@@ -64,7 +64,8 @@ final class S3Target implements BackupTarget {
 
   /// Creates a target without contacting the server.
   ///
-  /// @param variables the AWS tools' environment variables, and optionally the earlier time to show
+  /// @param variables the AWS tools' environment variables. `S3Address.AS_OF` optionally gives the
+  ///   earlier time to show, in milliseconds since 1970
   /// @param pause waits before a request is repeated
   S3Target(String url, Map<String, String> variables, Clock clock, Consumer<Duration> pause) {
     this.address = S3Address.parse(url);
@@ -81,6 +82,7 @@ final class S3Target implements BackupTarget {
     var access = ServerAccess.of(address, name -> Optional.ofNullable(variables.get(name)));
     var client =
         new S3Client(address.server(), access, clock, pause.andThen(_ -> cancellationCheck.run()));
+    // A prefix that isn't empty ends with exactly one `/`.
     String prefix = address.prefix().isEmpty() ? "" : address.prefix().replaceFirst("/*$", "/");
     this.folder = new S3Folder(this, client, bucket, prefix);
     this.locks = new S3Locks(folder, clock);
@@ -128,6 +130,7 @@ final class S3Target implements BackupTarget {
   @Override
   public void create() {
     requireWritable();
+    // List at most one key, to find out whether the bucket exists.
     var first =
         Request.get(
             folder.bucket(), Map.of("list-type", "2", "max-keys", "1", "prefix", folder.prefix()));
@@ -146,6 +149,9 @@ final class S3Target implements BackupTarget {
     }
   }
 
+  /// Returns a file's version at the time that this target shows, or empty if it had none then.
+  ///
+  /// @param history the file's versions, newest first
   private Optional<ListedVersion> current(List<ListedVersion> history) {
     return history.stream().filter(versionFilter()).findFirst().filter(it -> !it.deleteMarker());
   }
@@ -157,6 +163,8 @@ final class S3Target implements BackupTarget {
       throw earlier;
     }
     try {
+      // `whole` is a GET of the right version, or empty if the file didn't exist at the time shown.
+      // A missing file gives -1. An HTTP range can't be empty, so at least one byte is requested.
       Optional<Request> whole =
           asOfMillis == CURRENT_STATE
               ? Optional.of(Request.get(folder.path(file), Map.of()))
@@ -172,9 +180,9 @@ final class S3Target implements BackupTarget {
       if (e.code() != ErrorCode.IO_ERROR) {
         throw e;
       }
-      // After an `IO_ERROR`, callers read the target's marker file to find out whether the whole
-      // target is failing. If it isn't, they carry on without the unreadable file. A failure to
-      // read the marker is therefore reported as `UNAVAILABLE`.
+      // `MARKER` is a file that every backup target has. After an `IO_ERROR` on another file,
+      // callers read it as a test, and carry on without that file if it is readable. If the marker
+      // fails too, the whole target is failing, which is reported as `UNAVAILABLE`.
       if (file.equals(MARKER)) {
         throw new MillraceException(ErrorCode.UNAVAILABLE, String.valueOf(e.getMessage()), e);
       }
@@ -183,8 +191,8 @@ final class S3Target implements BackupTarget {
     }
   }
 
-  /// Reads a response. A file counts as missing or short only if the S3 server itself says so,
-  /// because a proxy can return 404 or 200 too.
+  /// Reads the response to a range request. It may come from a proxy rather than the S3 server, so
+  /// a bare 404 doesn't count as a missing file, and a 200 must look like an S3 object.
   ///
   /// @return the number of bytes read, which is 0 at or past the end of the file (status 416), or
   ///   -1 if the file doesn't exist
@@ -215,6 +223,7 @@ final class S3Target implements BackupTarget {
             ErrorCode.BAD_INPUT,
             "its response is not the part of a file that was asked for: check the URL, and any proxy in front of the server");
       }
+      // Expect the rest of the file after `offset`, up to `length` bytes.
       int expected =
           Math.clamp(
               Long.parseLong(isPartial ? range.group(2) : contentLength) - offset, 0, length);
@@ -284,6 +293,7 @@ final class S3Target implements BackupTarget {
     return locks.warning().stream().toList();
   }
 
+  /// Returns the bucket in `store` that has the same name as this target's bucket, if any.
   private Optional<BucketName> bucketIn(Catalog store) {
     return CatalogQuery.ListBuckets.all(store::query)
         .map(Bucket::name)
@@ -303,6 +313,8 @@ final class S3Target implements BackupTarget {
     return locks.renew(cancellationCheck);
   }
 
+  /// If object lock still preserves replaced or deleted versions of a file, returns the target as
+  /// it was at the time of the oldest one, along with the latest expiry of their locks.
   @Override
   public Optional<Earlier> earlierLockedState(String file) {
     List<S3Locks.Replaced> locked = locks.lockedReplacedVersions(file, versionFilter());
@@ -313,9 +325,10 @@ final class S3Target implements BackupTarget {
   }
 
   /// Returns the error for a missing backup. If the files were deleted from a versioned bucket,
-  /// their versions remain, so the message suggests a time for `--as-of`. It suggests the end of
-  /// the newest backup run, because that run may have changed timestamps until then by extending
-  /// the object locks.
+  /// their versions remain, so the message suggests a time for `--as-of`.
+  ///
+  /// That time is the end of the newest backup run, not the time of its snapshot. After writing the
+  /// snapshot, a run extends the object locks, which may give files later timestamps.
   @Override
   public MillraceException noBackupError() {
     var newest = new TreeMap<String, Long>();

@@ -57,7 +57,7 @@ public final class FileCopies {
           Optional<ClusterStatus> status = admin.get().cluster().status();
           // A standalone machine has no cluster status. It has one copy, and needs only one.
           if (status.isEmpty()) {
-            return new Copies(1, 1, List.of());
+            return new Copies(/* copies= */ 1, /* wanted= */ 1, /* holders= */ List.of());
           }
           return count(
                   catalog.query(new CatalogQuery.LocateVersion(version)).volumes(),
@@ -83,6 +83,7 @@ public final class FileCopies {
                 .map(it -> it.state() == Volume.State.LOST ? List.<NodeId>of() : it.members())
                 .toList();
     List<Member> members = status.members();
+    // The number of available nodes of the volume that has the fewest.
     long copies =
         nodesPerVolume.stream()
             .mapToLong(volumeNodes ->
@@ -116,13 +117,14 @@ public final class FileCopies {
                     holders,
                     volume.policy().needed()))
             .min(Comparator.comparingInt(it -> it.copies() - it.needed()));
-    // Report shards unless a replicated volume survives fewer failures. The shards survive as many
-    // failures as there are spare ones, and the copies one fewer than their number. For example, 6
-    // shards of which 4 are needed survive two failures, as 3 copies do.
+    // Report whichever form survives fewer failures, and the shards in a tie. For example, 6 shards
+    // of which 4 are needed survive 6 - 4 = 2 failures, and 3 copies survive 3 - 1 = 2. The test
+    // `spare shards < copies` is the same as `spare shards <= copies - 1`.
     if (stripes.isPresent() && stripes.get().copies() - stripes.get().needed() < copies) {
       return stripes.get();
     }
-    // Express the policy as a number of full copies: the failures that it survives, plus one.
+    // Express the policy as a number of full copies: the failures that it survives, plus one. Its
+    // target may depend on how many failure domains (machines, racks or zones) the cluster has.
     int targetCopies =
         volumes.isEmpty()
             ? masters.size()
@@ -130,6 +132,8 @@ public final class FileCopies {
     return new Copies((int) copies, targetCopies, holders);
   }
 
+  /// Describes how often a version was requested through share links, and how much of it each
+  /// machine caches as a result. Returns empty if there were no such requests.
   private static Optional<Popularity> popularity(PartCalls.Spread spread, ClusterStatus status) {
     Map<NodeId, Long> bytes = SharedReads.cachedBytes(spread);
     List<Cache> caches =

@@ -35,9 +35,11 @@ import java.util.stream.Stream;
 /// rejected as a whole. Not thread-safe.
 ///
 /// A move consists of *renames*, each of one file or folder. Call `add` for each rename. It reads
-/// all affected keys once, and collects the totals, the conflicts and the joins. A *conflict* means
-/// that a file already has the new name. A *join* means that the version histories of a deleted
-/// file and another file would be merged.
+/// all affected keys once, and collects the totals, the conflicts and the joins.
+///
+/// A *conflict* means that a file already has the new name. A *join* involves a deleted file, whose
+/// *history* (its earlier versions) still exists. For example, moving `a` onto a deleted `b` merges
+/// the two files' histories.
 final class MovePrecheck {
   private static final int MAX_RENAMES = 1000;
   private static final int MAX_LISTED_CONFLICTS = 100;
@@ -50,7 +52,11 @@ final class MovePrecheck {
   private final boolean withHistories;
   private final List<KeyScope> conflicts = new ArrayList<>();
   private final Map<QuotaScope, StorageUse> quotaChanges = new HashMap<>();
+
+  /// The first destination folder that already has files, among the renames that the user asked
+  /// for.
   private Optional<KeyScope> firstMergedFolder = Optional.empty();
+
   private final List<KeyScope> joins = new ArrayList<>();
   private final List<KeyScope> foldersWithOnlyDeletedFiles = new ArrayList<>();
   private long joinCount;
@@ -63,7 +69,8 @@ final class MovePrecheck {
   /// a new file that reuses a name, and the move leaves it alone.
   private long newestStoredMillis;
 
-  /// @param withHistories false when only the current versions will be copied
+  /// @param withHistories whether files move with all their versions. It is false until the store
+  ///   has been upgraded to a data format with moves, and only the current versions are then copied
   MovePrecheck(Move move, Catalog catalog, long nowMillis, boolean withHistories) {
     this.move = move;
     this.catalog = catalog;
@@ -104,6 +111,7 @@ final class MovePrecheck {
               ? "a folder can’t be moved into itself: choose another name"
               : "it already has this name: choose another name");
     }
+    // Nothing may be moved into or out of a system bucket, except that job results may move out.
     if (to.bucket().system()
         || (from.bucket().system() && !from.bucket().equals(BucketName.RESULTS))) {
       throw invalid(
@@ -112,7 +120,8 @@ final class MovePrecheck {
     }
   }
 
-  /// Whether two renames have a key in common.
+  /// Whether a source or destination of one rename equals or contains a source or destination of
+  /// the other.
   static boolean overlap(Renamed one, Renamed other) {
     return Stream.of(one.from(), one.to())
         .anyMatch(name ->
@@ -126,8 +135,8 @@ final class MovePrecheck {
   /// Checks one rename. Fails with `NO_SUCH_BUCKET`, `NO_SUCH_KEY`, `INVALID_KEY`, or any error
   /// that [ObjectCommand.Move] would raise.
   ///
-  /// @param requestedByUser false for a rename that was added automatically, whose files aren't
-  ///   counted
+  /// @param requestedByUser false for a rename that was added automatically, to take a file's
+  ///   derived results along. Its files aren't counted in the totals that the user sees
   void add(Renamed rename, boolean requestedByUser) {
     Bucket source = catalog.query(new CatalogQuery.GetBucket(rename.from().bucket()));
     Bucket target = catalog.query(new CatalogQuery.GetBucket(rename.to().bucket()));
@@ -135,6 +144,8 @@ final class MovePrecheck {
     anyDestinationHasFiles |= destinationHasFiles;
     // A vacant destination has no files at all, not even deleted ones.
     boolean vacant = versions.isVacant(rename.to());
+    // Note a destination folder that looks empty but isn't vacant. A folder marker is just the
+    // entry that makes an empty folder exist, so it doesn't count as a file.
     if (!vacant
         && rename.to().folder()
         && versions.currentVersions(rename.to()).allMatch(Listed::folderMarker)) {
@@ -150,14 +161,15 @@ final class MovePrecheck {
         SourceKey.of(versions, rename, Optional.empty())
             .gather(Gatherers.windowFixed(Limits.PAGE_ENTRIES))
             .iterator();
-    // A cutoff means that the user confirmed a preview. A missing source is then no error, because
-    // it may have been moved away or destroyed since the preview.
+    // A source without any keys is an error, unless the user confirmed this rename in a preview
+    // (the move then has a `cutoff`). The source may have been moved or destroyed since then.
     if (!pages.hasNext() && !(requestedByUser && move.cutoff().isPresent())) {
       throw NotFoundErrors.object(source.name(), rename.from().path());
     }
     StorageUse use = StorageUse.NONE;
     while (pages.hasNext()) {
       List<SourceKey> keys = new ArrayList<>(pages.next());
+      // Keys that have changed since the preview won't be moved, so they need no check.
       keys.removeAll(SourceKey.changedSincePreview(versions, move, keys));
       for (SourceKey key : keys) {
         check(key, source, target);
@@ -170,6 +182,7 @@ final class MovePrecheck {
         findJoins(keys);
       }
     }
+    // A move between buckets transfers its storage use from one bucket's quota to the other's.
     if (withHistories && !source.equals(target)) {
       charge(target.name(), use);
       charge(source.name(), use.negated());
@@ -190,6 +203,7 @@ final class MovePrecheck {
     if (key.history().size() > ObjectCommand.Move.VERSIONS) {
       throw ObjectChecks.historyTooLong(key.from());
     }
+    // An unversioned bucket can hold neither earlier versions nor deleted files.
     if (target.settings().versioning() == BucketSettings.Versioning.OFF
         && (key.history().size() > 1 || !key.isNotDeleted())) {
       throw ObjectChecks.historyRefused(key.from(), target.name());
@@ -215,6 +229,7 @@ final class MovePrecheck {
         .reduce(StorageUse.NONE, StorageUse::plus);
   }
 
+  /// Counts all conflicts among these keys, but lists only the first `MAX_LISTED_CONFLICTS`.
   private void findConflicts(List<SourceKey> keys) {
     List<Optional<Listed>> occupants = SourceKey.filesAtDestination(versions, keys);
     for (int i = 0; i < keys.size(); i++) {
@@ -224,6 +239,8 @@ final class MovePrecheck {
     }
   }
 
+  /// Counts all joins among these keys, but lists only the first `MAX_LISTED_JOINS`. If histories
+  /// aren't moved, deleted source files stay behind, and so can't cause a join.
   private void findJoins(List<SourceKey> keys) {
     for (KeyScope name :
         SourceKey.mergedHistoryNames(
@@ -255,7 +272,7 @@ final class MovePrecheck {
   }
 
   /// Adds a change in storage use to a bucket's quota, and also to the quota of the bucket's
-  /// creator if that applies.
+  /// creator, if one is recorded.
   private void charge(BucketName bucket, StorageUse change) {
     QuotaScope scope = QuotaScope.of(bucket);
     quotaChanges.merge(scope, change, StorageUse::plus);
@@ -315,7 +332,7 @@ final class MovePrecheck {
         move.leaveRights(),
         newestStoredMillis,
         anyDestinationHasFiles,
-        request.renames().size(),
+        /* asked= */ request.renames().size(),
         move.cutoff());
   }
 }

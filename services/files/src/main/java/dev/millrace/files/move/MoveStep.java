@@ -32,16 +32,17 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// One step of a move of files and folders. Not thread-safe.
+/// One step of a move of files and folders. A large move takes many steps. Not thread-safe.
 ///
-/// A move is stored as two catalog records. The `MoveOrder` holds the request, which is a list of
-/// renames. The [MoveState] holds the progress: `next` is the index of the rename in progress, and
-/// `after` is that rename's last finished key.
+/// A move is stored as two records in the catalog (the metadata database). The `MoveOrder` holds
+/// the request, which is a list of renames of files or folders. The [MoveState] holds the progress:
+/// `next()` is the index of the rename in progress, and `after()` is that rename's last finished
+/// key (file name).
 ///
 /// A step moves the next batch of keys in a single commit, together with the new state and the
 /// records that depend on those keys, such as links. Each [MoveParticipant] supplies the changes to
-/// its own records. Every file therefore has exactly one name at all times, and any gateway can
-/// take the next step.
+/// its own records. Every file therefore has exactly one name at all times, and any gateway (a node
+/// that serves clients) can take the next step.
 final class MoveStep {
   /// Limits the size of a batch, because a larger command would delay other writers.
   private static final int MAX_BATCH_KEYS = 500;
@@ -51,6 +52,7 @@ final class MoveStep {
   /// The number of attempts for a single key that others keep changing.
   private static final int MAX_ATTEMPTS = 20;
 
+  /// The maximum number of skipped files that a message lists by name.
   private static final int MAX_LISTED_FILES = 10;
 
   private final MoveParts parts;
@@ -70,13 +72,16 @@ final class MoveStep {
   /// Takes the step. Returns false if another gateway has taken it first.
   boolean run() {
     MoveState state = row.value();
+    // `caller` is empty if the account has been disabled or removed. No more files are moved then,
+    // but the move must still be finished, and that happens as an anonymous caller.
     Optional<Caller> caller = parts.callers().apply(order.account());
     Move move = order.asMoveBy(caller.orElseGet(() -> Caller.anonymous("")).from(order.address()));
     try {
       if (state.next() >= order.renames().size()) {
+        // No renames remain. Let the participants finish, and record any refusal as a problem.
         MoveState last = state;
         for (MoveParticipant participant : parts.participants()) {
-          last = last.plus(0, 0, runHook(() -> participant.finish(move)));
+          last = last.plus(0, 0, /* problem= */ runHook(() -> participant.finish(move)));
         }
         records.change(
             MoveState.KIND.replace(row, last.ended(parts.clock().currentMillis())),
@@ -89,6 +94,8 @@ final class MoveStep {
       }
       return true;
     } catch (MillraceException e) {
+      // If another gateway took this step first, the commit fails with PRECONDITION_FAILED, and the
+      // stored state differs from `row`. Any other failure is passed on.
       if (e.code() != ErrorCode.PRECONDITION_FAILED || !stateHasChanged()) {
         throw e;
       }
@@ -96,8 +103,9 @@ final class MoveStep {
     }
   }
 
-  /// Runs a participant's hook, and returns the reason if it refuses. A refusal ends the move,
-  /// which would otherwise be retried forever.
+  /// Runs a participant's hook, and returns the reason if it refuses. A refusal is any user error
+  /// except PRECONDITION_FAILED, which signals a concurrent change. A refusal ends the move, which
+  /// would otherwise be retried forever.
   private static Optional<String> runHook(Runnable hook) {
     try {
       hook.run();
@@ -114,6 +122,8 @@ final class MoveStep {
     return !records.get(MoveState.KIND, row.key()).equals(Optional.of(row));
   }
 
+  /// Skips all remaining renames, and counts their files as left behind. The next step then
+  /// finishes the move.
   private void stop(String why) {
     records.change(MoveState.KIND.replace(row, row.value().stopped(order.renames().size(), why)));
   }
@@ -142,6 +152,7 @@ final class MoveStep {
       } catch (MillraceException e) {
         boolean changed =
             e.code() == ErrorCode.INPUT_CHANGED || e.code() == ErrorCode.PRECONDITION_FAILED;
+        // A smaller batch won't help after a system failure, or if another gateway took this step.
         if (e.code().kind() != ErrorCode.Kind.USER
             || (e.code() == ErrorCode.PRECONDITION_FAILED && stateHasChanged())) {
           throw e;
@@ -151,10 +162,13 @@ final class MoveStep {
           stop(why);
           return;
         }
-        // The batch is down to the responsible key. Leave it behind, unless it may be retried.
+        // Once the batch is down to the responsible key, leave that key behind. The exception is a
+        // key that changed concurrently, which is retried while attempts remain.
         if (batch.keys.size() <= 1 && !(changed && attempt < MAX_ATTEMPTS)) {
           long files = batch.keys.stream().filter(this::countsTowardsProgress).count();
-          records.change(MoveState.KIND.replace(row, batch.end.plus(0, files, Optional.of(why))));
+          records.change(
+              MoveState.KIND.replace(
+                  row, batch.end.plus(/* movedFiles= */ 0, files, Optional.of(why))));
           return;
         }
         limit = Math.max(1, batch.keys.size() / 2);
@@ -163,8 +177,8 @@ final class MoveStep {
   }
 
   /// Whether a key counts in the progress shown to the user: it is a file, and belongs to a rename
-  /// that was requested rather than added automatically. The requested renames are the first
-  /// `order.asked()` in the list.
+  /// that the user requested. Those are the first `order.asked()` renames in the list. The others
+  /// were added automatically, to move results that were derived from the files.
   private boolean countsTowardsProgress(SourceKey key) {
     return key.isFile() && order.renames().indexOf(key.rename()) < order.asked();
   }
@@ -174,7 +188,7 @@ final class MoveStep {
     private final Move move;
     private final List<SourceKey> keys = new ArrayList<>();
 
-    /// The move's position after this batch. `next.next()` is the index of the rename in progress.
+    /// The move's state, with its position advanced to the end of this batch.
     private MoveState end = row.value();
 
     /// Collects up to `limit` keys from the stored position on, continuing into later renames.
@@ -207,13 +221,10 @@ final class MoveStep {
     /// same commit. The arguments of `MoveState.plus` are the number of files moved, the number
     /// left behind, and a problem to report.
     ///
-    /// Until a cluster's upgrade has enabled the `MOVES` format, keys can't be moved together with
-    /// their version histories, so the files are copied instead. Copying always checks the
-    /// destinations first.
-    ///
     /// @param mayConflict whether to check the destinations for existing files first. The catalog
     ///   checks them in any case
     void commit(boolean mayConflict) {
+      // For each key, the file that already has its new name, if any.
       List<Optional<Listed>> occupants =
           mayConflict
               ? SourceKey.filesAtDestination(versions, keys)
@@ -224,15 +235,15 @@ final class MoveStep {
       for (int i = 0; i < keys.size(); i++) {
         SourceKey key = keys.get(i);
         int files = countsTowardsProgress(key) ? 1 : 0;
-        // The first four branches leave the key behind: it changed after the preview, it was first
-        // stored after the move began, its new name is taken, or it belongs to an analysis whose
-        // report is skipped.
         if (changed.contains(key)) {
+          // The key or its destination changed after the user was shown a preview of the move.
           after = after.plus(0, files, Optional.empty());
         } else if (key.history().getLast().storedMillis() > order.untilMillis()) {
+          // Even the key's oldest version is newer than the move.
           after = after.plus(0, files, problem(key, "it was stored after the move had begun"));
         } else if (key.conflictsWith(occupants.get(i))
             && !order.onConflict().equals(Optional.of(OnConflict.REPLACE))) {
+          // The new name is taken. That is no problem if the user chose to skip such files.
           after =
               after.plus(
                   0,
@@ -241,6 +252,8 @@ final class MoveStep {
                       ? Optional.empty()
                       : problem(key, "another file has taken its new name"));
         } else if (move.skips() && mayConflict && key.belongsToSkippedReport(versions)) {
+          // The key is part of an analysis result, such as a chart, and that result's report is
+          // skipped. It must stay with its report, or it would join the result at the destination.
           after = after.plus(0, files, Optional.empty());
         } else if (key.to().path().isEmpty()) {
           deleteFolderMarker(key);
@@ -255,10 +268,13 @@ final class MoveStep {
       } else if (records.isFormatEnabled(FeatureFormat.MOVES)) {
         moveWithHistories(moving, state);
       } else if (mayConflict) {
+        // Until the cluster's upgrade has enabled the `MOVES` format, keys can't be moved together
+        // with their version histories, so copy the files instead.
         new CopyingMove(parts, move)
             .run(List.copyOf(moving.keySet()), moved -> records.change(changes(moved, state)));
       } else {
-        commit(true);
+        // Copying needs the destinations to be checked first, so start again with that check.
+        commit(/* mayConflict= */ true);
       }
     }
 
@@ -286,7 +302,8 @@ final class MoveStep {
           : Optional.empty();
     }
 
-    /// Deletes the marker of a folder that becomes the root of a bucket, which needs no marker.
+    /// Deletes a folder marker (an empty object that represents a folder) instead of moving it.
+    /// This is for a folder that becomes the root of a bucket, because the root needs no marker.
     private void deleteFolderMarker(SourceKey key) {
       if (key.isNotDeleted() && key.newest().folderMarker()) {
         var _ =
@@ -298,6 +315,9 @@ final class MoveStep {
       }
     }
 
+    /// Moves keys with all their versions, and audits each file that they replace as a deletion.
+    ///
+    /// @param moving maps each key to the file that already has its new name, if any
     private void moveWithHistories(Map<SourceKey, Optional<Listed>> moving, RecordChange state) {
       List<KeyMove> keyMoves = new ArrayList<>();
       List<MovedKey> moved = new ArrayList<>();
@@ -309,11 +329,12 @@ final class MoveStep {
                 new ObjectKey(to.path()),
                 key.newest().version(),
                 occupant.map(it -> new KeyMove.Replaced(it.version(), newId()))));
-        moved.add(new MovedKey(key.from(), to, key.isNotDeleted(), Map.of()));
+        moved.add(new MovedKey(key.from(), to, key.isNotDeleted(), /* copies= */ Map.of()));
       });
       BucketName target = moved.getFirst().to().bucket();
       var command = new ObjectCommand.Move(moved.getFirst().from().bucket(), target, keyMoves);
       Caller caller = move.caller();
+      // Commit the move, and attribute it to the caller in the bucket's log of changes.
       FeedOrigin.NONE
           .by(caller.name(), caller.address())
           .run(() -> records.change(changes(moved, state), command));

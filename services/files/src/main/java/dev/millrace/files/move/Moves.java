@@ -45,9 +45,10 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Implements the operations that move files and folders. A move is stored in the catalog and
-/// carried out in batches by [MoveStep]. It may include *companions*: renames that are added
-/// automatically, such as the analysis result next to a file.
+/// Implements the operations that move files and folders. A move is a list of renames, which
+/// [MoveStep] carries out in batches. The catalog stores what to move ([MoveOrder]) and how far the
+/// move has got ([MoveState]), so that any gateway can continue it. A move may include
+/// *companions*: renames that are added automatically, such as the analysis result next to a file.
 ///
 /// A request works on its move for up to a second, so a small move finishes within the request, and
 /// the client keeps calling to advance a larger one. The background task [Duty#MOVES] finishes
@@ -98,13 +99,20 @@ public final class Moves {
   /// `NO_SUCH_KEY` if a source has no versions.
   public Progress moveNow(Caller caller, List<Renamed> renames) {
     Progress progress =
-        begin(caller, new Request(renames, true, Optional.of(OnConflict.SKIP), false));
+        begin(
+            caller,
+            new Request(
+                renames,
+                /* merge= */ true,
+                Optional.of(OnConflict.SKIP),
+                /* leaveRights= */ false));
     while (!progress.done()) {
       progress = advance(caller, progress.id());
     }
     return progress;
   }
 
+  /// Previews a move without changing anything.
   private Plan plan(Caller caller, Request request) {
     requireRights(caller, request);
     Move move = withCompanions(caller, request);
@@ -136,14 +144,15 @@ public final class Moves {
     }
   }
 
-  /// Returns whether a policy may forbid moving the files' tags, which move with their versions.
-  /// Tags are looked up only if a policy concerns them.
+  /// Whether the rename needs a permission check for tags, which move with their versions. It does
+  /// if a policy might forbid the caller to read tags at the source or set them at the destination,
+  /// and at least one of the versions has tags. The policy is checked first, to avoid the lookups.
   private boolean deniesTags(Caller caller, Renamed rename) {
     DenyCheck denials = parts.guard().denials();
     return (denials.mayDeny(caller, GET_OBJECT_TAGGING, rename.from())
             || denials.mayDeny(caller, TAG_NEW_OBJECT, rename.to()))
         && versions
-            .list(rename.from(), true, Optional.empty())
+            .list(rename.from(), /* allVersions= */ true, Optional.empty())
             .map(it -> new ObjectRef(rename.from().bucket(), it.key(), Optional.of(it.version())))
             .map(ref -> parts.catalog().query(new CatalogQuery.GetVersion(ref)))
             .anyMatch(it ->
@@ -166,6 +175,7 @@ public final class Moves {
   private Move withCompanions(Caller caller, Request request) {
     MovePrecheck.checkNames(request.renames());
     boolean skips = request.onConflict().equals(Optional.of(OnConflict.SKIP));
+    // The cutoff is the moment of the user's preview. Files that changed after it aren't moved.
     request.cutoff().ifPresent(_ -> records.requireFormat(FeatureFormat.RELEASE_06));
     Move asked =
         new Move(caller, request.renames(), request.leaveRights(), skips, request.cutoff())
@@ -199,14 +209,16 @@ public final class Moves {
             parts.catalog(),
             parts.clock().earliestMillis(),
             records.isFormatEnabled(FeatureFormat.MOVES));
-    request.renames().forEach(rename -> precheck.add(rename, true));
+    request.renames().forEach(rename -> precheck.add(rename, /* requestedByUser= */ true));
     move.renames().stream()
         .skip(request.renames().size())
-        .forEach(companion -> precheck.add(companion, false));
+        .forEach(companion -> precheck.add(companion, /* requestedByUser= */ false));
     precheck.requireQuota();
     return precheck;
   }
 
+  /// Collects the move's consequences from the *participants*: the features whose records refer to
+  /// files by name, such as links and permissions.
   private List<Effect> effects(Move move) {
     List<Effect> effects = new ArrayList<>();
     parts.participants().forEach(it -> effects.addAll(it.plan(move)));
@@ -235,10 +247,10 @@ public final class Moves {
     var progress =
         new Progress(
             id,
-            false,
-            0,
+            /* done= */ false,
+            /* files= */ 0,
             plan.files(),
-            0,
+            /* leftFiles= */ 0,
             countLinks(plan, Outcome.FOLLOWS),
             countLinks(plan, Outcome.STAYS),
             Optional.empty());
@@ -296,7 +308,7 @@ public final class Moves {
     return state.value().progress();
   }
 
-  /// Takes one step. Returns false if someone else took it, or if the move has finished.
+  /// Moves one batch. Returns false if someone else moved that batch, or if the move has finished.
   private boolean step(Row<MoveState> state) {
     requireNoErasure();
     return records
@@ -305,6 +317,7 @@ public final class Moves {
         .orElse(false);
   }
 
+  /// Fails with `BUSY` during an erasure (the permanent removal of files).
   private void requireNoErasure() {
     if (parts.erasing().getAsBoolean()) {
       throw new MillraceException(
@@ -352,9 +365,11 @@ public final class Moves {
     }
   }
 
-  /// Moves a single file or folder. If a node of release 0.3 began the move, the continuation token
-  /// ([Moved#next]) is a key instead of a move id. The remaining files are then merged into the
-  /// destination.
+  /// Moves a single file or folder. The client repeats the call, passing the continuation token
+  /// from the previous response ([Moved#next]) as `after`, until a response has no token.
+  ///
+  /// If a node of release 0.3 began the move, the token is a key instead of a move id. A new move
+  /// then merges the remaining files into the destination.
   private Moved moveOne(Caller caller, MoveOperations.Move request) {
     Matcher next = CONTINUATION_TOKEN.matcher(request.after().orElse(""));
     if (next.matches()) {
@@ -367,7 +382,14 @@ public final class Moves {
     boolean merge = request.merge() || request.after().isPresent();
     // Reject conflicts, move the grants and policy statements along with the files, and allow two
     // version histories to be joined if one of them belongs to a deleted file.
-    var one = new Request(List.of(rename), merge, Optional.empty(), false, true);
+    var one =
+        new Request(
+            List.of(rename),
+            merge,
+            /* onConflict= */ Optional.empty(),
+            /* leaveRights= */ false,
+            /* joinHistories= */ true);
+    // If the source doesn't exist, report that nothing was moved.
     return Failures.emptyOn(ErrorCode.NO_SUCH_KEY, () -> moved(start(caller, one), 0))
         .orElse(new Moved(0, 0, 0, Optional.empty()));
   }

@@ -24,17 +24,18 @@ import java.util.stream.Stream;
 
 /// One key (file name) that is about to be moved, with its version history.
 ///
-/// @param rename the rename, of this file or of a folder that contains it
+/// @param rename the old and new name of this file, or of a folder that contains it
 /// @param history the key's versions and delete markers, newest first
 record SourceKey(Renamed rename, List<Listed> history) {
-  /// Concurrent lookups share a round trip to the catalog.
+  /// How many keys are looked up at once. Concurrent lookups share a round trip to the catalog.
   private static final int CONCURRENT_LOOKUPS = 32;
 
   /// Streams the keys of a rename that come after `after`, reading one page at a time. A history
-  /// that is too long to move is truncated to just over the limit.
+  /// that exceeds the limit for a move (`Move.VERSIONS`) is cut off one entry past that limit,
+  /// which is enough to show that it is too long.
   static Stream<SourceKey> of(
       UncheckedVersionLookup versions, Renamed rename, Optional<String> after) {
-    Iterator<Listed> rest = versions.list(rename.from(), true, after).iterator();
+    Iterator<Listed> rest = versions.list(rename.from(), /* allVersions= */ true, after).iterator();
     // The end of a history shows only when the next key's first entry is read. `ahead` holds that
     // entry until the next call.
     Deque<Listed> ahead = new ArrayDeque<>();
@@ -57,8 +58,8 @@ record SourceKey(Renamed rename, List<Listed> history) {
         .map(history -> new SourceKey(rename, history));
   }
 
-  /// Returns the current file, if any, at each key's new name. The key of a deleted file never
-  /// replaces anything.
+  /// Returns, for each key, the current file at its new name, which the move would replace. The
+  /// result is always empty for a key whose own file is deleted, because that replaces nothing.
   static List<Optional<Listed>> filesAtDestination(
       UncheckedVersionLookup versions, List<SourceKey> keys) {
     return keys.stream()
@@ -66,9 +67,9 @@ record SourceKey(Renamed rename, List<Listed> history) {
         .toList();
   }
 
-  /// Returns the new names that already have stored versions, although the move would replace no
-  /// current file there. This happens when either the moved key or the key at the new name is a
-  /// deleted file. The move would merge the two version histories.
+  /// Returns the new names at which the move would merge two version histories without replacing a
+  /// current file. That happens if the new name already has versions, and either the moved file or
+  /// the file at the new name is deleted.
   static List<KeyScope> mergedHistoryNames(UncheckedVersionLookup versions, List<SourceKey> keys) {
     return keys.stream()
         .gather(Gatherers.mapConcurrent(CONCURRENT_LOOKUPS, key -> key.mergedHistoryName(versions)))
@@ -76,8 +77,8 @@ record SourceKey(Renamed rename, List<Listed> history) {
         .toList();
   }
 
-  /// The keys that stay where they are because they or their destinations changed after the
-  /// preview.
+  /// Returns the keys that stay where they are, because they or their destinations changed after
+  /// the user previewed the move. A move without a preview has no `cutoff`.
   static Set<SourceKey> changedSincePreview(
       UncheckedVersionLookup versions, Move move, List<SourceKey> keys) {
     if (move.cutoff().isEmpty()) {
@@ -97,7 +98,10 @@ record SourceKey(Renamed rename, List<Listed> history) {
   private Optional<KeyScope> mergedHistoryName(UncheckedVersionLookup versions) {
     return Optional.of(to())
         .filter(to -> !to.folder() && occupant(versions).isEmpty())
-        .filter(to -> versions.list(to, true, Optional.empty()).anyMatch(it -> !it.deleteMarker()));
+        .filter(to ->
+            versions
+                .list(to, /* allVersions= */ true, Optional.empty())
+                .anyMatch(it -> !it.deleteMarker()));
   }
 
   private Optional<Listed> occupant(UncheckedVersionLookup versions) {
@@ -131,9 +135,12 @@ record SourceKey(Renamed rename, List<Listed> history) {
     return occupant.isPresent() && !(occupant.get().folderMarker() && newest().folderMarker());
   }
 
-  /// Returns whether the key is a file in an analysis result folder whose report will be skipped
-  /// because the destination already has a report. The key must then stay too, or it would become
-  /// part of the other analysis. A file counts as a report only if a job produced it.
+  /// Whether this key must stay behind with its analysis report. The result of an analysis is a
+  /// folder with a report and other files, such as charts. If the destination already has a report,
+  /// the move skips this folder's report. The other files must then stay too, or they would become
+  /// part of the other analysis.
+  ///
+  /// A file counts as a report only if a job produced it.
   boolean belongsToSkippedReport(UncheckedVersionLookup versions) {
     String path = from().path();
     String folder = AnalysisResults.folderOf(path);

@@ -37,13 +37,18 @@ import java.util.stream.Gatherers;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Destroys versions that have expired under a *keep rule*: a bucket's setting that limits how long
-/// old versions are kept, or keeps each version for a period per download. S3 lifecycle rules are
-/// applied separately.
+/// Destroys file versions that have expired under their bucket's *keep rule*. A rule can limit how
+/// long old versions are kept. It can also count downloads (`byRequests`), so that each download
+/// earns a version one more retention period. S3 lifecycle rules are applied separately.
 ///
-/// A background task calls `step` repeatedly. It examines only the keys that two indexes list as
-/// due or changed. When a bucket's rule is new, a *survey* scans the whole bucket once to fill
-/// those indexes. One process per cluster runs the task, but it remains correct if two do.
+/// A background task calls `step` repeatedly. To avoid scanning buckets, it examines only the files
+/// that are listed in one of two indexes:
+///
+/// - `DUE` lists files by the time at which one of their versions may expire.
+/// - `CHANGED` lists files whose expiry times must be recomputed, such as after a new version.
+///
+/// When a bucket's rule is new, a *survey* scans the whole bucket once to fill `CHANGED`. One
+/// process per cluster runs the task, but it remains correct if two do.
 public final class Expiry {
   private static final Logger LOG = LoggerFactory.getLogger(Expiry.class);
   private static final int PAGE_KEYS = 200;
@@ -58,7 +63,8 @@ public final class Expiry {
   private final long periodMillis;
   private final Supplier<Set<VersionId>> inUse;
 
-  /// @param clock must not follow a system clock that is briefly ahead
+  /// @param clock must ignore a brief forward jump of the system clock, which would otherwise
+  ///   destroy versions too early
   /// @param period how long one download keeps a version
   /// @param inUse supplies the inputs of unfinished jobs, which are kept. It is called only when
   ///   something is due
@@ -83,8 +89,9 @@ public final class Expiry {
     long now = clock.currentMillis();
     var keys = new KeyExpiry(catalog, ids, periodMillis, now, inUse);
     String firstNotDuePrefix = RetentionRecords.duePrefix(now + 1);
-    // The keys of the `DUE` index are `TIME/BUCKET/KEY`, and the time has a fixed width, so the
-    // due records sort before this prefix. The keys of `CHANGED` are plain `BUCKET/KEY`.
+    // The keys of the `DUE` index are `TIME/BUCKET/KEY`, and the time has a fixed width. The due
+    // records therefore sort before this prefix, and cutting off its length leaves `BUCKET/KEY`.
+    // The keys of `CHANGED` are already in that form, and all of them are examined.
     long destroyed =
         examineIndexedKeys(
             keys,
@@ -99,9 +106,9 @@ public final class Expiry {
     return true;
   }
 
-  /// Stores the configured retention period and the keep rule of the results bucket, unless that
-  /// period is already stored. A new period changes every expiry time that depends on downloads, so
-  /// a survey is started for each bucket whose rule counts downloads (`byRequests`).
+  /// Stores the configured retention period, and the keep rule of the bucket for job results. Does
+  /// nothing if that period is already stored. A new period changes every expiry time that depends
+  /// on downloads, so a survey is started for each bucket whose rule counts them.
   private void storeConfiguredPeriod() {
     var period = new Period(periodMillis);
     if (records.get(PERIOD, "").filter(row -> row.value().equals(period)).isPresent()) {
@@ -118,10 +125,12 @@ public final class Expiry {
     records.change(PERIOD.put("", period));
   }
 
-  /// Examines the keys that an index lists, and returns the number of versions destroyed.
+  /// Expires the versions of the files that an index lists, and deletes their index records.
+  /// Returns the number of versions destroyed.
   ///
+  /// @param kind the index. Only its keys matter, and `Mark` is a placeholder value
   /// @param due tests whether an index record is due. The due records must come first in the index,
-  ///   because the scan stops at the first page that has any other
+  ///   because the scan stops at the first page with a record that isn't due
   /// @param name extracts `BUCKET/KEY` from a record's key
   private long examineIndexedKeys(
       KeyExpiry keys, Kind<Mark> kind, Predicate<String> due, UnaryOperator<String> name) {
@@ -146,7 +155,9 @@ public final class Expiry {
     return destroyed;
   }
 
-  /// Scans a bucket, and marks each key that has an expiring version as changed.
+  /// Scans a bucket, and marks each key that has an expiring version as changed. The survey's
+  /// record holds its position, and is deleted at the end. It is reread after each page, so if
+  /// another process has changed it (`PRECONDITION_FAILED`), the scan continues from there.
   private void survey(Row<Survey> first) {
     Optional<Row<Survey>> next = Optional.of(first);
     while (next.isPresent() && !Thread.currentThread().isInterrupted()) {
@@ -166,6 +177,7 @@ public final class Expiry {
         records
             .get(RULES, survey.key())
             .filter(row -> RetentionRecords.belongsToCurrentBucket(row, catalog));
+    // End the survey if the rule is gone, or belongs to a deleted bucket of the same name.
     if (rule.isEmpty()) {
       return List.of(SURVEYS.delete(survey));
     }
@@ -173,10 +185,18 @@ public final class Expiry {
     var after = survey.value().afterKey().map(key -> new ListRequest.Cursor(key, Optional.empty()));
     ListPage page =
         catalog.query(
-            new CatalogQuery.ListObjects(new ListRequest(bucket, "", "", true, after, PAGE_KEYS)));
+            new CatalogQuery.ListObjects(
+                new ListRequest(
+                    bucket,
+                    /* prefix= */ "",
+                    /* delimiter= */ "",
+                    /* allVersions= */ true,
+                    after,
+                    PAGE_KEYS)));
     List<RecordChange> changes = new ArrayList<>();
     for (Listed listed : page.entries()) {
-      // The next page skips the last key's older versions, so always mark that key.
+      // The next page starts after this page's last key. That key may have older versions that
+      // didn't fit on this page and would never be seen, so always mark it.
       boolean last = page.next().isPresent() && listed.equals(page.entries().getLast());
       if (rule.get().value().byRequests() || !listed.current() || listed.deleteMarker() || last) {
         changes.add(CHANGED.put(RetentionRecords.fileKey(bucket, listed.key()), new Mark()));

@@ -13,7 +13,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Builds the messages that explain to users when and why a version expires.
+/// Builds the messages that explain to users when and why a version of a file expires. Three things
+/// can decide that: the bucket's own retention setting (its *keep rule*), an S3 lifecycle rule, and
+/// an object lock.
 final class ExpiryExplanations {
   private static final List<Map.Entry<String, Long>> UNITS =
       List.of(
@@ -25,12 +27,13 @@ final class ExpiryExplanations {
 
   private ExpiryExplanations() {}
 
-  /// Explains a version's expiry under its bucket's keep rule (retention setting).
+  /// Explains a version's expiry under its bucket's keep rule.
   ///
   /// @param old whether the version was replaced or deleted
-  /// @param replaceable whether a put or a delete of its key destroys the version at once
+  /// @param replaceable whether a put or a delete of its key destroys the version at once, because
+  ///   the bucket keeps no old versions
   /// @param end when the version expires, or empty if it never does
-  /// @param periodMillis how long one download keeps a version
+  /// @param periodMillis how much retention time each download adds, if the rule counts downloads
   static String explain(
       StoredKeepRule rule,
       boolean old,
@@ -40,6 +43,8 @@ final class ExpiryExplanations {
     if (!replaceable) {
       return byRule(rule, old, end, periodMillis);
     }
+    // This gives "it stays until its key is written ..." for a version that never expires, and
+    // otherwise "kept for ...; but only until its key is written ...".
     return (end.isEmpty() ? "it stays" : byRule(rule, old, end, periodMillis) + "; but only")
         + " until its key is written or deleted, because its bucket keeps no old versions";
   }
@@ -60,7 +65,9 @@ final class ExpiryExplanations {
     return "lifecycle rule '" + Text.printable(lifecycleRule) + "'";
   }
 
-  /// Describes how long a lifecycle rule keeps current versions and old ones.
+  /// Describes how long a lifecycle rule keeps versions. Returns up to two limits, one for current
+  /// versions and one for old ones, each with a text such as `2 days (lifecycle rule 'scratch',
+  /// prefix tmp/)`.
   ///
   /// @param detailed whether to include the rule's ID and filter
   static Stream<LifecycleLimit> limits(LifecycleRule rule, boolean detailed) {
@@ -73,6 +80,7 @@ final class ExpiryExplanations {
     filter.tags().forEach(it -> parts.add("tag " + Text.printable(it.key() + "=" + it.value())));
     filter.largerThan().ifPresent(it -> parts.add("larger than " + ByteUnits.format(it)));
     filter.smallerThan().ifPresent(it -> parts.add("smaller than " + ByteUnits.format(it)));
+    // The first part is the rule's name, so a single part means that the rule has no filter.
     boolean coversAllFiles = parts.size() == 1;
     String scope =
         " (%s)"
@@ -80,18 +88,20 @@ final class ExpiryExplanations {
                 detailed
                     ? String.join(", ", parts)
                     : "lifecycle rule" + (coversAllFiles ? "" : " for some files"));
+    // A current version expires either after a number of days or on a fixed date.
     Optional<LifecycleLimit> current =
         rule.expiration()
             .flatMap(it ->
                 it.days()
                     .map(ExpiryExplanations::days)
                     .or(() -> it.dateMillis().map(at -> "until " + Instant.ofEpochMilli(at))))
-            .map(time -> new LifecycleLimit(false, coversAllFiles, time + scope));
+            .map(
+                time -> new LifecycleLimit(/* oldVersions= */ false, coversAllFiles, time + scope));
     Optional<LifecycleLimit> old =
         rule.noncurrent()
             .map(it ->
                 days(it.days()) + it.keep().map(count -> ", except the newest " + count).orElse(""))
-            .map(time -> new LifecycleLimit(true, coversAllFiles, time + scope));
+            .map(time -> new LifecycleLimit(/* oldVersions= */ true, coversAllFiles, time + scope));
     return Stream.concat(current.stream(), old.stream());
   }
 
@@ -101,7 +111,8 @@ final class ExpiryExplanations {
 
   /// Explains what the keep rule alone means for a version. A rule has two optional parts. One
   /// keeps a replaced or deleted version for a fixed time (`oldVersionsMillis`). The other keeps a
-  /// version for one period per request, which means per download (`byRequests`).
+  /// version for `periodMillis` per download (`byRequests`). With a period of a week, a version
+  /// that was downloaded three times is kept for three weeks after its creation.
   ///
   /// Nothing expires before the rule's `notBeforeMillis`, which leaves time to undo a mistaken
   /// rule. If the version expires exactly then, the message says that it is being kept longer.
@@ -124,6 +135,7 @@ final class ExpiryExplanations {
         old
             ? age.map(time -> "for " + time + " after it was replaced or deleted")
             : Optional.empty();
+    // The version expires, so if the rule doesn't count downloads, `byAge` must be the reason.
     String reason =
         rule.byRequests()
             ? byRequests + byAge.map(text -> "; and at least " + text).orElse("")

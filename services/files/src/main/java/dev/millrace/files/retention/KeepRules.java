@@ -55,7 +55,8 @@ import java.util.Set;
 /// Implements the retention operations: showing and setting a bucket's keep rule, explaining when a
 /// version expires, and keeping a version longer. A *keep rule* is Millrace's own retention
 /// setting, separate from S3 lifecycle rules. It can limit how long old versions are kept, and can
-/// keep each version for one period per download ("by requests"). Thread-safe.
+/// keep each version for one period per download ("by requests"). For example, with a period of a
+/// week, a version that was downloaded three times is kept for three weeks. Thread-safe.
 public final class KeepRules {
   private static final Duration MIN_TIME = Duration.ofSeconds(1);
   private static final Duration MAX_TIME = Duration.ofDays(36_500);
@@ -76,6 +77,8 @@ public final class KeepRules {
   private final Audit audit;
   private final DownloadCounter downloadCounter;
   private final Clock clock;
+
+  /// The retention period that each download adds.
   private final long periodMillis;
 
   public KeepRules(
@@ -95,6 +98,7 @@ public final class KeepRules {
     this.periodMillis = downloadCounter.retentionPerDownload().toMillis();
   }
 
+  /// Returns the kinds of catalog record that this feature stores.
   public static List<Kind<?>> kinds() {
     return List.of(
         RetentionRecords.RULES,
@@ -128,21 +132,29 @@ public final class KeepRules {
               .formatted(bucket));
     }
     if (ProgramFiles.isPermanent(bucket, request.key())) {
-      return new Why(Optional.empty(), 0, "it is kept until it is removed");
+      return new Why(
+          /* keptUntilMillis= */ Optional.empty(),
+          /* requests= */ 0,
+          "it is kept until it is removed");
     }
     Why why = explain(version);
-    // Check that the version still exists. The expiry task may be running with an older download
-    // count or rule than the ones just read. If so, it has either destroyed the version by now, or
-    // its conditional command will fail. The computed date is therefore reliable if the version
-    // still exists at this point.
+    // This query throws if the version no longer exists. The background task that expires versions
+    // may be acting on an older download count or rule than the ones just read. If so, it has
+    // either destroyed the version by now, or will fail because those records have changed. The
+    // computed date is therefore reliable if the version still exists at this point.
     var _ = catalog.query(new CatalogQuery.GetVersion(ObjectRef.of(version)));
     return why;
   }
 
-  /// Works out when and why a version expires. The reason is the first of these that applies: a
-  /// lifecycle rule deletes the version; it was kept longer for a link; it is job data; the
-  /// bucket's lifecycle rules give it no date; or the bucket's keep rule decides. An object lock is
-  /// mentioned in addition.
+  /// Works out when and why a version expires. The reason is the first of these that applies:
+  ///
+  /// 1. A lifecycle rule deletes the version.
+  /// 2. It was kept longer for a share link, by [#keep].
+  /// 3. It is job data.
+  /// 4. The bucket has lifecycle rules, but neither they nor its keep rule give the version a date.
+  /// 5. Otherwise, the bucket's keep rule decides.
+  ///
+  /// An object lock is mentioned in addition.
   private Why explain(ObjectVersion version) {
     BucketName bucket = version.bucket();
     ObjectKey key = version.key();
@@ -170,7 +182,9 @@ public final class KeepRules {
             count.requests(),
             periodMillis);
     Optional<LifecycleDeletion> deletion =
-        lifetime.lifecycle().map(by -> new LifecycleDeletion(by.id(), !old && !replaceable));
+        lifetime
+            .lifecycle()
+            .map(by -> new LifecycleDeletion(by.id(), /* toTrash= */ !old && !replaceable));
     Optional<LifecycleRule> oldVersionsRule =
         forecast
             .matchingLifecycleRules(key, forecastVersion)
@@ -198,7 +212,8 @@ public final class KeepRules {
     }
     Optional<ObjectLock> lock =
         Optional.of(forecast.lock(forecastVersion))
-            .filter(objectLock -> objectLock.holds(clock.earliestMillis(), false));
+            .filter(objectLock ->
+                objectLock.holds(clock.earliestMillis(), /* bypassGovernance= */ false));
     return new Why(
         lifetime.endMillis(),
         rule.byRequests() ? count.requests() : 0,
@@ -208,7 +223,7 @@ public final class KeepRules {
   }
 
   /// Whether the next write or delete of the key destroys this version at once. That is the case
-  /// for an S3 *null version* in a bucket that doesn't currently keep old versions.
+  /// for an S3 *null version* (one stored without versioning) while versioning isn't enabled.
   private boolean isDestroyedOnOverwrite(ObjectVersion version) {
     return version instanceof StoredVersion stored
         && stored.nullVersion()
@@ -245,6 +260,7 @@ public final class KeepRules {
       var after =
           new Count(before.requests(), Optional.of(before.effectiveExpiry(request.untilMillis())));
       records.requireFormat(FeatureFormat.INDEXES);
+      // Expecting revision 0 means that the record must not exist yet.
       records.change(
           List.of(
               COUNTS.put(name, after).expecting(row.map(Row::revision).orElse(0L)),
@@ -278,10 +294,16 @@ public final class KeepRules {
         : stored
             .map(Row::value)
             .filter(rule -> rule.bucketId() == id)
-            .orElse(new StoredKeepRule(id, Optional.empty(), false, 0));
+            .orElse(
+                new StoredKeepRule(
+                    id,
+                    /* oldVersionsMillis= */ Optional.empty(),
+                    /* byRequests= */ false,
+                    /* notBeforeMillis= */ 0));
   }
 
   private KeepRule show(Caller caller, BucketName bucket) {
+    // Any permission anywhere in the bucket is enough to see its rule.
     if (caller.grants().stream().noneMatch(grant -> grant.bucket().equals(bucket.value()))) {
       rights.require(caller, Right.READ, bucket, "");
     }
@@ -290,7 +312,8 @@ public final class KeepRules {
   }
 
   private KeepRule view(Caller caller, BucketName bucket, StoredKeepRule rule) {
-    // A rule's ID and filter can reveal the names of folders that the caller can't see.
+    // Show a lifecycle rule's ID and filter only to callers who may read the whole bucket, because
+    // they can reveal the names of folders.
     boolean detailed = rights.may(caller, Right.READ, bucket, "");
     return new KeepRule(
         bucket,
@@ -311,6 +334,8 @@ public final class KeepRules {
     }
   }
 
+  /// Changes a bucket's keep rule, and returns a preview of what it will expire. A changed rule
+  /// takes effect only after a notice period, so that a mistake can be undone.
   private RuleEffect set(Caller caller, SetRule request) {
     BucketName bucket = request.bucket();
     rights.require(caller, Right.DELETE, bucket, "");
@@ -361,7 +386,8 @@ public final class KeepRules {
         rule.expiresAnything() ? RULES.put(bucket.value(), rule) : RULES.delete(bucket.value());
     changes.add(change.expecting(stored.map(Row::revision).orElse(0L)));
     // Mark the previous revision of the rule as replaced, so that an expiry that relies on it
-    // fails. Then start a *survey*, which scans the versions that already exist under the new rule.
+    // fails. Then start a *survey*, a background scan that applies the new rule to the versions
+    // that already exist.
     stored.map(RetentionRecords::retire).ifPresent(changes::add);
     changes.add(RetentionRecords.beginSurvey(bucket));
     String subject =
@@ -376,11 +402,13 @@ public final class KeepRules {
   }
 
   /// Destroys a noncurrent version, provided that `old.current()` is still the key's newest entry.
-  /// The newest entry itself may be destroyed only if it is a delete marker with nothing below it.
+  /// The newest entry itself may be destroyed only if it is a delete marker, and the key's only
+  /// entry.
   private void destroyOld(Caller caller, OldVersion old) {
     rights.requireDestroy(caller, old.bucket(), old.key().value());
     String name = old.bucket() + "/" + old.key();
     if (old.version().equals(old.current())) {
+      // Read at most two entries, which is enough to tell whether there is only one.
       List<Listed> newest = new ArrayList<>();
       VersionHistoryReader.visitKey(
           catalog, old.bucket(), old.key(), it -> newest.add(it.listed()) && newest.size() < 2);

@@ -37,6 +37,12 @@ import org.jspecify.annotations.Nullable;
 /// rule* (its retention setting) decides when a version expires, possibly based on the version's
 /// download count. Thread-safe.
 ///
+/// It works with three kinds of catalog record:
+///
+/// - `RULES` has each bucket's keep rule.
+/// - `COUNTS` has a version's download count, and any time until which a user asked to keep it.
+/// - `DUE` is an index of keys by the time at which they must next be examined.
+///
 /// Each destroy command has three conditions: the rule, the version's download count and the key's
 /// current version must be unchanged since they were read. An operation that races with expiry
 /// therefore either comes first and is respected, or finds that the version is gone.
@@ -48,6 +54,7 @@ final class KeyExpiry {
   /// How long to postpone a version that is due, but is locked or being read by a job: one hour.
   private static final long POSTPONE_MILLIS = 3_600_000L;
 
+  /// The most obsolete count records that are deleted each time a key is examined.
   private static final int MAX_COUNT_DELETIONS = 500;
 
   private final Catalog catalog;
@@ -57,6 +64,7 @@ final class KeyExpiry {
   private final long nowMillis;
   private final Supplier<Set<VersionId>> inputsOfJobs;
 
+  /// The cached result of `inputsOfJobs`, or null until it is first needed.
   @GuardedBy("this")
   private @Nullable Set<VersionId> inUse;
 
@@ -103,9 +111,16 @@ final class KeyExpiry {
   private final class Evaluation {
     private final BucketName bucket;
     private final ObjectKey key;
+
+    /// The count records of this key's versions, by record key.
     private final Map<String, Row<Count>> counts = new HashMap<>();
+
+    /// The count records whose version hasn't been found in the history.
     private final Map<String, Row<Count>> orphans = new HashMap<>();
+
+    /// The key's versions and delete markers, newest first.
     private final Deque<Entry> history = new ArrayDeque<>();
+
     private Optional<VersionId> current = Optional.empty();
 
     /// Whether `history` lacks the newest entries, because there are more than `WINDOW_ENTRIES`.
@@ -136,6 +151,7 @@ final class KeyExpiry {
         changes.add(RULES.delete(rule.get()));
         rule = Optional.empty();
       }
+      // Destroy what has expired, and list the key in `DUE` again if more will expire later.
       if (rule.isPresent()) {
         expire(rule.get())
             .ifPresent(next ->
@@ -185,6 +201,8 @@ final class KeyExpiry {
         if (plan.hide() && current.equals(Optional.of(listed.version()))) {
           hide(rule, listed);
         }
+        // Delete the version together with its count record. An expected revision of 0 means that
+        // the record must still not exist.
         Row<Count> count = counts.remove(countKey(listed));
         execute(
             rule,
@@ -197,9 +215,8 @@ final class KeyExpiry {
     }
 
     /// Hides the current version by adding a delete marker. To make the command conditional on an
-    /// unchanged download count, the count's record is rewritten with the same value. That changes
-    /// the record's revision, so it has to be read again afterwards. An expected revision of 0
-    /// means that the record must not exist.
+    /// unchanged download count, the count's record is rewritten with the same value, or, if there
+    /// is none, required to be still absent.
     private void hide(Row<StoredKeepRule> rule, Listed listed) {
       String name = countKey(listed);
       Row<Count> count = counts.get(name);
@@ -209,6 +226,8 @@ final class KeyExpiry {
           count == null ? COUNTS.delete(name).expecting(0) : COUNTS.replace(count, count.value()),
           new CatalogCommand.AddDeleteMarker(bucket, key, marker));
       current = Optional.of(marker);
+      // Rewriting the record changed its revision, so read it again. If the count has changed in
+      // the meantime, keep the outdated revision, so that destroying the version fails.
       if (count != null) {
         records
             .get(COUNTS, name)
@@ -217,6 +236,9 @@ final class KeyExpiry {
       }
     }
 
+    /// Returns when a version expires, or empty if it never does. This is the rule's time, extended
+    /// by any request to keep the version. A version that is due, but is in use or locked, is
+    /// postponed.
     private Optional<Long> expiryMillis(StoredKeepRule rule, Entry entry) {
       Row<Count> row = counts.get(countKey(entry.listed()));
       Count count = row == null ? Count.NONE : row.value();
@@ -233,7 +255,7 @@ final class KeyExpiry {
       var ref = new ObjectRef(bucket, key, Optional.of(listed.version()));
       return lockable
           && catalog.query(new CatalogQuery.GetVersion(ref)) instanceof StoredVersion version
-          && version.stored().details().lock().holds(nowMillis, false);
+          && version.stored().details().lock().holds(nowMillis, /* bypassGovernance= */ false);
     }
 
     /// Executes a command under the three conditions that the class comment lists.

@@ -40,9 +40,9 @@ import java.util.stream.Gatherers;
 /// locked versions. One process per cluster runs the task, but it remains correct if two do. Not
 /// thread-safe.
 ///
-/// Versions become due at the start of a day, so each bucket gets a pass then, and another when its
-/// rules change. Further passes on the same day can only find what has changed since, and are
-/// rate-limited.
+/// Versions become due for deletion at the start of a day, so each bucket gets a pass then, and
+/// another as soon as its rules change. Further passes on the same day can only find files that
+/// have changed since the last pass, so they are spaced out (see `REST_FACTOR`).
 public final class LifecycleExpiry {
   /// The catalog commits this many deletes in one batch.
   private static final int DELETES_PER_BATCH = 64;
@@ -51,7 +51,10 @@ public final class LifecycleExpiry {
   /// end of the day. For example, a one-second pass is followed by a 100-second rest.
   private static final int REST_FACTOR = 100;
 
+  /// The time until which each bucket is skipped. The key is the bucket's stored rules, so changing
+  /// them ends the rest.
   private final Map<Row<StoredBucketRules.Lifecycle>, Long> restingUntilMillis = new HashMap<>();
+
   private final Catalog catalog;
   private final Records records;
   private final Clock clock;
@@ -60,7 +63,8 @@ public final class LifecycleExpiry {
 
   /// Creates the task that applies lifecycle rules.
   ///
-  /// @param clock must not follow a system clock that is briefly ahead
+  /// @param clock must ignore a brief forward jump of the system clock, which would otherwise
+  ///   delete versions too early
   /// @param day the length of a day, which only tests shorten
   public LifecycleExpiry(Catalog catalog, Clock clock, IdSource ids, Duration day) {
     this.catalog = catalog;
@@ -80,7 +84,7 @@ public final class LifecycleExpiry {
       Failures.tolerating(
           Failures.USER_ERRORS,
           () -> {
-            var pass = new Pass(row, false);
+            var pass = new Pass(row, /* dryRun= */ false);
             if (pass.bucketExists()) {
               pass.run();
               restingUntilMillis.put(row, restEndMillis(pass.nowMillis));
@@ -97,7 +101,7 @@ public final class LifecycleExpiry {
     Map<BucketName, Long> due = new LinkedHashMap<>();
     for (Row<StoredBucketRules.Lifecycle> row :
         expiry.records.all(StoredBucketRules.LIFECYCLES, "")) {
-      var pass = expiry.new Pass(row, true);
+      var pass = expiry.new Pass(row, /* dryRun= */ true);
       if (pass.bucketExists()) {
         pass.run();
       }
@@ -121,14 +125,20 @@ public final class LifecycleExpiry {
     private final List<LifecycleRule> rules;
     private final long nowMillis = clock.currentMillis();
     private final List<Runnable> queuedChanges = new ArrayList<>();
+
+    /// The newest version or delete marker of the key that is being examined.
     private Optional<Listed> current = Optional.empty();
+
     private final boolean dryRun;
+
+    /// How many entries older than `current` have been examined for its key.
     private long noncurrentSeen;
+
     private long dueVersions;
 
-    /// The creation time of the previous entry in the listing, which is the next newer version. For
-    /// an imported version, this is the date that it had at its source. Lifecycle rules use that
-    /// date, unlike Millrace's own keep rules.
+    /// The creation time of the previous entry in the listing. That entry is the next newer
+    /// version, so this is when the version being examined was replaced. For an imported version,
+    /// lifecycle rules use the date that it had at its source, unlike Millrace's own keep rules.
     private long successorMillis = nowMillis;
 
     Pass(Row<StoredBucketRules.Lifecycle> row, boolean dryRun) {
@@ -173,6 +183,8 @@ public final class LifecycleExpiry {
           delete(listed, Optional.empty());
         }
       } else {
+        // A rule removes a noncurrent version some days after it was replaced, but may keep a
+        // number of the newest ones. `newer` counts this key's newer noncurrent entries.
         long newer = noncurrentSeen++;
         long replacedMillis = Math.max(successorMillis, listed.createdMillis());
         if (anyRuleMatches(
@@ -188,9 +200,9 @@ public final class LifecycleExpiry {
       return !Thread.currentThread().isInterrupted();
     }
 
-    /// Finishes a key, and removes its delete marker if nothing else is left and a rule asks for
-    /// that. The rule must not filter by tag or size, and must either expire the marker by its date
-    /// or enable the removal of lone markers (`Expiration.markers`).
+    /// Finishes a key. If the key consists of only a delete marker, a rule may remove that marker.
+    /// The rule must not filter by tag or size. It must also either have expired the marker, as it
+    /// would a version, or enable the removal of lone markers (`Expiration.markers`).
     private void endKey() {
       current
           .filter(listed ->
@@ -253,7 +265,7 @@ public final class LifecycleExpiry {
               new ObjectRef(bucket, listed.key(), version),
               new VersionId(ids.timeOrdered()),
               ObjectCondition.NONE,
-              false);
+              /* bypassGovernance= */ false);
       var command =
           new CatalogCommand.IfCurrent<>(
               bucket, listed.key(), current.map(Listed::version), delete);
@@ -261,6 +273,7 @@ public final class LifecycleExpiry {
       enqueue(() -> catalog.execute(command));
     }
 
+    /// Aborts the unfinished multipart uploads under the rule's prefix that are `days` old.
     private void abortUploads(LifecycleRule rule, long days) {
       var uploads = new MultipartRows(catalog);
       long bucketId = row.value().bucketId();

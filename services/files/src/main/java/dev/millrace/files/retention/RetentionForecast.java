@@ -37,9 +37,9 @@ import java.util.stream.Stream;
 ///
 /// It applies three settings of one bucket: the S3 lifecycle rules, the default object lock, and
 /// Millrace's own *keep rule* (`StoredKeepRule`). A keep rule can expire a version a fixed time
-/// after it was replaced, or after a time that grows with each request for it (`byRequests`). The
-/// `why` command, the console, links and previews get all their expiry dates and locks from this
-/// class.
+/// after it was replaced. It can also keep a version for one period per request (`byRequests`): if
+/// the period is a week, three downloads keep it for three weeks. The `why` command, the console,
+/// links and previews get all their expiry dates and locks from this class.
 ///
 /// A *history* is the list of a key's versions and delete markers, newest first, so the current
 /// version has index 0. An `end` is an expiry time, and `NEVER` means that the version doesn't
@@ -64,12 +64,23 @@ public final class RetentionForecast {
     /// Describes a version that will be created from this stored content.
     public static Version of(Stored stored, long nowMillis) {
       return new Version(
-          Optional.empty(), false, stored.sizeBytes(), nowMillis, nowMillis, stored::details);
+          Optional.empty(),
+          /* marker= */ false,
+          stored.sizeBytes(),
+          nowMillis,
+          nowMillis,
+          stored::details);
     }
 
     /// A delete marker that will be added.
     public static Version markerAt(long nowMillis) {
-      return new Version(Optional.empty(), true, 0, nowMillis, nowMillis, () -> ObjectDetails.NONE);
+      return new Version(
+          Optional.empty(),
+          /* marker= */ true,
+          /* sizeBytes= */ 0,
+          nowMillis,
+          nowMillis,
+          () -> ObjectDetails.NONE);
     }
   }
 
@@ -103,6 +114,8 @@ public final class RetentionForecast {
     this.records = new Records(catalog);
     this.bucket = bucket;
     this.nowMillis = nowMillis;
+    // The system buckets for job data have a fixed rule. Any other bucket's rule is stored under
+    // its name, so the id is compared to ignore the rule of a deleted bucket with the same name.
     this.keepRule =
         KeepRules.JOB_BUCKETS.contains(bucket.name())
             ? Optional.of(RetentionRecords.jobResultsRule(bucket.id()))
@@ -167,6 +180,7 @@ public final class RetentionForecast {
   /// Reports what would be locked, and what would expire sooner, if versions were added to a key.
   ///
   /// @param added the new versions, newest first
+  /// @param consequences receives each consequence, with a text that names the affected file
   public void reportWriteConsequences(
       ObjectKey key, List<Version> added, BiConsumer<Consequence, String> consequences) {
     if (hasRules()) {
@@ -232,9 +246,10 @@ public final class RetentionForecast {
             .toList());
   }
 
-  /// Reports the versions in the planned history `after` that would expire sooner than they do now,
-  /// or be locked. A version that is new to the bucket and already overdue is always reported. The
-  /// current version is reported separately from the older ones.
+  /// Reports up to three consequences of the planned history `after`: that its current version
+  /// would expire sooner than it does now, that an older version would, and that a version which is
+  /// new to the bucket would be locked. A version that is new to the bucket and already overdue is
+  /// reported even if its expiry time doesn't change.
   ///
   /// @param before the present expiry time of each version
   private void reportEarlierExpiriesAndLocks(
@@ -273,6 +288,8 @@ public final class RetentionForecast {
                         it.mode().name().toLowerCase(Locale.ROOT))));
   }
 
+  /// Reports `overdue` if the expiry time `end` has passed, and `later` if it is in the future.
+  /// Reports nothing for `NEVER`.
   private void report(
       String name,
       long end,
@@ -306,9 +323,9 @@ public final class RetentionForecast {
   /// @param newerCount the number of newer versions and delete markers
   Lifetime lifetime(ObjectKey key, Version version, Optional<Version> successor, long newerCount) {
     long dayMillis = Duty.lifecycleDay().toMillis();
-    // A lifecycle rule counts from creation for the current version, and from replacement for an
-    // old one. It can also keep the newest old versions, so it needs to know how many noncurrent
-    // entries are newer than this one, which is `newerCount` without the current entry.
+    // A lifecycle rule counts days from creation for the current version, and from replacement for
+    // an old one. A rule can also spare the N newest old versions, so it is told how many old
+    // entries are newer than this one. That is `newerCount - 1`, since the newest entry is current.
     ToLongFunction<LifecycleRule> due =
         rule ->
             successor.isEmpty()
@@ -378,7 +395,9 @@ public final class RetentionForecast {
   /// The lock that a version has, or will get when it arrives in the bucket.
   ObjectLock lock(Version version) {
     return isNewToBucket(version)
-        ? new ObjectLock(bucket.settings().defaultRetention().map(it -> it.from(nowMillis)), false)
+        ? new ObjectLock(
+            bucket.settings().defaultRetention().map(it -> it.from(nowMillis)),
+            /* legalHold= */ false)
         : version.details().get().lock();
   }
 

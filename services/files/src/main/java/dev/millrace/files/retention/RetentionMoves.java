@@ -30,12 +30,13 @@ import java.util.stream.Stream;
 
 /// Handles retention when files are moved. Thread-safe.
 ///
-/// A keep rule can retain a version for longer the more often it is requested, so this class moves
-/// the request counts together with the versions.
+/// Two kinds of rule expire a bucket's versions: S3 lifecycle rules, and Millrace's own *keep rule*
+/// ("expiry rule" in messages). A keep rule can retain a version for longer the more often it is
+/// requested, so this class moves the request counts together with the versions.
 ///
-/// It also adds to the preview of a move. A moved version keeps its date, so the destination's
-/// rules may expire it soon. The preview therefore lists those rules, and the files that they would
-/// expire or lock.
+/// It also adds to the preview that the user sees before a move. A moved version keeps its date, so
+/// the destination's rules may expire it soon. The preview therefore lists those rules, and the
+/// files that they would expire or lock.
 public final class RetentionMoves implements MoveParticipant {
   private final Catalog catalog;
   private final Records records;
@@ -47,6 +48,8 @@ public final class RetentionMoves implements MoveParticipant {
     this.records = new Records(catalog);
   }
 
+  /// Returns the lines for the preview: first what would happen to the moved files, and then the
+  /// rules that would newly apply. A move has one `Renamed` for each file or folder that it names.
   @Override
   public List<Effect> plan(Move move) {
     var plan = new ChangePlan.Builder();
@@ -100,6 +103,8 @@ public final class RetentionMoves implements MoveParticipant {
             var key = new ObjectKey(to.path());
             List<Listed> existing =
                 destinationIsEmpty ? List.of() : versions.history(to.bucket(), key);
+            // The names conflict if a file exists at both. A delete marker as the newest entry
+            // means that the file has been deleted.
             boolean conflict =
                 !history.newest().deleteMarker()
                     && !existing.isEmpty()
@@ -129,6 +134,7 @@ public final class RetentionMoves implements MoveParticipant {
   /// that already covers the source path in the same bucket is left out.
   private Stream<String> lifecycleRules(Renamed rename) {
     BucketName target = rename.to().bucket();
+    // Compare the bucket ids to ignore rules left by an earlier bucket with the same name.
     return records.get(StoredBucketRules.LIFECYCLES, target.value()).stream()
         .filter(
             row -> row.value().bucketId() == catalog.query(new CatalogQuery.GetBucket(target)).id())
@@ -150,14 +156,16 @@ public final class RetentionMoves implements MoveParticipant {
   /// Returns the changes that move the request counts of these keys' versions to their new names.
   @Override
   public List<RecordChange> changesForBatch(Move move, List<MovedKey> keys) {
-    // All keys of one command are in the same bucket.
+    // Return early if there are no counts under the keys' common parent folder. Counts are stored
+    // under `BUCKET/KEY`, a NUL and the version id, and all keys of a batch are in the same bucket.
     String folder = KeyPaths.commonParent(keys.stream().map(key -> key.from().path()));
     if (keys.isEmpty()
         || !records.any(RetentionRecords.COUNTS, keys.getFirst().from().bucket() + "/" + folder)) {
       return List.of();
     }
     List<RecordChange> changes = new ArrayList<>();
-    // Skip the keys that were moved by copying, because their versions stay under the old name.
+    // A store with an older data format moves a key by copying its versions, and lists them in
+    // `copies()`. Skip such keys, because the counted versions stay under the old name.
     for (MovedKey key : keys.stream().filter(it -> it.copies().isEmpty()).toList()) {
       String from = countPrefix(key.from());
       for (Row<Count> row : records.all(RetentionRecords.COUNTS, from)) {

@@ -40,6 +40,10 @@ import java.util.Optional;
 
 /// Writes the next part of a resumable upload, and commits it together with the upload's record. If
 /// two writers start at the same offset, only one succeeds. Thread-safe.
+///
+/// Each part but the last is stored as a temporary file in the system bucket `UPLOADS`. The last
+/// part creates the real file, which refers to the chunks of all parts. The upload's `OPEN` record
+/// is then replaced by a `FINISHED` record.
 record PartWriter(
     Records records,
     StoredParts parts,
@@ -68,6 +72,7 @@ record PartWriter(
           ErrorCode.TOO_LARGE,
           "upload: it has " + MAX_PARTS + " parts: begin a new one, and send more in each request");
     }
+    // The record holds the file's data key and the MD5 state so far, both encrypted ("sealed").
     WrappedKey key = open.sealed().dataKey(keys);
     ResumableMd5 md5 = open.sealed().resumeMd5(keys);
     Written written = writeChunks(open, key, md5, body);
@@ -78,6 +83,7 @@ record PartWriter(
           ? commitFile(row, key, written, condition)
           : commitPart(row, key, md5, written);
     } catch (MillraceException e) {
+      // Free the new chunks only if the commit certainly didn't happen.
       if (!Catalog.mayHaveExecuted(e)) {
         content.discard(written.content());
       }
@@ -90,10 +96,10 @@ record PartWriter(
     }
   }
 
-  /// Checks that the upload wouldn't replace a file that was stored after the upload's *cutoff*, a
-  /// catalog sequence number that the client supplied. If it would, the upload is cancelled. A file
-  /// with identical content may be replaced, because a client repeats a small upload if the
-  /// response was lost.
+  /// Prevents the upload from overwriting someone else's recent change. The client may supply a
+  /// *cutoff*, which is a position in the catalog's order of commits. If a file with the upload's
+  /// name was stored after that, the upload is cancelled. A file with identical content may still
+  /// be replaced, because a client repeats a small upload if the response was lost.
   ///
   /// @return the precondition that makes the commit fail if the file changes after this check
   private Precondition requireUnchanged(Row<OpenUpload> row, Written last) {
@@ -129,12 +135,19 @@ record PartWriter(
     Upload upload = open.upload();
     boolean isOnlyPart = open.parts() == 0 && body.endsFile();
     VersionId version = VersionId.parse(upload.id());
-    // The three booleans are `allowInline` (a small file may be kept in the catalog), `md5`
-    // (compute the digest) and `requireFull` (fail rather than store too few copies).
+    // A small file that arrives in one part may be kept inline in the catalog. With `requireFull`
+    // off, the write may succeed with fewer copies than the storage policy asks for.
     ContentWriter writer =
         content.write(
             new VersionWriteSpec(
-                upload.bucket(), upload.key(), version, key, open.parts(), isOnlyPart, true, false),
+                upload.bucket(),
+                upload.key(),
+                version,
+                key,
+                /* piece= */ open.parts(),
+                /* allowInline= */ isOnlyPart,
+                /* md5= */ true,
+                /* requireFull= */ false),
             md5);
     try {
       long startNanos = clock.nanoTime();
@@ -144,6 +157,7 @@ record PartWriter(
       }
       return writer.finish(body.endsFile());
     } finally {
+      // This does nothing if `finish` has succeeded.
       writer.abort();
     }
   }
@@ -154,6 +168,8 @@ record PartWriter(
             && clock.nanoTime() - startNanos >= PART_TIME.toNanos());
   }
 
+  /// Stores a part other than the last as a temporary file, and advances the upload's record in the
+  /// same commit.
   private Upload commitPart(
       Row<OpenUpload> row, WrappedKey key, ResumableMd5 md5, Written written) {
     OpenUpload open = row.value();
@@ -183,6 +199,7 @@ record PartWriter(
     return after;
   }
 
+  /// Creates the final file from all the parts, and then removes the temporary files.
   private Upload commitFile(
       Row<OpenUpload> row, WrappedKey key, Written last, Precondition condition) {
     OpenUpload open = row.value();
@@ -195,13 +212,13 @@ record PartWriter(
                 ? last.content()
                 : joinManifests(row, (Content.Chunked) last.content()),
             key,
-            Map.of(),
-            Optional.empty(),
+            /* metadata= */ Map.of(),
+            /* producer= */ Optional.empty(),
             new FileAttributes(
                 FileAttributes.Kind.FILE,
                 open.modified().map(Instant::parse),
-                Optional.empty(),
-                false),
+                /* mode= */ Optional.empty(),
+                /* sparse= */ false),
             ObjectDetails.NONE);
     records.change(
         List.of(OPEN.delete(row), FINISHED.put(row.key(), after)),
@@ -213,6 +230,8 @@ record PartWriter(
     return after;
   }
 
+  /// Returns the whole file's content, by appending the last part's manifest (chunk list) to those
+  /// of the earlier parts. Fails if the earlier parts don't add up to the bytes received so far.
   private Content joinManifests(Row<OpenUpload> row, Content.Chunked last) {
     Optional<Manifest> earlier =
         parts
@@ -224,9 +243,9 @@ record PartWriter(
           ErrorCode.NO_SUCH_RECORD, "upload: its earlier parts were removed: start a new one");
     }
     Manifest all = Manifest.concatenation(List.of(earlier.get(), last.manifest()));
-    // Give the joined manifest (chunk list) the volume lease time of the last part. Chunks can be
-    // collected as garbage if they stay uncommitted for too long, but that concerns only the last
-    // part, because the earlier parts are already committed.
+    // Chunks that stay uncommitted for too long can be collected as garbage, and `leasedMillis` is
+    // the time from which that is measured. Use the last part's time, because the earlier parts are
+    // already committed.
     return new Content.Chunked(
         new Manifest(all.extents(), all.shortfall(), last.manifest().leasedMillis()));
   }

@@ -79,6 +79,7 @@ public final class ResumableUploads {
     this.writer = new PartWriter(records, parts, content, keys, ids, clock);
   }
 
+  /// The kinds of catalog records that this class stores.
   public static List<Kind<?>> kinds() {
     return List.of(OpenUpload.OPEN, OpenUpload.FINISHED);
   }
@@ -163,7 +164,10 @@ public final class ResumableUploads {
       BucketName bucket = request.bucket();
       requireRight(bucket, request.key());
       checkLimits(request);
+      // A cutoff keeps the upload from replacing a file that was stored after the user's preview.
+      // Older data formats can't store one.
       request.cutoff().ifPresent(_ -> records.requireFormat(FeatureFormat.RELEASE_06));
+      // Check that the bucket exists.
       withoutSuggestion(bucket, () -> catalog.query(new CatalogQuery.GetBucket(bucket)));
       QuotaCheck.requireWithinQuota(
           catalog, bucket, request.key(), Optional.of(request.lengthBytes()));
@@ -173,18 +177,23 @@ public final class ResumableUploads {
               bucket,
               request.key(),
               request.lengthBytes(),
-              0,
+              /* offsetBytes= */ 0,
               request.metadata(),
               UploadExpiry.expiryOfOpenUpload(clock));
+      // The upload's data key and the state of its running MD5 digest are stored encrypted.
       ResumableUploadSecrets encrypted =
           ResumableUploadSecrets.of(keys.newDataKey(), new ResumableMd5(), keys, ids);
       var open =
           new OpenUpload(
-              upload, request.modified().map(Instant::toString), 0, encrypted, request.cutoff());
+              upload,
+              request.modified().map(Instant::toString),
+              /* parts= */ 0,
+              encrypted,
+              request.cutoff());
       // An empty file is complete from the start, so store it now, without an `OPEN` record.
       if (upload.finished()) {
-        var emptyBody = new UploadBody(InputStream.nullInputStream(), 0);
-        return writePart(new Row<>(key(upload.id()), 0, open), emptyBody);
+        var emptyBody = new UploadBody(InputStream.nullInputStream(), /* missingBytes= */ 0);
+        return writePart(new Row<>(key(upload.id()), /* revision= */ 0, open), emptyBody);
       }
       records.change(OPEN.create(key(upload.id()), open));
       return upload;
@@ -192,6 +201,8 @@ public final class ResumableUploads {
 
     @Override
     public Upload status(String id) {
+      // After a broken connection, the client's last bytes may still be being stored. Wait briefly
+      // for them, so that it doesn't resume at an outdated offset.
       runningAppends.await(key(id));
       return state(id, records.get(OPEN, key(id)));
     }
@@ -232,6 +243,8 @@ public final class ResumableUploads {
       }
     }
 
+    /// Stores the next part from `body`, and returns the upload's new state. The last part
+    /// completes the file.
     private Upload writePart(Row<OpenUpload> row, UploadBody body) {
       Upload after =
           withoutSuggestion(
@@ -242,10 +255,13 @@ public final class ResumableUploads {
       return after;
     }
 
+    /// Attributes changes to this caller in the bucket's change feed.
     private FeedOrigin origin() {
       return FeedOrigin.NONE.by(caller.name(), caller.address());
     }
 
+    /// Returns the key of an upload's catalog record. It includes the caller's id, so a caller can
+    /// never find someone else's upload.
     private String key(String id) {
       if (!ID.matcher(id).matches()) {
         throw noSuchUpload();

@@ -70,9 +70,9 @@ public record StoredAlertSettings(Records records, MasterKeys keys) {
   /// Updates the stored copy of a master's `[alerts]` settings. If they have changed, the copies of
   /// nodes that are no longer masters are dropped.
   ///
-  /// If the settings aren't empty and differ from every stored copy, the destinations that an
-  /// administrator saved are deleted too. An edit to `millrace.toml` therefore takes effect, while
-  /// merely restarting or adding a master changes nothing.
+  /// An edit to `millrace.toml` must take effect even if an administrator has saved destinations,
+  /// whereas merely restarting or adding a master must not affect them. The saved destinations are
+  /// therefore deleted only if the settings are new: not empty, and different from every copy.
   public void recordFileSettings(
       String node, AlertDestinations fileSettings, Predicate<String> isMaster, Audit audit) {
     Records.retry(() -> {
@@ -94,6 +94,7 @@ public record StoredAlertSettings(Records records, MasterKeys keys) {
       store(
           row,
           new Stored(isNew ? Optional.empty() : row.value().saved(), copies),
+          // `HOME` stands for whoever has direct access to the node's data directory.
           audit.entryAsChange(
               Caller.HOME,
               "change-alert-settings",
@@ -113,6 +114,8 @@ public record StoredAlertSettings(Records records, MasterKeys keys) {
 
   /// Applies a change to the current destinations and saves the result.
   ///
+  /// @param change the new values. An absent field keeps its value, and an empty webhook or email
+  ///   address removes that destination
   /// @param validator throws if the format or the email address is invalid
   public void change(
       Caller caller,
@@ -147,7 +150,8 @@ public record StoredAlertSettings(Records records, MasterKeys keys) {
     });
   }
 
-  /// Parses a webhook URL. The error message omits the text, which may be a mistyped secret.
+  /// Parses a webhook URL, or returns empty for an empty string. The error message omits the text,
+  /// which may be a mistyped secret.
   private static Optional<URI> parseWebhook(String text) {
     Optional<URI> url = WebhookClient.parse(text);
     if (!text.isEmpty() && (url.isEmpty() || text.length() > MAX_URL_CHARACTERS)) {
@@ -160,7 +164,8 @@ public record StoredAlertSettings(Records records, MasterKeys keys) {
   private Row<Stored> load() {
     return records
         .get(KIND, KEY)
-        .orElseGet(() -> new Row<>(KEY, 0, new Stored(Optional.empty(), List.of())));
+        .orElseGet(
+            () -> new Row<>(KEY, /* revision= */ 0, new Stored(Optional.empty(), List.of())));
   }
 
   private void store(Row<Stored> before, Stored after, RecordChange auditEntry) {

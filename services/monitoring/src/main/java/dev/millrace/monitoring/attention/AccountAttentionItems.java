@@ -27,13 +27,18 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// Builds the entries of the [AttentionList] that concern one account's rules, jobs, shares and
-/// upload links. These items never quote an error message, which could name a file that the account
-/// may no longer read. Thread-safe.
+/// Builds the items of a user's [AttentionList] (the things that need the user's attention) that
+/// concern rules, jobs, shares and upload links. A rule processes new files automatically, and an
+/// upload link lets others send files. These items never quote an error message, which could name a
+/// file that the user may no longer read. Thread-safe.
 ///
 /// An item id consists of a stem that identifies the subject, a dot, and a number that changes
 /// whenever there is something new to see. For example, `upload-ID.3` becomes `upload-ID.4` when
 /// the upload link receives its fourth file.
+///
+/// @param handlers calls API operations on the user's behalf
+/// @param ruleRecords reads all rules, including those that the user doesn't manage
+/// @param guard checks the user's permissions
 public record AccountAttentionItems(
     Handlers handlers, RuleRecords ruleRecords, Guard guard, Links links, Clock clock) {
   /// Failed jobs and shares are listed for this long.
@@ -46,8 +51,8 @@ public record AccountAttentionItems(
 
   /// Returns all items, including those marked as seen.
   ///
-  /// @param seenIds the ids marked as seen, which show how many files of an upload link have been
-  ///   seen
+  /// @param seenIds the ids of the items that the caller has marked as seen. They are used only to
+  ///   count an upload link's new files
   List<Item> of(Caller caller, Set<String> seenIds) {
     return Stream.of(
             rules(caller),
@@ -78,8 +83,9 @@ public record AccountAttentionItems(
   /// or output folder the caller can at least partly read, with advice on whom to tell.
   private Stream<Item> rules(Caller caller) {
     List<Item> managed = managedRules(caller).toList();
-    // Any other rule appears under the name of the first such folder. Its owner is mentioned unless
-    // that is `HOME`, the built-in administrator identity, which isn't a person.
+    // A rule that the caller doesn't manage is shown under the name of the first of its folders
+    // that the caller can read. Its id ends with `outcomes`, which grows as it processes files. Its
+    // owner is mentioned unless that is `HOME`, the built-in administrator, which isn't a person.
     return Stream.concat(
         managed.stream(),
         ruleRecords.blocked().stream()
@@ -96,7 +102,7 @@ public record AccountAttentionItems(
                             rule.name(),
                             KeyPaths.name(folder.toString()),
                             Optional.of(folder),
-                            Optional.empty(),
+                            /* timeMillis= */ Optional.empty(),
                             "new recordings and files are waiting, because the rule that processes them is blocked. Tell %san administrator"
                                 .formatted(
                                     rule.owner().equals(Caller.HOME.name())
@@ -126,10 +132,10 @@ public record AccountAttentionItems(
             new Item(
                 "rule-" + rule.name() + "." + blockageNumber(rule),
                 Topic.STOPPED_RULE,
-                rule.name(),
-                rule.name(),
-                Optional.empty(),
-                Optional.empty(),
+                /* reference= */ rule.name(),
+                /* name= */ rule.name(),
+                /* folder= */ Optional.empty(),
+                /* timeMillis= */ Optional.empty(),
                 "new files won't be processed until the problem is fixed"));
   }
 
@@ -140,7 +146,8 @@ public record AccountAttentionItems(
         (rule.problem() + " " + rule.done() + " " + rule.failed()).hashCode());
   }
 
-  /// Lists recently failed jobs, except for analyses, which are listed as recordings.
+  /// Lists the caller's recently failed jobs. Analyses are left out, because the attention list has
+  /// separate items for the recordings that they analyse.
   private Stream<Item> jobs(Caller caller) {
     return guard
         .jobs(caller)
@@ -158,11 +165,13 @@ public record AccountAttentionItems(
                 Topic.FAILED_JOB,
                 job.id().toString(),
                 Text.printable(job.spec().program().displayName(), NAME_CHARACTERS),
-                Optional.empty(),
+                /* folder= */ Optional.empty(),
                 Optional.of(job.endedMillis()),
                 "your input files were not changed"));
   }
 
+  /// Lists what others have recently shared with the caller, newest first. A shared folder is left
+  /// out if the caller can't read it. A share never has news, so its id always ends with `.0`.
   private Stream<Item> shares(Caller caller) {
     return handlers.call(caller, LinkOperations.LIST_RECEIVED, Operation.NONE).links().stream()
         .filter(
@@ -177,6 +186,7 @@ public record AccountAttentionItems(
                 "from " + share.user()));
   }
 
+  /// Lists the caller's upload links that have received files.
   private Stream<Item> uploads(Caller caller, Set<String> seenIds) {
     return links.usedUploadLinks(caller).stream()
         .filter(link -> mayRead(caller, link))
@@ -206,6 +216,8 @@ public record AccountAttentionItems(
         });
   }
 
+  /// Lists the caller's upload links that are out of space, because of either the bucket's quota
+  /// (`byQuota`) or their own limits. `refusedMillis` is present if a file has been rejected.
   private Stream<Item> fullUploadLinks(Caller caller) {
     return links
         .fullUploadLinks(caller)
@@ -229,6 +241,8 @@ public record AccountAttentionItems(
     return guard.may(caller, Right.READ, link.bucket(), link.path());
   }
 
+  /// Builds an item about a link. It is named after the link's file or folder, or for a shared job
+  /// result, after the name under which the result is downloaded.
   private static Item item(
       String id, Topic topic, Link link, Optional<Long> timeMillis, String text) {
     var place = new KeyScope(link.bucket(), link.path());

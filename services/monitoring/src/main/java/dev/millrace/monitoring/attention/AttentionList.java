@@ -86,9 +86,9 @@ public record AttentionList(
 
   /// Marks items as seen, or with `undo` as unseen. There are two kinds of item:
   ///
-  /// - The caller's own items have ids that end in a number which changes with the item, such as
-  ///   `upload-ID.4` for an upload link that has received four files. They are matched without that
-  ///   number (by their *stem*), so an item that has changed since it was listed is still found.
+  /// - The caller's own items have ids such as `upload-ID.4`, for an upload link that has received
+  ///   four files. The final number changes with the item, and the part before it is the *stem*.
+  ///   Items are matched by stem, so one that has changed since it was listed is still found.
   /// - Any other id is taken to be an analysis. If the caller may write to its result or recording,
   ///   `findings` marks it for everyone, and stores that mark itself.
   ///
@@ -104,9 +104,10 @@ public record AttentionList(
         request.undo()
             ? Optional.empty()
             : Optional.of(new Seen(caller.name(), clock.currentMillis()));
+    // The personal marks to store: for each item id, its description for the audit log.
     Map<String, String> subjects = new LinkedHashMap<>();
     Map<String, Item> ownItemsByStem = new HashMap<>();
-    own.of(caller, Set.of())
+    own.of(caller, /* seenIds= */ Set.of())
         .forEach(item -> ownItemsByStem.put(AccountAttentionItems.stem(item.id()), item));
     boolean anyItemFound = false;
     for (String id : request.ids()) {
@@ -139,6 +140,7 @@ public record AttentionList(
     List<String> ids = new ArrayList<>(row.map(it -> it.value().ids()).orElse(List.of()));
     List<RecordChange> changes = new ArrayList<>();
     subjects.forEach((id, subject) -> {
+      // Remove or add the id. The condition is true only if that changed the list.
       if (undo ? ids.remove(id) : (!ids.contains(id) && ids.add(id))) {
         changes.add(audit.entryAsChange(caller, undo ? "mark-unseen" : "mark-seen", subject));
       }

@@ -19,7 +19,9 @@ import java.util.stream.Stream;
 
 /// Reports backup problems for the `health` command and for alerts. A failed or overdue backup
 /// makes the store unhealthy only if backups are scheduled. Otherwise it is reported as a
-/// *reminder*, which the last argument of `Problem` selects. A backup target may consist of several
+/// *reminder*: a `Problem` that is only advice.
+///
+/// A *target* is the folder or S3 server to which backups are written. It may consist of several
 /// disks that are plugged in by turns, and each disk is checked separately. Thread-safe.
 public final class BackupHealth {
 
@@ -41,9 +43,9 @@ public final class BackupHealth {
     handlers.add(HealthOperations.LAST_BACKUP, (_, _) -> lastBackup());
   }
 
-  /// Returns the time of the newest good backup, and of the newest one that is known not to share a
-  /// disk with the store. A target whose address doesn't start with `/` is an S3 server, which
-  /// counts as separate.
+  /// Returns the time of the newest good backup, the time of the newest one that is known to be on
+  /// a separate disk from the store, and whether all good backups are on the store's own disk. A
+  /// target whose address doesn't start with `/` is an S3 server, which counts as separate.
   private HealthOperations.LastBackup lastBackup() {
     List<Long> lastGoodMillis = new ArrayList<>();
     List<Long> offStoreDiskMillis = new ArrayList<>();
@@ -81,9 +83,10 @@ public final class BackupHealth {
                 "the backup in %s is on the same disk as the store, and would be lost with it"
                     .formatted(Text.printable(it.address())),
                 "add a target on another disk or an S3 server with 'millrace backup init'",
-                true));
+                /* reminder= */ true));
   }
 
+  /// Returns all backup problems. While the store is paused after a restore, only that is reported.
   public List<Problem> problems() {
     return records
         .restored()
@@ -108,16 +111,16 @@ public final class BackupHealth {
         ? new Problem(
             "some files in this restored cluster haven't been copied from the backup yet, and are reported as lost until they are: don't delete them",
             "join its other machines, then run 'millrace backup fill'",
-            false)
+            /* reminder= */ false)
         : new Problem(
             "this store was restored from a backup and is paused: expiry, automatic jobs and alerts are on hold",
             "check your files, review 'millrace backup status' and 'millrace backup resume --dry-run', then run 'millrace backup resume'",
-            true);
+            /* reminder= */ true);
   }
 
-  /// Returns the problems of each target and disk, keyed by the target's address, which for a disk
-  /// is followed by its name. A target has a problem if its last backup failed or is overdue. With
-  /// a schedule, a backup is overdue after twice the schedule's period.
+  /// Returns the problems of each target and disk. The key is `ADDRESS` for a target, and `ADDRESS
+  /// NAME` for one of its disks. A target has a problem if its last backup failed or is overdue.
+  /// With a schedule, a backup is overdue after twice the schedule's period.
   private Map<String, Problem> targetProblems() {
     Optional<Duration> period = records.period();
     List<BackupRecords.StoredTarget> targets = records.targets();
@@ -128,7 +131,7 @@ public final class BackupHealth {
           new Problem(
               "backups are scheduled, but there is no target",
               "run 'millrace backup init TARGET'",
-              false));
+              /* reminder= */ false));
     }
     for (BackupRecords.StoredTarget target : targets) {
       Duration age = since(target.lastGoodMillis().orElse(target.addedMillis()));
@@ -144,7 +147,7 @@ public final class BackupHealth {
             new Problem(
                 what + target.failure().map(why -> " (" + why + ")").orElse(""),
                 "fix the cause, and run 'millrace backup run'",
-                period.isEmpty()));
+                /* reminder= */ period.isEmpty()));
       }
       List<StoredDisk> targetDisks = disks.disksOf(target.address());
       for (StoredDisk disk : targetDisks) {
@@ -155,8 +158,8 @@ public final class BackupHealth {
     return problems;
   }
 
-  /// Returns a disk's most serious problem. Only data loss makes the store unhealthy: whole
-  /// snapshots are missing, or the newest one is damaged.
+  /// Returns the first problem that is found on a disk. Only data loss makes the store unhealthy:
+  /// whole snapshots are missing, or the newest one is damaged. The other problems are reminders.
   private Optional<Problem> diskProblem(
       StoredDisk disk, boolean targetHasSeveralDisks, boolean scheduled) {
     String name =
@@ -170,7 +173,7 @@ public final class BackupHealth {
               "%s lacks %s of the snapshots that this store wrote"
                   .formatted(name, snapshots.missing().size()),
               plugIn + "run 'millrace backup verify' for repair instructions",
-              false));
+              /* reminder= */ false));
     }
     Duration sinceLastBackup = since(disk.lastGoodMillis().orElse(disk.addedMillis()));
     if (targetHasSeveralDisks && sinceLastBackup.compareTo(OVERDUE_AFTER) > 0) {
@@ -180,6 +183,7 @@ public final class BackupHealth {
               + "run 'millrace backup run'. If you no longer use it, remove it with 'millrace backup rm TARGET --disk NAME'");
     }
     if (!snapshots.damaged().isEmpty()) {
+      // Compare the newest damaged snapshot with the newest one that should exist (`expected`).
       // Snapshot ids sort in the order of creation, and both lists are ordered oldest first.
       boolean newestIsDamaged =
           snapshots
@@ -195,12 +199,14 @@ public final class BackupHealth {
                   + (newestIsDamaged
                       ? "run 'millrace backup run', which copies what the store still has"
                       : "run 'millrace backup verify' to list the affected files"),
-              !newestIsDamaged));
+              /* reminder= */ !newestIsDamaged));
     }
     if (disk.earlierKey()) {
       return reminder(
           "the old recovery key can still decrypt " + name, plugIn + "run 'millrace backup run'");
     }
+    // Scheduled backups also read the disk's data back to verify it, and should get through all of
+    // it once per `ROUND`. Remind the user after two rounds without a complete pass.
     Duration sinceLastVerification = since(disk.readBack().doneMillis().orElse(disk.addedMillis()));
     return scheduled
             && sinceLastVerification.compareTo(VerificationProgress.ROUND.multipliedBy(2)) > 0
@@ -214,7 +220,7 @@ public final class BackupHealth {
   }
 
   private static Optional<Problem> reminder(String what, String remedy) {
-    return Optional.of(new Problem(what, remedy, true));
+    return Optional.of(new Problem(what, remedy, /* reminder= */ true));
   }
 
   private Duration since(long millis) {

@@ -30,12 +30,14 @@ public final class BackupRecords {
   /// @param sealed the target's address and its encrypted secrets
   /// @param owner the owner id that this store expects to find in the marker that is stored in the
   ///   target. It is empty in a restored store, until that store takes over the target
+  /// @param addedMillis when the target was added to this store
   /// @param attemptMillis when the last backup to this target started
   /// @param lastGoodMillis the time of the last complete snapshot; empty if there is none
   /// @param failure the message of the last recorded failure, which a successful backup clears
-  /// @param cleanMillis data that was deleted from the store before this time is no longer in the
-  ///   target
-  /// @param errorInfo the code and details of `failure`, stored from data format 13 on
+  /// @param cleanMillis the time up to which deletions have reached the target: no data that was
+  ///   deleted from the store before then is left in its backups
+  /// @param errorInfo the code and details of `failure`. It is stored only if the store has been
+  ///   upgraded to data format 13 or later
   public record StoredTarget(
       SealedTarget sealed,
       String owner,
@@ -46,6 +48,7 @@ public final class BackupRecords {
       long cleanMillis,
       Optional<ErrorInfo> errorInfo) {
 
+    // `damaged` marks its failures with this message prefix and this reason.
     private static final String BY_READER = "found while reading: ";
     private static final String READER_REASON = "found-while-reading";
 
@@ -103,15 +106,15 @@ public final class BackupRecords {
                   .with(ErrorInfo.REASON, READER_REASON));
     }
 
-    /// Returns whether the failure was recorded by [#damaged]. Earlier releases indicated this only
-    /// in the text.
+    /// Returns whether the failure was recorded by [#damaged]. A record without `errorInfo` shows
+    /// this only by the prefix of its message.
     public boolean failedWhileReading() {
       return errorInfo
           .map(info -> info.reason().equals(READER_REASON))
           .orElseGet(() -> failure.filter(why -> why.startsWith(BY_READER)).isPresent());
     }
 
-    /// Returns this target in a form that the store's current data format supports.
+    /// Returns this target without `errorInfo` if the store's data format can't hold it yet.
     public StoredTarget storableIn(Records records) {
       return withFailure(failure.map(text -> records.storable(new ErrorMessage(text, errorInfo))));
     }
@@ -142,8 +145,8 @@ public final class BackupRecords {
           cleanMillis);
     }
 
-    /// Returns this target with the `lastGoodMillis` and `cleanMillis` that [DiskRecords] has
-    /// computed from the target's disks.
+    /// Returns this target with a new `lastGoodMillis` and `cleanMillis`. Several disks may be
+    /// mounted at a target's path in rotation, and [DiskRecords] computes both times from them.
     StoredTarget withDisks(Optional<Long> goodMillis, long allCleanMillis) {
       return new StoredTarget(
           sealed,
@@ -165,7 +168,9 @@ public final class BackupRecords {
   /// The backup task that is currently running. The master that runs it rewrites the record every
   /// second.
   ///
-  /// @param attempt changes when the task is taken over
+  /// @param node the id of that master
+  /// @param attempt a random id for this execution of the task, which changes when the task is
+  ///   taken over
   public record RunningTask(BackupTask task, String node, String attempt) {}
 
   /// The record of [GarbageHold], which suspends garbage collection while a backup reads a
@@ -189,9 +194,13 @@ public final class BackupRecords {
   /// The key for the kinds of record that exist only once per store, such as the schedule.
   public static final String SINGLETON_KEY = "store";
 
+  // A kind's `Access` decides what happens to its records when an earlier catalog is restored.
+  // `NONE` records return to their earlier state. `ACCOUNTS` and `GRANTS` records are taken from
+  // the newest catalog instead. If that catalog is lost, the earlier `ACCOUNTS` records are kept,
+  // and the `GRANTS` records are deleted.
+
   /// The backup targets. A target receives all of the store's data, so restoring an earlier catalog
-  /// must not bring back a target that was removed. This kind therefore has `Access.ACCOUNTS`,
-  /// which makes a restore take these records from the newest catalog.
+  /// must not bring back a target that was removed.
   public static final Kind<StoredTarget> TARGETS =
       new Kind<>("backup-target", StoredTarget.class, Kind.Access.ACCOUNTS);
 
@@ -199,8 +208,7 @@ public final class BackupRecords {
       new Kind<>("backup-schedule", BackupSchedule.class, Kind.Access.ACCOUNTS);
 
   /// The backup task that is running. This record authorises a master to write to a target, so a
-  /// restore must not bring it back. `Access.GRANTS` ensures that, both here and for the task's
-  /// garbage hold (`HOLD`).
+  /// restore must not bring back an old one, or its `HOLD` record.
   public static final Kind<RunningTask> RUNNING =
       new Kind<>("backup-task", RunningTask.class, Kind.Access.GRANTS);
 

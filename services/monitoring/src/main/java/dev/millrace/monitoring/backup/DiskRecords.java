@@ -20,7 +20,7 @@ import java.util.function.UnaryOperator;
 /// Reads and updates the catalog records of backup disks. A backup *target* is the path or S3
 /// address to which backups are written, and it has several disks if they are mounted there in
 /// rotation. The target's record summarises its disks' records, and is updated together with them.
-/// Thread-safe.
+/// In every method, `address` identifies the target, and `name` one of its disks. Thread-safe.
 public final class DiskRecords {
 
   /// The key is the name of the disk, a space, and the address of the target.
@@ -49,8 +49,8 @@ public final class DiskRecords {
     return disk.name() + " " + disk.target();
   }
 
-  /// Returns a target's disks, ordered by name. The list is empty if no backup task has accessed
-  /// the target since release 0.3.0.
+  /// Returns a target's disks, ordered by name. The list is empty until a backup task of release
+  /// 0.3.0 or later has accessed the target.
   public List<StoredDisk> disksOf(String address) {
     return records.all(KIND, "").stream()
         .map(Row::value)
@@ -68,7 +68,7 @@ public final class DiskRecords {
         .toList();
   }
 
-  /// Whether a target is known to share a disk with the store.
+  /// Whether a target is known to be on the same disk as the store that it backs up.
   public boolean sharesDiskWithStore(String address) {
     return disksOf(address).stream().anyMatch(disk -> disk.onStoreDisk().orElse(false));
   }
@@ -79,12 +79,13 @@ public final class DiskRecords {
     return findOrInitial(disksOf(address), targets.target(address), name);
   }
 
-  /// Finds a disk among the target's `disks`, or creates its initial record. The first disk to be
-  /// recorded inherits the times in the target's record, which may be older than disk records. A
-  /// further disk starts with no good backup.
+  /// Finds a disk among the target's `disks`, or creates its initial record. That record needs two
+  /// times: `lastGoodMillis`, the time of the newest complete backup, and `cleanMillis`. Data that
+  /// was deleted from the store before `cleanMillis` is no longer on the disk.
   ///
-  /// A disk no longer holds the data that was deleted from the store before its `cleanMillis`. For
-  /// a further disk that time is 0, which means that it may hold any deleted data.
+  /// The target's first disk inherits both times from the target's record, because the target may
+  /// have been in use before disks were recorded. Any further disk starts with no complete backup,
+  /// and with a `cleanMillis` of 0, which means that it may hold any deleted data.
   private StoredDisk findOrInitial(
       List<StoredDisk> disks, BackupRecords.StoredTarget target, String name) {
     return disks.stream()
@@ -107,6 +108,8 @@ public final class DiskRecords {
   }
 
   /// Removes the record of one disk from a target that has several.
+  ///
+  /// @param additionalChanges other record changes to commit together with the removal
   public void remove(String address, String name, RecordChange... additionalChanges) {
     List<String> names =
         disksOf(targets.target(address).address()).stream().map(StoredDisk::name).toList();
@@ -119,8 +122,10 @@ public final class DiskRecords {
     replace(address, name, _ -> Optional.empty(), additionalChanges);
   }
 
-  /// Changes or deletes a disk's record. Every change also writes the target's record, so that
-  /// record's revision guards all its disks against concurrent changes.
+  /// Changes or deletes a disk's record. Every change also rewrites the target's record, so
+  /// concurrent changes to any of the target's disks conflict, and the loser is retried.
+  ///
+  /// @param change returns the disk's new record, or empty to delete it
   private void replace(
       String address,
       String name,
@@ -143,10 +148,12 @@ public final class DiskRecords {
     });
   }
 
-  /// Returns the target's record, updated to summarise its disks. As the time of the last good
-  /// backup, it takes the disks' backup time that is closest to now, rather than the latest one.
-  /// That way, a clock that was once ahead has no lasting effect. It also takes the earliest
-  /// `cleanMillis`, because deleted data is gone from the target only when it is on no disk.
+  /// Returns the target's record, with its two times computed from its disks:
+  ///
+  /// - `lastGoodMillis` is the one closest to now. If the latest were used, a future time recorded
+  ///   while the clock was wrong would keep hiding newer backups.
+  /// - `cleanMillis` is the earliest, because deleted data is gone from the target only when it is
+  ///   gone from every disk.
   private BackupRecords.StoredTarget summarise(
       BackupRecords.StoredTarget target, List<StoredDisk> disks) {
     long now = clock.currentMillis();

@@ -19,9 +19,11 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// The retention policy for snapshots. For example, `7d` keeps the newest snapshot from each of the
-/// last seven days that have one. Periods without a snapshot don't count, so neither a long break
-/// nor a forward clock jump expires all snapshots. Periods are in UTC. Pure.
+/// The retention policy for backup snapshots. For example, `7d` keeps the newest snapshot from each
+/// of the last seven days that have one. Periods without a snapshot don't count, so neither a long
+/// break nor a forward clock jump expires all snapshots. Periods are in UTC. Pure.
+///
+/// @param counts the number of periods to keep for each unit. `7d,4w` is 7 days and 4 weeks
 public record SnapshotRetention(Map<ChronoUnit, Integer> counts) {
 
   public static final String DEFAULT = "7d,4w,12m";
@@ -102,6 +104,8 @@ public record SnapshotRetention(Map<ChronoUnit, Integer> counts) {
   /// `DAYS` and 7 give up to seven snapshots, each from a different day.
   private static Collection<SnapshotSummary> bestOfPeriods(
       List<SnapshotSummary> snapshots, ChronoUnit unit, int count) {
+    // The best snapshot so far, by period number. Snapshots are visited newest first, so the first
+    // `count` periods found are the newest, and a tie goes to the newer snapshot.
     Map<Long, SnapshotSummary> best = new HashMap<>();
     for (SnapshotSummary snapshot : snapshots.reversed()) {
       long period = unit.between(ORIGIN, utc(snapshot.createdMillis()));
@@ -118,9 +122,10 @@ public record SnapshotRetention(Map<ChronoUnit, Integer> counts) {
   /// Returns the latest time by which a snapshot taken at `millis` will be pruned, provided that
   /// every scheduled backup succeeds from then on.
   ///
-  /// A rule that keeps N periods releases the snapshot once N later periods have a snapshot. That
-  /// takes both N periods and N backups: with daily backups, `48h` keeps a snapshot for 48 days.
-  /// The result takes the slowest rule (at least one day), and adds the wait for the next backup.
+  /// A rule that keeps N periods releases the snapshot once N later periods have a snapshot. For
+  /// that, N periods must pass, and N backups must run. With daily backups, for example, `48h`
+  /// keeps a snapshot for 48 days. The result is when the last rule releases the snapshot, but no
+  /// earlier than one day after `millis`, plus the wait for the next backup.
   ///
   /// @param period the time between two scheduled backups
   long prunedByMillis(long millis, Duration period) {

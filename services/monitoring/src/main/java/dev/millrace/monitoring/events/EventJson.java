@@ -22,14 +22,19 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
-/// Formats an entry of a bucket's change feed as an S3 event, in either version 2.1 of the AWS
-/// structure or MinIO's structure. The methods have no side effects.
+/// Formats an entry of a bucket's change feed (its log of file changes) as the JSON of an S3 event
+/// notification. The structure is either version 2.1 of AWS's, or MinIO's. The methods have no side
+/// effects.
+///
+/// A `configurationId` is the ID of the bucket's notification setting that matched the change.
 final class EventJson {
+  /// Matches the first letter of each hyphen-separated word.
   private static final Pattern FIRST_LETTER = Pattern.compile("(?<=^|-)[a-z]");
 
   private EventJson() {}
 
-  /// Writes an event as AWS does, with the two fields that MinIO puts beside `Records`.
+  /// Formats an event as AWS does, and adds MinIO's top-level fields `EventName` and `Key`. Inside
+  /// `Records`, the event name has no `s3:` prefix, and the key is URL-encoded except for slashes.
   static Bytes forWebhook(BucketName bucket, FeedEntry entry, String configurationId) {
     String name = EventFilter.name(entry.type());
     String key = URLEncoder.encode(entry.key().value(), UTF_8).replace("%2F", "/");
@@ -47,7 +52,8 @@ final class EventJson {
                     s3(bucket, entry, Map.of("key", key), configurationId)))));
   }
 
-  /// Writes an event as MinIO does.
+  /// Formats an event as MinIO does. It starts from the AWS structure, adds the object's content
+  /// type and metadata, and replaces the fields that identify the source.
   ///
   /// @param stored the version that the change created, if it still exists
   static Bytes inMinioFormat(
@@ -78,6 +84,7 @@ final class EventJson {
         Map.of("EventName", name, "Key", bucket + "/" + entry.key(), "Records", List.of(event)));
   }
 
+  /// Converts a header name such as `x-amz-meta-color` to `X-Amz-Meta-Color`.
   private static String capitalized(String header) {
     return FIRST_LETTER
         .matcher(header.toLowerCase(Locale.ROOT))
@@ -110,6 +117,7 @@ final class EventJson {
             List.of()));
   }
 
+  /// Builds one element of `Records`. The arguments of `Map.of` alternate between names and values.
   private static Map<String, Object> event(FeedEntry entry, String name, Map<String, Object> s3) {
     return Map.of(
         "eventVersion",
@@ -132,6 +140,9 @@ final class EventJson {
         s3);
   }
 
+  /// Builds an event's `s3` field, which describes the bucket and the object.
+  ///
+  /// @param objectFields the object's key, and any other fields that depend on the format
   private static Map<String, Object> s3(
       BucketName bucket,
       FeedEntry entry,
@@ -142,9 +153,11 @@ final class EventJson {
       object.put("size", entry.sizeBytes());
       object.put("eTag", entry.etag());
     }
+    // A "null version" was stored while versioning was off, so it has no version ID in S3.
     if (!entry.nullVersion()) {
       object.put("versionId", entry.version().toString());
     }
+    // Receivers order events by `sequencer`, so use the entry's number in the feed.
     object.put("sequencer", Text.hex(entry.position()).toUpperCase(Locale.ROOT));
     return Map.of(
         "s3SchemaVersion",

@@ -29,9 +29,11 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Posts S3 event notifications to webhooks, one at a time. A `Subscription` links one bucket to
-/// one webhook, and has a cursor in the bucket's change feed. The cursor is committed after every
-/// event, so a sender that takes over repeats at most the last event. Thread-safe.
+/// Posts S3 event notifications to webhooks (*targets*). Thread-safe.
+///
+/// A `Subscription` links one bucket to one webhook. It has a cursor in the bucket's change *feed*,
+/// which is a bounded log of file changes. Its events are sent one at a time, and the cursor is
+/// committed after each. If another node takes over, it therefore repeats at most the last event.
 public final class EventSender {
   private static final Logger LOG = LoggerFactory.getLogger(EventSender.class);
   private static final Duration RETRY_PAUSE = Duration.ofSeconds(4);
@@ -47,6 +49,7 @@ public final class EventSender {
   private final Records records;
   private final MasterKeys keys;
 
+  /// Runs the background tasks.
   private final Duties duties;
 
   public EventSender(Catalog catalog, MasterKeys keys, Duties duties) {
@@ -57,7 +60,7 @@ public final class EventSender {
   }
 
   /// Sends events until the returned registration is closed. Each subscription has its own thread,
-  /// so none can delay another.
+  /// so none can delay another. A second background task removes the feeds' expired cursors.
   public Registration start() {
     return Registration.of(
         duties.start(Duty.FEEDS, () -> Feed.expire(catalog, duties.clock().earliestMillis())),
@@ -89,6 +92,7 @@ public final class EventSender {
     }
   }
 
+  /// Sends the events of the subscription with this key, until none are left or a delivery fails.
   private Outcome drain(String key) {
     Outcome outcome = Outcome.ADVANCED;
     while (outcome == Outcome.ADVANCED) {
@@ -98,8 +102,10 @@ public final class EventSender {
   }
 
   /// Sends the next page of a subscription's events. If the feed was full and has dropped entries
-  /// unsent, these are first counted as lost. A deleted bucket's subscription is removed once it
-  /// has nothing left to send and no unacknowledged loss.
+  /// unsent, these are first counted as lost.
+  ///
+  /// A deleted bucket's subscription is removed once it has nothing left to send. If it has lost
+  /// events, it stays until an administrator acknowledges the loss, which resets `lost()` to 0.
   private Outcome sendPage(Row<Subscription> row) {
     Subscription subscription = row.value();
     var feed = new Feed(catalog, subscription.bucket());
@@ -131,6 +137,7 @@ public final class EventSender {
   }
 
   private Outcome send(Subscription subscription, Feed feed, Feed.Batch batch) {
+    // Reread the cursor, because `sendPage` may have advanced it past lost entries.
     Row<Long> cursor = cursor(feed, subscription);
     for (FeedEntry entry : batch.entries()) {
       Optional<BucketEvents.Notification> notification = subscription.firstMatching(entry);
@@ -144,7 +151,8 @@ public final class EventSender {
         cursor = cursor(feed, subscription);
       }
     }
-    recordDeliveryStatus(subscription, Optional.empty());
+    recordDeliveryStatus(subscription, /* failure= */ Optional.empty());
+    // Also move past any entries at the end of the batch that needed no notification.
     if (cursor.value() < batch.end()) {
       records.change(Feed.advance(cursor, batch.end()));
     }
@@ -182,6 +190,9 @@ public final class EventSender {
         .map(version -> ((StoredVersion) version).stored());
   }
 
+  /// Stores the outcome of a delivery if it differs from the stored one.
+  ///
+  /// @param failure the error, or empty for success
   private void recordDeliveryStatus(Subscription subscription, Optional<String> failure) {
     if (!failure.equals(subscription.failure())) {
       Row<Subscription> row =
@@ -199,6 +210,7 @@ public final class EventSender {
     }
   }
 
+  /// Whether the subscription's bucket has been deleted, even if a new bucket has the same name.
   private boolean isDeleted(Subscription subscription) {
     return !new UncheckedVersionLookup(catalog)
         .hasBucket(subscription.bucket(), subscription.bucketId());

@@ -27,6 +27,10 @@ import java.util.stream.Collectors;
 
 /// Stores the event notification settings of buckets, as one [Subscription] per bucket and webhook.
 /// It also opens watches, which stream a bucket's events to a connected client. Thread-safe.
+///
+/// A webhook is called a *target*. An administrator registers it under a name, and a bucket's
+/// settings refer to it by an Amazon resource name (ARN). Events come from the bucket's change feed
+/// ([Feed]), a log of its file changes in which each subscription has its own cursor.
 public final class StoredBucketEvents implements BucketEvents {
   /// Subscriptions and watches are limited because each costs about five catalog reads per second.
   private static final int MAX_SUBSCRIPTIONS = 500;
@@ -39,6 +43,8 @@ public final class StoredBucketEvents implements BucketEvents {
   private final Audit audit;
   private final IdSource ids;
   private final Clock clock;
+
+  /// Serializes this process's updates to one bucket's subscriptions.
   private final ContendedUpdates updates = new ContendedUpdates();
 
   /// The account of each open watch.
@@ -55,11 +61,14 @@ public final class StoredBucketEvents implements BucketEvents {
 
   @Override
   public List<BucketEvents.Notification> notifications(BucketName bucket) {
+    // A subscription's key is `BUCKET_ID/TARGET`, so this prefix selects those of one bucket.
     return records.stream(Subscription.KIND, find(bucket).id() + "/")
         .flatMap(row -> row.value().notifications().stream())
         .toList();
   }
 
+  /// Replaces all of a bucket's notification settings. One atomic change deletes the subscriptions
+  /// whose target is no longer used, and creates or updates the others.
   @Override
   public void configure(
       Caller caller, BucketName name, List<BucketEvents.Notification> notifications) {
@@ -90,7 +99,12 @@ public final class StoredBucketEvents implements BucketEvents {
               byTarget.forEach((target, targetNotifications) -> {
                 var next =
                     new Subscription(
-                        name, bucket.id(), target, targetNotifications, 0, Optional.empty());
+                        name,
+                        bucket.id(),
+                        target,
+                        targetNotifications,
+                        /* lost= */ 0,
+                        /* failure= */ Optional.empty());
                 changes.add(store(next));
                 changes.addAll(feed.changesToSubscribe(next.feedSubscriberName()));
               });
@@ -100,6 +114,7 @@ public final class StoredBucketEvents implements BucketEvents {
               records.change(changes);
               return changes;
             });
+    // If no subscriber is left, stop recording the bucket's changes.
     feed.stopIfUnused();
   }
 
@@ -114,6 +129,7 @@ public final class StoredBucketEvents implements BucketEvents {
         .orElseGet(() -> Subscription.KIND.create(next.key(), next));
   }
 
+  /// Returns the name of the target that an ARN refers to, or fails if there is no such target.
   private String requireTarget(String arn) {
     return records
         .get(StoredTarget.KIND, StoredTarget.nameFromArn(arn))
@@ -142,6 +158,7 @@ public final class StoredBucketEvents implements BucketEvents {
     }
   }
 
+  /// Counts a new watch against the limits, or fails with BUSY. [#release] undoes this.
   private synchronized void admit(Caller caller) {
     if (watchers.size() >= MAX_WATCHES
         || Collections.frequency(watchers, caller.id()) >= MAX_WATCHES_OF_ACCOUNT) {

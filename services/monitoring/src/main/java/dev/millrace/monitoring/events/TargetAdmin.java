@@ -65,6 +65,8 @@ public final class TargetAdmin {
     handlers.addAction(EventOperations.REMOVE_TARGET, this::remove);
   }
 
+  /// Adds a target, or replaces the one with the same name. Its URL and token are stored encrypted,
+  /// because either may contain a secret.
   private EventTarget set(Caller caller, SetEventTarget request) {
     String name = request.name();
     if (!name.matches(StoredTarget.NAME_REGEX)) {
@@ -86,8 +88,10 @@ public final class TargetAdmin {
       throw invalid(name, "the limit of " + MAX_TARGETS + " targets has been reached: remove one");
     }
     // A token that contains a space is taken as a whole `Authorization` header, such as `Basic …`.
-    // The last argument says whether buckets that use a MinIO ARN get MinIO's event format. An
-    // existing target keeps that setting, and a new one has it from data format 10 (`MOVES`) on.
+    //
+    // The last argument, `formByArn`, selects MinIO's event format instead of AWS's for buckets
+    // that refer to this target by a MinIO-style ARN (resource name). An existing target keeps its
+    // setting. A new one has it enabled once the store uses data format 10 (`MOVES`).
     var target =
         new StoredTarget(
             url.getScheme() + "://" + url.getAuthority(),
@@ -142,7 +146,8 @@ public final class TargetAdmin {
         .filter(cursor -> cursor.value() < lastDroppedPosition)
         .ifPresent(cursor -> records.change(Feed.advance(cursor, lastDroppedPosition)));
     records.change(
-        Subscription.KIND.replace(row, subscription.withDeliveryStatus(0, subscription.failure())));
+        Subscription.KIND.replace(
+            row, subscription.withDeliveryStatus(/* nowLost= */ 0, subscription.failure())));
   }
 
   private void remove(Caller caller, RemoveEventTarget request) {

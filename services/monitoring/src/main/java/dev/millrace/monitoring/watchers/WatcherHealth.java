@@ -49,7 +49,8 @@ public record WatcherHealth(Records records, Clock clock) {
   /// @param findings the most serious first
   private record Assessment(StoredWatcher watcher, List<Finding> findings) {}
 
-  /// Lists the watchers whose keys have this prefix. Those that need attention come first.
+  /// Lists the watchers whose catalog records have keys with this prefix, or all watchers for an
+  /// empty prefix. Those that need attention come first.
   List<Watcher> list(String keyPrefix) {
     return assess(keyPrefix).stream()
         .map(this::describe)
@@ -72,7 +73,7 @@ public record WatcherHealth(Records records, Clock clock) {
                 name(watcher) + " " + finding.what() + detail,
                 "%s; if the watcher is retired, run 'millrace watchers rm %s'"
                     .formatted(finding.remedy(), watcher.source().id()),
-                false));
+                /* reminder= */ false));
       }
     }
     return problems;
@@ -81,13 +82,14 @@ public record WatcherHealth(Records records, Clock clock) {
   /// Returns the current alerts by key. They contain no file or folder names, because they are sent
   /// to external services.
   ///
-  /// @param alreadySent the alerts that have already been sent. If there are more than
-  ///   `MAX_ALERTS`, these are kept first, so that none falsely appears resolved
+  /// @param alreadySent the alerts that have already been sent. One that is missing from the result
+  ///   counts as resolved, so they take priority when the result is cut to `MAX_ALERTS`
   public Map<String, String> alerts(Map<String, String> alreadySent) {
     try {
       return currentAlerts(alreadySent);
     } catch (MillraceException e) {
-      // The other alerts must still be sent while the catalog doesn't respond.
+      // The catalog can't be read. Don't throw, because alerts on other subjects must still be
+      // sent. Mark the background task as failed, and repeat the watcher alerts already sent.
       DutyRun.failed(e);
       Map<String, String> unchanged = new TreeMap<>(alreadySent);
       unchanged.keySet().removeIf(key -> !key.startsWith(ALERT_PREFIX));
@@ -149,8 +151,8 @@ public record WatcherHealth(Records records, Clock clock) {
 
   private static List<Finding> findings(
       StoredWatcher watcher, Set<String> validCredentialIds, long now) {
-    // Ignore the credential of a watcher that used an ordinary login and has exited. Its user only
-    // tried the command, and needs no warning when that login expires.
+    // Ignore the credential of a watcher that has exited and used an ordinary login (a session)
+    // instead of a token. Its user only tried the command, and needs no warning when that expires.
     Optional<Lifetime> credential =
         watcher.credential().filter(it -> !(it.session() && watcher.exited()));
     String renew = "log in on that PC with a new token";
@@ -180,6 +182,7 @@ public record WatcherHealth(Records records, Clock clock) {
       findings.add(
           new Finding(WatcherState.STUCK, "is stuck", "check the command's output on that PC"));
     }
+    // `WatcherState` is declared in order of increasing seriousness.
     findings.sort(Comparator.comparing(Finding::state).reversed());
     return findings;
   }
@@ -200,6 +203,9 @@ public record WatcherHealth(Records records, Clock clock) {
     return minutes >= 120 ? hours + " hours" : minutes + (minutes == 1 ? " minute" : " minutes");
   }
 
+  /// Builds a watcher's entry for the list. Its state is that of the most serious finding, and an
+  /// expiry time of `Long.MAX_VALUE` (never) is omitted. The last component lists its problems,
+  /// where a `STUCK` finding is replaced by the messages that the watcher itself has reported.
   private Watcher describe(Assessment assessment) {
     StoredWatcher watcher = assessment.watcher();
     Source source = watcher.source();

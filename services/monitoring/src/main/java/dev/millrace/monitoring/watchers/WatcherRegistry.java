@@ -61,9 +61,9 @@ public record WatcherRegistry(
     Source source = source(caller, report);
     String key = caller.id() + "/" + source.id();
     Optional<Row<StoredWatcher>> row = records.get(StoredWatcher.KIND, key);
-    // A new watcher needs write permission for its destination. An already registered watcher is
-    // checked only if its token has a restriction (`caller.limit()`) that excludes the destination.
-    // It can therefore still check in to report that its account has lost the permission.
+    // A new watcher needs write permission for its destination. A registered watcher doesn't, so
+    // that it can still report that its account has lost the permission. The exception is a token
+    // that is restricted to other folders (`caller.limit()`), which is always checked.
     if (row.isEmpty()
         || caller.limit().stream()
             .anyMatch(limit -> !limit.allows(Right.WRITE, report.bucket(), report.prefix()))) {
@@ -87,6 +87,7 @@ public record WatcherRegistry(
       throw MillraceException.invalid("watcher: its host or folder is empty: send both");
     }
     if (!report.prefix().isEmpty()) {
+      // The constructor throws if the prefix isn't a valid key.
       var _ = new ObjectKey(report.prefix());
     }
     if (report.maxSilenceMillis().stream()
@@ -98,6 +99,8 @@ public record WatcherRegistry(
     }
   }
 
+  /// Returns what identifies a watcher. Its id is a hash of its account, host, folder and
+  /// destination, so a restarted command is the same watcher.
   private static Source source(Caller caller, WatcherReport report) {
     String identity =
         String.join(
@@ -115,12 +118,14 @@ public record WatcherRegistry(
         report.prefix());
   }
 
+  /// Builds a watcher's record after a check-in. A report gives times as ages, which are converted
+  /// here by the server's clock. If it has no scan or upload time, the earlier one is kept.
   private StoredWatcher updated(
       Caller caller, Source source, WatcherReport report, Optional<StoredWatcher> before) {
     long now = clock.currentMillis();
-    // Keep the start time of the problems only if the watcher has kept checking in, or was already
-    // stuck. A brief problem in the evening and another the next morning must not count as one long
-    // problem.
+    // A brief problem in the evening and another the next morning must not count as one long
+    // problem. So keep the problems' start time only if the watcher has kept checking in, or was
+    // already `stuck`, which means that its problems had lasted for several minutes.
     long problemsSince =
         before
             .filter(it -> it.stuck() || !it.isCheckInOverdue(now))

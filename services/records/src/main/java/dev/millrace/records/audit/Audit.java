@@ -31,10 +31,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/// Writes the audit log. An entry is either committed together with the change that it reports
-/// ([#entryAsChange]), or buffered and written within a second ([#record]), so a killed process
-/// loses its last second of buffered entries. [AuditChain] later moves the entries into the hash
-/// chain. Thread-safe.
+/// Writes the audit log, as records in the catalog (the metadata database). Thread-safe.
+///
+/// There are two ways to write an entry. [#entryAsChange] lets the caller commit it together with
+/// the change that it reports. [#record] buffers it, and a background task writes it within a
+/// second, so a killed process loses its last second of buffered entries.
+///
+/// [AuditChain] later moves the entries into a hash chain, which makes tampering detectable.
 public final class Audit implements AutoCloseable {
 
   /// How many entries are buffered while the catalog is unavailable. Further entries are only
@@ -60,6 +63,7 @@ public final class Audit implements AutoCloseable {
 
   static final Kind<Batch> BATCHES = new Kind<>("audit", Batch.class, Kind.Access.NONE);
 
+  /// Who did what, and from which network address. Buffered entries with equal actions are merged.
   private record Action(String user, String address, Event event) {}
 
   private static final int MAX_REMEMBERED_HOURLY_ACTIONS = 1_000;
@@ -71,8 +75,14 @@ public final class Audit implements AutoCloseable {
   private final Records records;
   private final Clock clock;
   private final IdSource ids;
+
+  /// Runs background tasks, here the one that writes the buffer.
   private final Duties duties;
+
+  /// Wakes that task when an entry is buffered.
   private final Wakeup added = new Wakeup();
+
+  /// Lets only one thread flush at a time, without blocking the threads that buffer entries.
   private final ReentrantLock writing = new ReentrantLock();
 
   /// The hour in which [#recordHourly] last recorded each combination of user, address and event.
@@ -81,12 +91,15 @@ public final class Audit implements AutoCloseable {
   @GuardedBy("this")
   private final Map<Action, RepeatedAction> buffered = new LinkedHashMap<>();
 
+  /// The number of denials for each user name during `refusalsHour`.
   @GuardedBy("this")
   private final Map<String, Integer> refusals = new HashMap<>();
 
+  /// The hour that `refusals` covers, counted from 1970.
   @GuardedBy("this")
   private long refusalsHour;
 
+  /// The background task that writes the buffer, or null until the first entry is buffered.
   @GuardedBy("this")
   private @Nullable Registration writer;
 
@@ -106,6 +119,7 @@ public final class Audit implements AutoCloseable {
     this.ids = ids;
   }
 
+  /// The types of catalog record that the audit log uses.
   public static List<Kind<?>> kinds() {
     return List.of(BATCHES, Block.KIND, AuditChain.ENDS, AuditExpiry.RULE);
   }
@@ -145,6 +159,7 @@ public final class Audit implements AutoCloseable {
     if (refusals.merge(caller.name(), 1, Integer::sum) <= MAX_HOURLY_REFUSALS) {
       record(caller, "refused-" + attempt, path);
     } else {
+      // Leave out the address and the path, so that these denials merge in the buffer.
       record(caller.from(""), "refused-more", "more than " + MAX_HOURLY_REFUSALS + " in this hour");
     }
   }
@@ -156,7 +171,7 @@ public final class Audit implements AutoCloseable {
 
   private RepeatedAction newEntry(Caller caller, Event event) {
     return new RepeatedAction(
-        new Action(caller.name(), caller.address(), event), clock.currentMillis(), 1);
+        new Action(caller.name(), caller.address(), event), clock.currentMillis(), /* count= */ 1);
   }
 
   /// Buffers an entry, and starts the background writer on first use. If the buffer is full and has
@@ -165,7 +180,10 @@ public final class Audit implements AutoCloseable {
     Action action =
         (buffered.size() < MAX_BUFFERED_ENTRIES || buffered.containsKey(repeatedAction.action))
             ? repeatedAction.action
-            : new Action("", "", Event.of("entries-lost", "the catalog did not take them"));
+            : new Action(
+                /* user= */ "",
+                /* address= */ "",
+                Event.of("entries-lost", "the catalog did not take them"));
     buffered.merge(
         action,
         new RepeatedAction(action, repeatedAction.firstMillis, repeatedAction.count),
@@ -209,6 +227,7 @@ public final class Audit implements AutoCloseable {
     List<RepeatedAction> taken = new ArrayList<>();
     List<RecordChange> batches = new ArrayList<>();
     while (!entries.isEmpty() && batches.size() < BATCHES_PER_COMMAND) {
+      // Fill one batch. Its entries are those in `taken` from the index `first` on.
       int first = taken.size();
       for (int chars = 0; chars < BATCH_CHARS && !entries.isEmpty(); ) {
         RepeatedAction next = entries.remove();
@@ -228,6 +247,7 @@ public final class Audit implements AutoCloseable {
       entries.clear();
       taken.forEach(this::add);
 
+      // If this is the background task, mark its run as failed. The exception isn't rethrown.
       DutyRun.failed(e);
     }
   }
@@ -236,8 +256,8 @@ public final class Audit implements AutoCloseable {
   /// time of a short command.
   private RecordChange batch(List<RepeatedAction> entries) {
     long newest = entries.stream().mapToLong(RepeatedAction::firstMillis).max().orElseThrow();
-    // The id makes the key unique. Its bits are inverted so that batches with the same time also
-    // sort newest first.
+    // The key is the inverted time, followed by an id that makes it unique. The id grows with time
+    // and is inverted too, so that batches with the same time also sort newest first.
     Id128 id = ids.timeOrdered();
     return RecordChange.put(
         BATCHES.name(),
@@ -260,7 +280,7 @@ public final class Audit implements AutoCloseable {
     return json;
   }
 
-  /// The key prefix of batches whose newest entry has this time.
+  /// The key prefix of batches whose newest entry has this time. Later times sort first.
   static String keyOf(long millis) {
     return Text.hex(Long.MAX_VALUE - Math.max(0, millis));
   }

@@ -20,17 +20,19 @@ import org.slf4j.LoggerFactory;
 /// each batch into a block at the end of the chain. It also deletes the oldest blocks. Thread-safe.
 /// See decision 104.
 ///
-/// Each step is one catalog command, which succeeds only if the `Ends` record hasn't changed since
-/// it was read. Any number of processes can therefore do this work concurrently, and every catalog
+/// The chain is stored in the catalog (the metadata database). Each step of appending or deleting
+/// is one catalog command, which succeeds only if the `Ends` record hasn't changed since it was
+/// read. Any number of processes can therefore do this work concurrently, and every catalog
 /// checkpoint contains a consistent chain.
 public final class AuditChain {
-  /// The number of batches handled per catalog command. This many fit even if all have the maximum
-  /// size.
+  /// The number of batches that one catalog command appends, or of blocks that it deletes. This
+  /// many fit in a command even if all have the maximum size.
   static final int MAX_BATCHES_PER_COMMAND = 25;
 
   /// The two ends of the chain, stored under the empty key.
   ///
-  /// @param deleted the number of the newest block that was deleted
+  /// @param deleted the number of the newest block that was deleted, or 0. Blocks are numbered from
+  ///   1, so the chain consists of the blocks from `deleted + 1` to `last`
   /// @param last the number of the newest block
   /// @param hash the hash of block `last`
   /// @param newestMillis the latest time of any entry in the chain
@@ -53,6 +55,8 @@ public final class AuditChain {
     return ends().value().last;
   }
 
+  /// Reads the chain's ends. Before the first block is added, it returns a placeholder row with
+  /// revision 0.
   Row<Ends> ends() {
     return records.get(ENDS, "").orElse(new Row<>("", 0, Ends.EMPTY));
   }
@@ -76,9 +80,10 @@ public final class AuditChain {
   /// @return the number of entries appended
   public long extend() {
     long entries = 0;
-    // Batches can be listed only newest first, but must be appended oldest first. Page forward,
-    // pushing each page's cursor on a stack, until the last (oldest) page is reached. Appending a
-    // page deletes its batches, so the page of the previous cursor then becomes the last one.
+    // Batches can be listed only newest first, but must be appended oldest first. So page through
+    // them, and keep a stack of the cursors at which the pages start. With three pages, this lists
+    // pages 1, 2 and 3, and appends page 3, which deletes its batches. It then lists page 2 again,
+    // finds it to be the last one and appends it, and finally does the same with page 1.
     Deque<Optional<String>> cursors = new ArrayDeque<>(List.of(Optional.empty()));
     while (!cursors.isEmpty()) {
       entries +=
@@ -86,6 +91,7 @@ public final class AuditChain {
             Page<Row<Audit.Batch>> page =
                 records.list(Audit.BATCHES, "", cursors.getFirst(), MAX_BATCHES_PER_COMMAND);
             if (!page.entries().isEmpty()) {
+              // The chain may be written only after the cluster's upgrade to this data format.
               records.requireFormat(FeatureFormat.INDEXES);
             }
             if (!page.last()) {
@@ -131,14 +137,15 @@ public final class AuditChain {
     return total;
   }
 
+  /// Deletes as many expired blocks as fit in one command, and returns the number of their entries.
   private long deleteSome(long beforeMillis) {
     Row<Ends> before = ends();
     Ends ends = before.value();
     List<RecordChange> changes = new ArrayList<>();
     long entries = 0;
     long deleted = ends.deleted;
-    // A missing block counts as deleted only if a later block has expired too. Otherwise it stays
-    // within the chain's range, so that verification still detects the gap.
+    // If a block is missing, `deleted` moves past it only when a later block is deleted. Until then
+    // its number stays within the chain's range, so that verification still detects the gap.
     for (long next = deleted + 1;
         next <= ends.last && changes.size() < MAX_BATCHES_PER_COMMAND;
         next++) {

@@ -15,10 +15,13 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// One verification of the audit log's hash chain, from the newest block to the oldest. It reports
-/// the problems found, what the check can't prove, and the *head*: the newest block's number and
-/// hash. A user can save the head, so that a later verification can detect that the chain was
-/// rewritten. Not thread-safe.
+/// Runs one verification of the audit log's hash chain. The log is stored in numbered *blocks* of
+/// entries, and each block records the hash of the previous one. The oldest blocks may have been
+/// deleted. Not thread-safe.
+///
+/// The check goes from the newest block to the oldest. It reports the problems found, what it can't
+/// prove, and the *head*: the newest block's number and hash. A user can save the head, so that a
+/// later verification can detect that the chain was rewritten.
 final class ChainCheck {
   private static final int MAX_PROBLEMS = 100;
 
@@ -54,8 +57,8 @@ final class ChainCheck {
   Verification run() {
     records.requireFormat(FeatureFormat.INDEXES);
     extend();
-    // Block keys sort newest first, so a smaller key is a later block. `ends` records the numbers
-    // of the chain's last block and of its newest deleted one. No block may lie outside that range.
+    // The chain consists of the blocks numbered `ends.deleted() + 1` to `ends.last()`, and no other
+    // block may exist. Block keys sort newest first, so a smaller key is a later block.
     Optional<String> newest = records.keyAfter(Block.KIND, "");
     AuditChain.Ends ends = chain.ends().value();
     if (newest.filter(key -> key.compareTo(Block.keyOf(ends.last())) < 0).isPresent()) {
@@ -77,6 +80,7 @@ final class ChainCheck {
           "what the oldest %s blocks held, or that an administrator or the rule deleted them"
               .formatted(deleted));
     }
+    // A saved head vouches for the chain up to its block, but only if that block still exists.
     unproven.add(
         savedHeadNumber > deleted
             ? "that the chain was not rewritten or cut off after the given head"
@@ -111,6 +115,7 @@ final class ChainCheck {
       if (block.isPresent()) {
         check(number, block.get(), expected);
       } else if (number <= chain.ends().value().deleted()) {
+        // The block was pruned after the walk began, so it isn't missing.
         return number;
       } else {
         problems.add("block " + number + " is missing, or can't be read");
@@ -126,6 +131,9 @@ final class ChainCheck {
         .flatMap(row -> row.map(Row::value));
   }
 
+  /// Compares a block's hash with the expected one, and with the saved head if it is that block.
+  ///
+  /// @param expected empty if the next newer block is missing, so that no hash is known
   private void check(long number, Block block, Optional<String> expected) {
     entries += block.entries().size();
     String hash = block.hash();

@@ -36,13 +36,15 @@ import java.util.stream.Stream;
 final class FileAuditFilter {
   private static final int MAX_NAMES = 100_000;
   private static final Pattern VERSION = Pattern.compile("@([0-9a-f]{32})$");
+
+  /// Finds a job id in a subject such as `job ID`, `.results/ID` or `.logs/ID`.
   private static final Pattern JOB =
       Pattern.compile("(?:^job |\\.results/|\\.logs/)([0-9a-f]{32})");
 
   /// Matches the files that summarize the analyses in their folder.
   private static final Pattern SUMMARY = Pattern.compile("(?s).*/(?:cohort\\.csv|report\\.json)");
 
-  /// The actions whose subject is the name of one file.
+  /// The actions whose *subject* (the entry's text about what was acted on) is one file's name.
   private static final Pattern ON_FILE =
       Pattern.compile("download|put|delete|restore|tag|set-acl|refused-.*");
 
@@ -73,7 +75,10 @@ final class FileAuditFilter {
     }
   }
 
+  /// The traced name, which may be that of a file or a folder.
   private final String file;
+
+  /// The same name with a final `/`, for matching the files inside it.
   private final String folder;
 
   /// Matches the traced name within an entry's free-text subject.
@@ -91,12 +96,13 @@ final class FileAuditFilter {
   /// The ids of the traced jobs, which are those that read the traced data.
   private final Set<String> jobs = new HashSet<>();
 
-  /// The `--each` jobs in which only some outputs derive from the traced file, mapped to the names
-  /// of those outputs. If a traced job isn't in this map, all its outputs count as derived.
+  /// A job that ran with `--each` has one output per input, so only some of its outputs may derive
+  /// from the traced file. This maps such jobs to the names of those outputs. If a traced job isn't
+  /// in this map, all its outputs count as derived.
   private final Map<String, Set<String>> derivedOutputsByJob = new HashMap<>();
 
-  /// The folders that contain an analysis result for the file, mapped to the time of the first
-  /// result.
+  /// The folders that contain a result of analysing the file (as a recording of vital signs),
+  /// mapped to the time of the first result.
   private final Map<String, Long> analysed = new HashMap<>();
 
   /// Follows moves, using the catalog's move records instead of the log. Each name that it finds is
@@ -124,6 +130,9 @@ final class FileAuditFilter {
   static FileAuditFilter of(String file, AuditLog log, UncheckedVersionLookup versions) {
     var auditFilter = new FileAuditFilter(file, versions);
     Stream.of(file, auditFilter.folder).distinct().forEach(auditFilter.otherNames::follow);
+    // The log is read in pages of `parts`, and each page is older than the one before. The newest
+    // page is kept in memory. For the others, only the cursor is kept, on a stack, so that the
+    // second pass gets them oldest first.
     Deque<String> cursorsToReread = new ArrayDeque<>();
     List<AuditLog.Part> newest = log.partsAfter(log.startCursor());
     List<AuditLog.Part> parts = newest;
@@ -143,7 +152,8 @@ final class FileAuditFilter {
     return auditFilter;
   }
 
-  /// Returns the entries for copies and jobs, newest first.
+  /// Returns the entries for copies and jobs, newest first. Moves are left out, because
+  /// `otherNames` follows them.
   private static List<AuditEntry> copyAndJobEntries(List<AuditLog.Part> parts) {
     return parts.stream()
         .flatMap(part -> part.entries().stream())
@@ -163,7 +173,10 @@ final class FileAuditFilter {
         && entry.target().flatMap(it -> relation(it, entry)).isPresent()) {
       for (String source : entry.sources()) {
         Name name = Name.of(source);
-        note(copies, name, new Alias("an earlier name", 0, entry.timeMillis(), name.version));
+        note(
+            copies,
+            name,
+            new Alias("an earlier name", /* fromMillis= */ 0, entry.timeMillis(), name.version));
         otherNames.followBack(name.path, entry.timeMillis());
       }
     }
@@ -207,6 +220,7 @@ final class FileAuditFilter {
   private void followJob(String job, AuditEntry entry, Name target, Alias alias) {
     Optional<List<String>> derivedOutputs =
         jobOutputs.derivedFrom(JobId.parse(job), Set.copyOf(sourcesIn(entry)));
+    // An empty `Optional` means that the catalog can't tell.
     if (derivedOutputs.isEmpty()) {
       derivedOutputsByJob.remove(job);
       noteOutput(job, target, alias);
@@ -227,8 +241,8 @@ final class FileAuditFilter {
     otherNames.followOutput(name.path, JobId.parse(job), alias.via);
   }
 
-  /// Records that every folder above an analysis result reveals that result's statistics, through
-  /// the folder's list of analyses and its summary files.
+  /// Adds every folder above an analysis result to `analysed`. Each of them reveals the result's
+  /// statistics to anyone who lists the folder's analyses or reads its summary files.
   private void noteFolderStatistics(String result, long millis) {
     withFolders(result).forEach(path -> analysed.merge(path + "/", millis, Math::min));
   }
@@ -255,6 +269,7 @@ final class FileAuditFilter {
     }
   }
 
+  /// Adds an alias to `copies` or `outputs`, unless the name is the traced one or lies inside it.
   private void note(Map<String, List<Alias>> names, Name name, Alias alias) {
     if (isTracedPath(name.path)) {
       return;
@@ -304,6 +319,7 @@ final class FileAuditFilter {
                   .stream())
           .min(Comparator.naturalOrder());
     }
+    // A copy or a job is related if it wrote to the traced path, or if one of its sources is.
     if (entry.target().isPresent()) {
       return entry
           .target()
@@ -321,10 +337,12 @@ final class FileAuditFilter {
     } else if (ON_FILE.matcher(entry.action()).matches()) {
       byName = viaNameOrFolder(subject, entry);
     } else if (entry.action().equals("list-figures")) {
+      // Someone listed the statistics of the analyses in the folder `subject`.
       byName = mentions(entry) ? Optional.of("") : viaFolderStatistics(subject, entry);
     } else {
       byName = mentions(entry) ? Optional.of("") : relation(subject, entry);
     }
+    // An entry that isn't related by name may still concern a job that read the traced data.
     return byName.or(() ->
         jobOf(entry)
             .filter(jobs::contains)
@@ -341,6 +359,7 @@ final class FileAuditFilter {
         && withFolders(Name.of(entry.subject()).path).noneMatch(derivedOutputs::contains);
   }
 
+  /// Like `relation(String, AuditEntry)`, but also matches a folder that contains the traced file.
   private Optional<String> viaNameOrFolder(String name, AuditEntry entry) {
     boolean above = name.endsWith("/") && file.startsWith(name);
     return relation(name, entry)
@@ -356,6 +375,8 @@ final class FileAuditFilter {
       return Optional.of("");
     }
     Optional<String> via = alias(copies, name.path, name, entry);
+    // A folder's summary file reveals the statistics of all analyses in it. That doesn't apply to a
+    // file that is being uploaded, or to one recording's own report, which has the same name.
     if (via.isEmpty() && !entry.action().equals("put") && SUMMARY.matcher(name.path).matches()) {
       via = viaFolderStatistics(KeyPaths.parent(name.path), entry);
       if (via.isPresent() && isOutputOfJob(entry)) {
@@ -383,6 +404,7 @@ final class FileAuditFilter {
     return entry.action().equals(Event.DOWNLOAD) && entry.job().isPresent();
   }
 
+  /// Returns the relation of the last recorded alias of `path` that applies to this entry.
   private static Optional<String> alias(
       Map<String, List<Alias>> names, String path, Name name, AuditEntry entry) {
     return names.getOrDefault(path, List.of()).reversed().stream()
@@ -396,7 +418,7 @@ final class FileAuditFilter {
   }
 
   /// Whether an entry's free-text subject mentions the file. Release 0.2 wrote a job's inputs as
-  /// `PREFIX*`.
+  /// `PREFIX*`, so each prefix of the file's name is tried too: `lab/s*` mentions `lab/scan`.
   private boolean mentions(AuditEntry entry) {
     return mention.matcher(entry.subject()).find()
         || (entry.action().equals(Event.RUN)

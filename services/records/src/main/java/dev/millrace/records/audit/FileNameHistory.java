@@ -19,10 +19,13 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/// Finds the earlier and later names of files, for an audit log search. It follows the catalog's
-/// move records (`MoveRecord`), using only moves that took a file's whole version history along.
-/// Each name that it finds is reported with the period during which the file had it. Not
-/// thread-safe.
+/// Finds the earlier and later names of files. Audit log entries use the name that a file had at
+/// the time, so a search for a file's entries needs all of its names.
+///
+/// This class follows the catalog's move records (`MoveRecord`), using only moves that took a
+/// file's whole version history along. A move's `sequence` gives its order among all moves. Each
+/// name that is found is passed to a listener as a [Span], with the period during which the file
+/// had it. A `relation` parameter is the text to report as [Span#via]. Not thread-safe.
 final class FileNameHistory {
   /// A name that a file had during a period.
   ///
@@ -31,9 +34,15 @@ final class FileNameHistory {
 
   private final Catalog catalog;
   private final Consumer<Span> listener;
+
+  /// Whether the catalog has any move records. If not, all lookups are skipped.
   private final boolean anyMoves;
+
+  // The moves that have already been followed in each direction, so that none is reported twice.
   private final Set<MoveRecord> followedBack = new HashSet<>();
   private final Set<MoveRecord> followedForward = new HashSet<>();
+
+  /// The spans reported so far, by path.
   private final NavigableMap<String, List<Span>> spans = new TreeMap<>();
 
   FileNameHistory(Catalog catalog, Consumer<Span> listener) {
@@ -41,7 +50,12 @@ final class FileNameHistory {
     this.listener = listener;
     this.anyMoves =
         !catalog
-            .query(new CatalogQuery.ListRecords(MoveRecord.BY_OLD, "", Optional.empty(), 1))
+            .query(
+                new CatalogQuery.ListRecords(
+                    MoveRecord.BY_OLD,
+                    /* prefix= */ "",
+                    /* after= */ Optional.empty(),
+                    /* limit= */ 1))
             .entries()
             .isEmpty();
   }
@@ -67,6 +81,8 @@ final class FileNameHistory {
   /// Finds the later names of a job's output, which was written to `path` or into a folder with
   /// that name.
   void followOutput(String path, JobId job, String relation) {
+    // The version ids of a job's output are derived from the job's id. That tells its moves apart
+    // from those of other files that had the same name.
     Stream.of(path, path + "/")
         .flatMap(name -> scope(name).stream())
         .flatMap(this::movesFrom)
@@ -78,6 +94,7 @@ final class FileNameHistory {
 
   /// Finds the earlier names of the file that was at `path` at time `millis`.
   void followBack(String path, long millis) {
+    // Moves are listed oldest first, so `reduce` picks the last move to this name up to that time.
     scope(path)
         .flatMap(
             name -> movesTo(name).filter(it -> it.timeMillis() <= millis).reduce((_, last) -> last))
@@ -112,8 +129,8 @@ final class FileNameHistory {
     }
   }
 
-  /// Reports the name that a file got in the move `first`, and each name after it. Each lasts until
-  /// the next move away from it.
+  /// Reports the name that a file got in the move `first`, and all its later names. The span of a
+  /// name ends with the next move away from that name, or never if there is no such move.
   private void followForward(MoveRecord first, String relation) {
     for (Optional<MoveRecord> next = Optional.of(first);
         next.isPresent() && followedForward.add(next.get()); ) {
@@ -138,8 +155,9 @@ final class FileNameHistory {
     listener.accept(span);
   }
 
-  /// If one of the traced files was in this folder at this time, returns how that name relates to
-  /// the file.
+  /// Looks among the spans reported so far for a name inside `folder` that was in use at time
+  /// `millis`, and returns its [Span#via]. Returns empty if there is none, or if `folder` doesn't
+  /// end with `/`.
   Optional<String> relationInFolder(String folder, long millis) {
     return spans.tailMap(folder).entrySet().stream()
         .takeWhile(it -> folder.endsWith("/") && it.getKey().startsWith(folder))
@@ -149,7 +167,8 @@ final class FileNameHistory {
         .findFirst();
   }
 
-  /// Parses a path. Returns nothing if no file was ever moved, or if no key can have this text.
+  /// Parses `BUCKET/KEY` or `BUCKET/PREFIX/`. Returns empty if the path is invalid, or if no file
+  /// was ever moved, because there is then nothing to follow.
   private Optional<KeyScope> scope(String path) {
     String[] parts = path.split("/", 2);
     try {

@@ -25,10 +25,12 @@ public final class Feed {
   /// A subscriber's stored position in the feed.
   ///
   /// @param position the position of the last entry that the subscriber has processed
-  /// @param expiresMillis present for a subscriber that lasts only as long as its process
+  /// @param expiresMillis when the cursor expires. It is present only for a temporary subscriber,
+  ///   which keeps extending it for as long as its process runs
   record Cursor(long position, Optional<Long> expiresMillis) {}
 
-  /// A marker keyed by the bucket's name. The catalog writes feed entries only while it exists.
+  /// A marker keyed by the bucket's name. The catalog writes feed entries for the bucket only while
+  /// this marker exists.
   record Enabled() {}
 
   /// A cursor's key is `BUCKET/SUBSCRIBER`.
@@ -59,8 +61,8 @@ public final class Feed {
     return List.of(CURSORS, ENABLED);
   }
 
-  /// Returns the changes that subscribe to all entries from now on, for the caller to commit. An
-  /// existing subscriber keeps its cursor.
+  /// Returns the catalog changes that add a subscriber, for the caller to commit. A new subscriber
+  /// receives the entries from now on, and an existing one keeps its cursor.
   ///
   /// @throws MillraceException UNSUPPORTED until the cluster's upgrade is finished
   public List<RecordChange> changesToSubscribe(String subscriber) {
@@ -83,7 +85,7 @@ public final class Feed {
     return ENABLED.put(bucket.value(), new Enabled());
   }
 
-  /// Removes the cursors that have expired, and stops the feeds that have none.
+  /// Removes the cursors that have expired, and stops the feeds that have no cursor left.
   public static void expire(Catalog catalog, long nowMillis) {
     var records = new Records(catalog);
     records.stream(CURSORS, "")
@@ -136,7 +138,7 @@ public final class Feed {
         .map(row -> new Row<>(row.key(), row.revision(), row.value().position()));
   }
 
-  /// Reads up to `limit` entries, at most 1,000.
+  /// Reads the entries that follow the position `after`: up to `limit`, and at most 1,000.
   public Batch read(long after, int limit) {
     long head = head();
     List<StoredRecord> page =
@@ -159,15 +161,17 @@ public final class Feed {
         end);
   }
 
-  /// Whether a batch missed entries because the feed was full. A batch can also miss entries
-  /// harmlessly: they are older than the subscription, and were trimmed while the subscription was
-  /// being committed.
+  /// Whether a batch missed entries because the feed was full. `missed() > 0` alone doesn't prove
+  /// that. Entries that were added and trimmed while the subscription was still being committed
+  /// also count as missed, but are harmless because they predate the subscription.
+  ///
+  /// @param after the position from which the batch was read
   public boolean overflowed(long after, Batch batch) {
     return batch.missed() > 0 && head() - after > FeedEntry.CAPACITY;
   }
 
-  /// Returns the change that moves a cursor. It fails if another process has moved or removed the
-  /// cursor.
+  /// Returns the change that moves a cursor. Committing it fails if another process has moved or
+  /// removed the cursor.
   public static RecordChange advance(Row<Long> cursor, long position) {
     return CURSORS
         .put(cursor.key(), new Cursor(position, Optional.empty()))
@@ -200,10 +204,12 @@ public final class Feed {
     return CatalogQuery.ListRecords.all(catalog::query, FeedEntry.KIND, key(""));
   }
 
+  /// Commits the changes in groups that each fit in one catalog command.
   private void change(Stream<RecordChange> changes) {
     changes.gather(Gatherers.windowFixed(RecordChange.COMMAND_CHANGES)).forEach(records::change);
   }
 
+  /// Returns a cursor's key. `key("")` is the prefix of all this bucket's cursors and entries.
   private String key(String subscriber) {
     return bucket + "/" + subscriber;
   }

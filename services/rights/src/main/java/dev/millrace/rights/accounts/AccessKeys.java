@@ -31,10 +31,12 @@ import java.util.stream.Stream;
 
 /// Creates, looks up and revokes S3 access keys. Thread-safe.
 ///
-/// A *chosen* key has an id and secret that the user supplied. A key is *limited* if it has an
-/// expiry time, a restriction on its permissions, or a policy. `RevokedKeys` lists the keys that a
-/// restore from backup has revoked; a key is removed from that list when it is created again or
-/// revoked explicitly.
+/// The keys created here are *permanent*, although they can have an expiry time. Their id and
+/// secret are either random or *chosen* by the user. Short-lived *temporary* keys, which come with
+/// a session token, are issued elsewhere, but are looked up, listed and revoked here too.
+///
+/// A restore from backup can revoke keys, and `RevokedKeys` lists those so that their owners can
+/// see it. A key is removed from that list when it is created again or revoked explicitly.
 final class AccessKeys {
   /// The maximum number of permanent keys per account. A listing also shows at most this many
   /// temporary keys.
@@ -42,7 +44,8 @@ final class AccessKeys {
 
   private static final int ID_BYTES = 9;
 
-  /// A key id must not contain the characters that delimit the fields of a signature header.
+  /// A key id is printable ASCII without spaces, `/` and `,`, which delimit the fields of a
+  /// signature header.
   private static final Pattern ID = Pattern.compile("[!-~&&[^/,]]{3,128}");
 
   private static final Pattern SECRET = Pattern.compile("\\P{Cntrl}{8,256}");
@@ -94,7 +97,9 @@ final class AccessKeys {
     exports.add("access-keys", StoredKey.PERMANENT, AccessKey.class, row -> List.of(view(row)));
   }
 
-  /// Finds a key for [S3Access#key]. The returned key's caller has no client address yet.
+  /// Looks up a valid key to authenticate an S3 request (see [S3Access#key]). The result has the
+  /// key's secret, its session token if it is temporary, and the caller that it acts as. That
+  /// caller is restricted by the key's limit and policy, and has no client address yet.
   S3Access.Key find(String id) {
     return stored(id)
         .filter(this::valid)
@@ -127,10 +132,12 @@ final class AccessKeys {
         : Optional.empty();
   }
 
-  /// Whether a key is unexpired and its parent key, if any, is still valid. The parent is the key
-  /// that requested a temporary key, or the root key for one of the root user's service accounts. A
-  /// new key that reuses the parent's id doesn't count as the parent, so the creation times are
-  /// compared too.
+  /// Whether a key is unexpired and its *parent* key, if any, is still valid. A temporary key's
+  /// parent is the key that requested it. For a service account of the root user, the parent is the
+  /// root key.
+  ///
+  /// The parent may have been revoked, and its id reused for a new key. To detect that, the
+  /// parent's creation time is compared too.
   boolean valid(StoredKey key) {
     return !key.expired(parts.clock().currentMillis())
         && (key.parent().isEmpty()
@@ -141,7 +148,7 @@ final class AccessKeys {
                 .isPresent());
   }
 
-  /// Returns the changes that revoke all of an account's keys.
+  /// Returns the changes that revoke all of an account's permanent keys.
   static List<RecordChange> changesToRevokeAll(Records records, Account account) {
     return Stream.concat(
             keysOf(records, StoredKey.PERMANENT, account)
@@ -215,6 +222,9 @@ final class AccessKeys {
         : changesToStoreKey(caller, account, id, key, before);
   }
 
+  /// Returns the changes that store a key, clean up the account's expired keys and write an audit
+  /// entry. They fail if the record with this id is no longer `before`. (Expecting revision 0 means
+  /// that there must be no such record.)
   private List<RecordChange> changesToStoreKey(
       Caller caller, Account account, String id, StoredKey key, Optional<Row<StoredKey>> before) {
     List<RecordChange> changes = deleteExpiredAndCheckLimit(account, id);
@@ -245,10 +255,11 @@ final class AccessKeys {
         .filter(row -> row.value().role() == Role.ADMINISTRATOR);
   }
 
-  /// Creates a permanent key. If a valid key with this id already exists and is the `same`, the
-  /// request succeeds without a change.
+  /// Creates a permanent key. If a valid key with this id already exists and has the same terms
+  /// (see [#same]), the request succeeds without a change.
   ///
   /// @param secret the secret that the user chose, or empty to have one generated
+  /// @param terms the key's owner, label, lifetime and restrictions
   private IssuedAccessKey create(
       Caller caller,
       String id,
@@ -261,10 +272,13 @@ final class AccessKeys {
     return Records.retrying(() -> {
       Row<Account> row = requireOwnAccountOrAdmin(caller, terms.user());
       StoredKey key = StoredKey.of(parts, row.value(), terms, secret, parent);
+      // A chosen secret needs a newer data format, and so does a *limited* key: one with an expiry
+      // time, restricted permissions or a policy. Fail if the store hasn't been upgraded yet.
       if (key.limited() || secret.isPresent()) {
         records.requireFormat(FeatureFormat.INDEXES);
       }
       Optional<Row<StoredKey>> before = findPermanentKey(id);
+      // The id is free if no key has it, or if that key is no longer valid.
       if (before.filter(it -> valid(it.value())).isEmpty()) {
         List<RecordChange> changes = changesToStoreKey(caller, row.value(), id, key, before);
         // Rewrite the account unchanged, so that the commit fails and is retried if the account was

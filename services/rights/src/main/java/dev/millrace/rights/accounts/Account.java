@@ -10,6 +10,9 @@ import java.util.function.Consumer;
 /// version 9 of the store's format.
 ///
 /// @param id 16 random hexadecimal digits
+/// @param mayRunCommands whether the user may run shell commands in jobs
+/// @param grants the account's own permissions on buckets and folders, without those of its groups
+/// @param signedInMillis when the user last signed in, if ever
 /// @param external the link to an identity in an LDAP directory or at an OpenID provider, or empty
 ///   for a local account
 record Account(
@@ -26,6 +29,7 @@ record Account(
     Optional<String> email,
     Optional<ExternalLink> external,
     Optional<SecondFactor> secondFactor) {
+  /// The record type under which accounts are stored in the catalog (the metadata database).
   static final Kind<Account> KIND = new Kind<>("user", Account.class, Kind.Access.ACCOUNTS);
 
   /// An index entry that maps an account's name to its id.
@@ -42,20 +46,21 @@ record Account(
         id,
         name,
         Role.USER,
-        true,
-        false,
-        Optional.empty(),
-        List.of(),
+        /* enabled= */ true,
+        /* mayRunCommands= */ false,
+        /* passwordHash= */ Optional.empty(),
+        /* grants= */ List.of(),
         createdMillis,
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty());
+        /* signedInMillis= */ Optional.empty(),
+        /* fullName= */ Optional.empty(),
+        /* email= */ Optional.empty(),
+        /* external= */ Optional.empty(),
+        /* secondFactor= */ Optional.empty());
   }
 
   /// Whether the account is neither disabled nor suspended, so that its sessions, tokens, keys and
-  /// links work.
+  /// links work. An external account is *suspended* while its directory or provider doesn't admit
+  /// the user.
   boolean active() {
     return enabled && external.filter(ExternalLink::suspended).isEmpty();
   }
@@ -147,6 +152,7 @@ record Account(
         it.secondFactor);
   }
 
+  /// A mutable copy of the fields that can change, initialized from this account.
   private final class Builder {
     Role role = role();
     boolean enabled = enabled();

@@ -18,7 +18,9 @@ import java.util.List;
 import java.util.Optional;
 
 /// The operations by which an administrator links an existing account to an LDAP or OpenID identity
-/// (an [ExternalLink]), or unlinks it.
+/// (an [ExternalLink]), or unlinks it. An identity consists of an *issuer*, which is the LDAP
+/// directory or an OpenID provider, and a *subject*, which is the issuer's stable id for the user.
+/// An account without a link is *local*, and signs in with a password that Millrace stores.
 record AccountLinks(
     Accounts.Parts parts, AccountLookup accountLookup, Users users, StoredSettings settings) {
   void addTo(Handlers handlers) {
@@ -29,6 +31,7 @@ record AccountLinks(
 
   private User link(Caller caller, LinkAccount request) {
     String name = request.name();
+    // Refuse if both identities are given, or neither. A blank subject counts as not given.
     if (request.ldapName().isPresent()
         == request.subject().filter(it -> !it.isBlank()).isPresent()) {
       throw invalid(
@@ -77,14 +80,17 @@ record AccountLinks(
     return new AccountOperations.Users(moved);
   }
 
-  /// Links an account to a new identity. The groups from any earlier link are kept, so that the
-  /// next sign-in can remove those memberships.
+  /// Links an account to a new identity, and removes its password and second factor.
+  ///
+  /// A link lists the Millrace groups that the user joined through a mapping of the issuer's
+  /// groups. That list is carried over from any earlier link, so that the next sign-in can remove
+  /// the memberships that no longer apply.
   private User relink(Caller caller, String name, ExternalLink to) {
     return accountLookup.view(
         users.update(
             caller,
             name,
-            "link-user",
+            /* action= */ "link-user",
             name + " " + to.issuer() + " " + to.subject(),
             account -> {
               List<String> groups = account.external().map(ExternalLink::groups).orElse(List.of());
@@ -99,14 +105,15 @@ record AccountLinks(
   }
 
   /// Converts a linked account to a local one. Its e-mail address is removed, because it came from
-  /// the external source and would become a sign-in name. A suspended account becomes disabled.
+  /// the external source and would become a sign-in name. If the account is suspended, meaning that
+  /// its issuer no longer admits the user, it becomes disabled.
   private User unlink(Caller caller, String name) {
     return accountLookup.view(
         users.update(
             caller,
             name,
-            "unlink-user",
-            name,
+            /* action= */ "unlink-user",
+            /* subject= */ name,
             account -> {
               if (account.external().isEmpty()) {
                 throw invalid(
@@ -133,6 +140,7 @@ record AccountLinks(
     }
   }
 
+  /// Returns the issuer of the configured OpenID provider.
   private String issuer() {
     return Optional.of(settings.load().provider().issuer())
         .filter(it -> !it.isEmpty())

@@ -27,6 +27,10 @@ import java.util.stream.Stream;
 
 /// Looks up Millrace's own accounts and groups, and their current permissions. It is unrelated to
 /// LDAP directories. Thread-safe.
+///
+/// Accounts are stored as catalog records keyed by id. Index records map each name
+/// (`Account.Name.KIND`) and sign-in key (`Account.Name.ALIAS`) to that id. A *grant* is a
+/// permission on a bucket or folder.
 final class AccountLookup {
   private final Records records;
   private final Catalog catalog;
@@ -37,7 +41,10 @@ final class AccountLookup {
     this.catalog = catalog;
   }
 
-  /// Checks the name of a new account or group. An account's name is also that of its bucket.
+  /// Checks the name of a new account or group. It must be a valid name for an ordinary bucket,
+  /// because an account's bucket is named after the account.
+  ///
+  /// @param noun "account" or "group", for the error message
   static String checkedName(String noun, String name) {
     if (!isName(name)) {
       throw MillraceException.invalid(
@@ -82,9 +89,9 @@ final class AccountLookup {
     return find(name).orElseThrow(() -> missing("account", name, "users"));
   }
 
-  /// Returns the account that a request refers to. That must be the caller's own, unless the caller
-  /// is an administrator. A caller who uses the administrative token from the node's data directory
-  /// has no account, and must specify `user`.
+  /// Returns the account named `user`, or the caller's own if `user` is empty. Only an
+  /// administrator may name another account. A caller who uses the administrative token from the
+  /// node's data directory (the *home*) has no account, and must specify `user`.
   ///
   /// @param what the things being requested, in the plural, for the error message
   Row<Account> requireOwnAccountOrAdmin(Caller caller, Optional<String> user, String what) {
@@ -163,7 +170,7 @@ final class AccountLookup {
               account.role(),
               commands,
               effectiveGrants(grants),
-              "",
+              /* address= */ "",
               credential);
         });
   }
@@ -190,6 +197,7 @@ final class AccountLookup {
         .toList();
   }
 
+  /// Returns a bucket's id, or -1 if there is no such bucket.
   private long idOrNone(String bucket) {
     return Failures.emptyOn(ErrorCode.NO_SUCH_BUCKET, () -> bucketId(new BucketName(bucket)))
         .orElse(-1L);
@@ -206,6 +214,9 @@ final class AccountLookup {
     return view(account, groups());
   }
 
+  /// Converts an account to the form that the API returns.
+  ///
+  /// @param groups all groups, from which those that contain the account are picked
   User view(Account account, List<StoredGroup> groups) {
     return new User(
         account.id(),
@@ -232,6 +243,9 @@ final class AccountLookup {
         policyNames(account.id()));
   }
 
+  /// Returns the names of the access policies that are attached to an account or a group.
+  ///
+  /// @param key an account's id, or the result of `AttachedPolicies.keyOfGroup`
   private List<String> policyNames(String key) {
     return records
         .get(AttachedPolicies.KIND, key)
@@ -239,6 +253,7 @@ final class AccountLookup {
         .orElse(List.of());
   }
 
+  /// Converts a group to the form that the API returns, looking its members up in `accounts`.
   Group view(StoredGroup group, List<Account> accounts) {
     return new Group(
         group.name(),

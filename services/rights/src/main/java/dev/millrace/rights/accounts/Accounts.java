@@ -35,8 +35,8 @@ import java.util.function.Supplier;
 
 /// The entry point for accounts. It registers the account operations, and resolves tokens and
 /// access keys to *callers*, which are authenticated identities with their permissions. Each result
-/// is cached for a second, so a change made at any gateway takes effect here within that time.
-/// Thread-safe.
+/// is cached for a second, so a change made at another gateway (a node that serves clients) takes
+/// effect here within that time. Thread-safe.
 public final class Accounts {
   /// The dependencies of the account classes.
   ///
@@ -84,8 +84,13 @@ public final class Accounts {
   private final SignInAdmin signInAdmin;
   private final ExpiringCache<String, S3Access.Key> byAccessKey;
 
-  /// @param publicUrl this gateway's URL, used for invitations and the redirect URI
+  /// Creates the account classes, and registers their operations.
+  ///
+  /// @param handlers the registry of API operations
+  /// @param exports the registry of the record types that administrators can export
+  /// @param publicUrl this gateway's URL, used for invitations and the OpenID redirect URI
   /// @param s3Endpoint the URL that is shown with access keys
+  /// @param policies evaluates S3 access policies
   public Accounts(
       Parts parts,
       Handlers handlers,
@@ -152,6 +157,7 @@ public final class Accounts {
     new SetupLink(parts, accountLookup, users, signIn).addTo(handlers);
   }
 
+  /// The types of catalog record in which accounts and their settings are stored.
   public static List<Kind<?>> kinds() {
     return List.of(
         Account.KIND,
@@ -178,20 +184,28 @@ public final class Accounts {
   /// Returns the caller for a session or personal token. Implements
   /// [dev.millrace.client.Access#authenticate].
   public Caller authenticate(String token, String address) {
-    return byToken.get(new TokenCacheKey(token, false, true), this::resolveToken).from(address);
+    return byToken
+        .get(
+            new TokenCacheKey(token, /* confidential= */ false, /* used= */ true),
+            this::resolveToken)
+        .from(address);
   }
 
   /// Authenticates a request that came by HTTPS or from this machine. Implements
   /// [dev.millrace.client.Access#authenticateConfidential].
   public Caller authenticateConfidential(String token, String address) {
-    return byToken.get(new TokenCacheKey(token, true, true), this::resolveToken).from(address);
+    return byToken
+        .get(
+            new TokenCacheKey(token, /* confidential= */ true, /* used= */ true),
+            this::resolveToken)
+        .from(address);
   }
 
   /// Authenticates a request that doesn't keep its session alive. Implements
   /// [dev.millrace.client.Access#authenticateInBackground].
   public Caller authenticateInBackground(String token, String address, boolean confidential) {
     return byToken
-        .get(new TokenCacheKey(token, confidential, false), this::resolveToken)
+        .get(new TokenCacheKey(token, confidential, /* used= */ false), this::resolveToken)
         .from(address);
   }
 
@@ -201,7 +215,7 @@ public final class Accounts {
   /// @throws MillraceException UNAUTHENTICATED
   public Caller withWebToken(String token, String address) {
     return accountLookup
-        .caller(external.byWebToken(token, address).id(), "")
+        .caller(external.byWebToken(token, address).id(), /* credential= */ "")
         .orElseThrow(SignIn::refusal)
         .from(address);
   }
@@ -230,7 +244,7 @@ public final class Accounts {
                     "request: the token is missing or invalid, or the session has expired: sign in again, or run 'millrace login', or send 'Authorization: Bearer' with a personal token or the token from the node's home; in a cluster, copy the file 'token' again after 'millrace key rotate'"));
   }
 
-  /// Implements [S3Access#key].
+  /// Looks up an S3 access key, with its secret and its caller. Implements [S3Access#key].
   public S3Access.Key accessKey(String id, String address) {
     S3Access.Key key = byAccessKey.get(id, accessKeys::find);
     return new S3Access.Key(key.caller().from(address), key.secret(), key.sessionToken());
@@ -250,12 +264,14 @@ public final class Accounts {
     return temporaryKeys.issue(caller, parent, session);
   }
 
-  /// Whether this key may become the root key. That is allowed if it already is the root key and
-  /// has this secret, or if the store is new: it has no accounts and no buckets.
+  /// Whether this key may become the *root key*, the administrator's access key that is passed to a
+  /// node in `MILLRACE_ROOT_USER`. That is allowed if it already is the root key and has this
+  /// secret, or if the store is new: it has no accounts and no buckets.
   ///
   /// @param noBuckets whether the store has no buckets
   public boolean mayBecomeRoot(String accessKey, String secretKey, boolean noBuckets) {
-    return root.hasKey(accessKey, secretKey) || (noBuckets && !records.any(Account.KIND, ""));
+    return root.hasKey(accessKey, secretKey)
+        || (noBuckets && !records.any(Account.KIND, /* prefix= */ ""));
   }
 
   /// Makes this key the root key of an administrator account, which is created if necessary.
@@ -271,12 +287,14 @@ public final class Accounts {
 
   /// Adjusts a caller for frontends other than S3, which can't evaluate access policies. The caller
   /// gains the permissions that its policies allow, and loses any that a `Deny` may restrict.
-  /// `confidential` is true for a request that came by HTTPS or from this machine, which a policy
-  /// that denies plain HTTP doesn't limit.
+  ///
+  /// @param confidential whether the request came by HTTPS or from this machine. If so, a policy
+  ///   that denies plain HTTP takes no permissions away
   private Caller outsideS3(Caller caller, boolean confidential) {
     return policies.withGrantsOutsideS3(caller.withConfidential(confidential), attached.of(caller));
   }
 
+  /// Whether a `Deny` in an access policy could apply to this action. Administrators are exempt.
   /// Implements [DenyCheck#mayDeny].
   public boolean mayDeny(Caller caller, S3Action action, KeyScope scope) {
     return !caller.administrator() && policies.mayDeny(caller, attached.of(caller), action, scope);
@@ -318,7 +336,9 @@ public final class Accounts {
   public Optional<Caller> caller(String id) {
     return id.equals(Caller.HOME.id())
         ? Optional.of(Caller.HOME)
-        : accountLookup.caller(id, "").map(caller -> outsideS3(caller, true));
+        : accountLookup
+            .caller(id, /* credential= */ "")
+            .map(caller -> outsideS3(caller, /* confidential= */ true));
   }
 
   /// Returns an account as a caller, excluding what others have shared with it. Only these
@@ -328,7 +348,9 @@ public final class Accounts {
   public Optional<Caller> callerWithoutShares(String id) {
     return id.equals(Caller.HOME.id())
         ? Optional.of(Caller.HOME)
-        : accountLookup.callerWithoutShares(id, "").map(caller -> outsideS3(caller, false));
+        : accountLookup
+            .callerWithoutShares(id, /* credential= */ "")
+            .map(caller -> outsideS3(caller, /* confidential= */ false));
   }
 
   /// Finds a caller by sign-in name or e-mail address. Its permissions exclude what others have
@@ -352,7 +374,8 @@ public final class Accounts {
     accountLookup.includeShares(grants);
   }
 
-  /// Returns the caller of an access key with its current permissions, bypassing the cache.
+  /// Reloads a caller that authenticated with an access key, bypassing the cache, so that it has
+  /// its current permissions. Fails if the key no longer belongs to the same account.
   public Caller latestWithAccessKey(Caller caller) {
     Caller latest = byAccessKey.reload(caller.credential(), accessKeys::find).caller();
     if (!latest.id().equals(caller.id())) {
@@ -361,7 +384,8 @@ public final class Accounts {
     return latest.from(caller.address());
   }
 
-  /// Returns the caller's own account. Administrators may request any account.
+  /// Returns the account called `name`, or the caller's own if `name` is empty. Only administrators
+  /// may request another user's account.
   public AccountOperations.User user(Caller caller, Optional<String> name) {
     return accountLookup.view(
         accountLookup.requireOwnAccountOrAdmin(caller, name, "details").value());

@@ -18,13 +18,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// Looks up and detaches the policies that are attached to accounts and groups. Thread-safe.
+/// Looks up and detaches the policies that are attached to accounts and groups. A policy is a JSON
+/// document in the format of AWS IAM, which allows or denies S3 actions. Thread-safe.
 public final class AttachedPolicies {
   /// The policies of one account or group. An account's record is keyed by its id, and a group's by
   /// [#keyOfGroup].
   ///
-  /// @param sourceName the name that it had in MinIO, or an empty string if it didn't come from
-  ///   there
+  /// @param sourceName the name that the account or group had in MinIO, or an empty string if it
+  ///   wasn't imported from there
   /// @param policies keyed by name. A value is either the policy's text, or a marker that tells
   ///   [NamedPolicies#resolveText] to look the text up by that name
   record Stored(String sourceName, Map<String, String> policies) {
@@ -73,12 +74,13 @@ public final class AttachedPolicies {
     return "group/" + name;
   }
 
-  /// Substitutes a user name for `${aws:username}` in a policy.
+  /// Substitutes a user name for `${aws:username}` in a policy, escaping the name for JSON.
   static String forUser(String json, String name) {
     return json.replace("${aws:username}", name.replace("\\", "\\\\").replace("\"", "\\\""));
   }
 
-  /// The policies that apply to a caller. The result is at most a second old.
+  /// The policies that apply to a caller. None apply to administrators or anonymous callers. The
+  /// result is cached, and is at most a second old.
   public OfAccount of(Caller caller) {
     return caller.administrator() || !caller.signedIn()
         ? OfAccount.NONE
@@ -87,6 +89,7 @@ public final class AttachedPolicies {
 
   /// The policies that apply to the account with this id and name.
   public OfAccount of(String id, String name) {
+    // If nobody has an attached policy, skip reading the account and its groups.
     return cache.get(id, _ -> records.any(KIND, "") ? read(id, name) : OfAccount.NONE);
   }
 
@@ -97,6 +100,7 @@ public final class AttachedPolicies {
   private OfAccount read(String id, String name) {
     Optional<Stored> accountPolicies = records.get(KIND, id).map(Row::value);
     Optional<String> source = accountPolicies.map(Stored::sourceName).filter(it -> !it.isEmpty());
+    // For an account imported from MinIO, `${aws:username}` stands for the name that it had there.
     String user = source.orElse(name);
     List<Attached> all = new ArrayList<>();
     accountPolicies.ifPresent(it -> all.addAll(attached(it, Optional.empty(), user)));
@@ -107,7 +111,7 @@ public final class AttachedPolicies {
             .ifPresent(row -> all.addAll(attached(row.value(), Optional.of(group.name()), user)));
       }
     }
-    return new OfAccount(source.isPresent(), List.copyOf(all));
+    return new OfAccount(/* imported= */ source.isPresent(), List.copyOf(all));
   }
 
   private List<Attached> attached(Stored stored, Optional<String> group, String user) {

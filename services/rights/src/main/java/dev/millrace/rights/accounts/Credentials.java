@@ -33,10 +33,10 @@ import java.util.stream.Collectors;
 
 /// Manages *credentials*, which are sessions and personal tokens. Thread-safe.
 ///
-/// A credential's secret consists of the account id and 192 random bits, 64 hexadecimal digits in
-/// all. Its record is keyed by `ACCOUNT/HASH`, where `HASH` is the secret's SHA-256. One read
-/// therefore finds a secret, and one listing finds all of an account's credentials. The last 16
-/// digits of the hash are the credential's id, which is what `Caller.credential()` returns.
+/// A credential's secret has 64 hexadecimal digits: 16 for the account id, and 48 random ones. Its
+/// record is keyed by `ACCOUNT/HASH`, where `HASH` is the secret's SHA-256. One read therefore
+/// finds a secret, and one listing finds all of an account's credentials. The last 16 digits of the
+/// hash are the credential's id, which is what `Caller.credential()` returns.
 final class Credentials {
 
   /// The per-account limits on sessions and tokens. At the limit, a new session replaces the oldest
@@ -44,13 +44,21 @@ final class Credentials {
   private static final int MAX_SESSIONS = 100;
 
   private static final int MAX_TOKENS = 100;
+
+  /// The length of an account id, and also of a credential id.
   private static final int ID_CHARS = 16;
+
   private static final int SECRET_BYTES = 24;
   private static final int LABEL_CHARS = 200;
   private static final Pattern SECRET = Pattern.compile("[0-9a-f]{64}");
 
-  /// The catalog record of a session or token. `user` is the account's name, and `limit` restricts
-  /// a token to some of the account's permissions.
+  /// The catalog record of a session or token.
+  ///
+  /// @param user the account's name
+  /// @param session true for a session, and false for a token
+  /// @param address the address of the client that created it
+  /// @param expiresMillis empty if it never expires
+  /// @param limit restricts a token to some of the account's permissions
   record Stored(
       String user,
       boolean session,
@@ -101,7 +109,10 @@ final class Credentials {
     handlers.addAction(AccountOperations.REVOKE_CREDENTIAL, this::revoke);
     handlers.addAction(AccountOperations.SIGN_OUT, (caller, _) -> signOut(caller));
     exports.add(
-        "credentials", KIND, Credential.class, row -> List.of(view(row.key(), row.value(), "")));
+        "credentials",
+        KIND,
+        Credential.class,
+        row -> List.of(view(row.key(), row.value(), /* current= */ "")));
   }
 
   /// Returns the caller that a secret belongs to, if the secret is valid.
@@ -133,7 +144,8 @@ final class Credentials {
             .isPresent();
   }
 
-  /// The account, if it has a valid session with this id.
+  /// Returns the account with the id `account`, provided that it has a valid session with the
+  /// credential id `id`.
   Optional<Account> ownerOfSession(String account, String id) {
     return credentialsOf(account).stream()
         .filter(row -> row.value().session() && valid(row) && idOf(row.key()).equals(id))
@@ -183,7 +195,8 @@ final class Credentials {
     return account.isPresent();
   }
 
-  /// Applies the idle timeout to sessions that started without it.
+  /// Applies the idle timeout to sessions that would otherwise outlast it. Called when the sign-in
+  /// settings have changed, because the timeout may have been turned on or shortened.
   void shortenSessions() {
     long latest = rules.idleEndMillis(clock.currentMillis());
     records.all(KIND, "").stream()
@@ -191,6 +204,8 @@ final class Credentials {
         .forEach(row -> updateExpiry(row, latest));
   }
 
+  /// Stores a session's new expiry time. Small changes are skipped, so that not every request
+  /// writes to the catalog.
   private void updateExpiry(Row<Stored> session, long endMillis) {
     if (Math.abs(endMillis - session.value().endMillis()) > SessionRules.SLACK_MILLIS) {
       // Ignore two failures. Another request may have updated the session first. And a full disk
@@ -205,17 +220,18 @@ final class Credentials {
   Issued beginSession(Account account, String label, String address, List<RecordChange> changes) {
     List<Row<Stored>> sessions =
         validAfterPruning(account, changes).stream().filter(row -> row.value().session()).toList();
+    // The list is newest first. Delete the oldest sessions, to leave space for the new one.
     sessions.stream().skip(MAX_SESSIONS - 1).forEach(row -> changes.add(KIND.delete(row.key())));
     long now = clock.currentMillis();
     return issue(
         account,
         stored(
             account,
-            true,
+            /* session= */ true,
             label,
             address,
-            Optional.of(rules.endMillis(account, now, now) - now),
-            Optional.empty()),
+            /* lifetimeMillis= */ Optional.of(rules.endMillis(account, now, now) - now),
+            /* limit= */ Optional.empty()),
         changes);
   }
 
@@ -262,7 +278,7 @@ final class Credentials {
               account,
               stored(
                   account,
-                  false,
+                  /* session= */ false,
                   request.label(),
                   caller.address(),
                   request.lifeMillis(),
@@ -323,15 +339,17 @@ final class Credentials {
         limit);
   }
 
+  /// Generates the secret for a new credential, and adds the creation of its record to `changes`.
   private Issued issue(Account account, Stored stored, List<RecordChange> changes) {
     byte[] bytes = new byte[SECRET_BYTES];
     random.nextBytes(bytes);
     String secret = account.id() + Text.hex(bytes);
     changes.add(KIND.create(keyOf(secret), stored));
-    return new Issued(secret, view(keyOf(secret), stored, ""));
+    return new Issued(secret, view(keyOf(secret), stored, /* current= */ ""));
   }
 
-  /// The valid credentials of an account. Adds the deletion of the others to `changes`.
+  /// Returns an account's unexpired credentials, newest first, and adds the deletion of the expired
+  /// ones to `changes`.
   private List<Row<Stored>> validAfterPruning(Account account, List<RecordChange> changes) {
     var valid =
         credentialsOf(account.id()).stream().collect(Collectors.partitioningBy(this::valid));

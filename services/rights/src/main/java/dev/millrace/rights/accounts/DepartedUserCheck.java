@@ -30,7 +30,10 @@ import org.slf4j.LoggerFactory;
 /// A gateway runs the check when the previous one is old enough. Concurrent checks are harmless.
 public final class DepartedUserCheck {
   private static final Logger LOG = LoggerFactory.getLogger(DepartedUserCheck.class);
+
+  /// The key of the one catalog record that holds the last [Outcome].
   private static final String KEY = "last";
+
   private static final int MAX_PROBLEMS = 10;
   private static final int PROBLEM_CHARS = 600;
 
@@ -57,7 +60,9 @@ public final class DepartedUserCheck {
 
   static final Kind<Outcome> KIND = new Kind<>("sign-in-check", Outcome.class, Kind.Access.NONE);
 
+  /// The components that all account classes share. This class uses the records and the clock.
   private final Accounts.Parts parts;
+
   private final AccountLookup accountLookup;
   private final StoredSettings settings;
   private final ExternalAccounts accounts;
@@ -107,6 +112,7 @@ public final class DepartedUserCheck {
     }
     long pauseMillis = pause.toMillis();
     Optional<Outcome> last = lastOutcome(parts.records());
+    // Run the check unless the last one used the same settings and is less than `pause` old.
     if (loaded.revision() > 0
         && last.filter(it ->
                 it.revision() == loaded.revision()
@@ -121,7 +127,9 @@ public final class DepartedUserCheck {
     }
   }
 
-  /// Runs the check now. A refresh token that was used within the last `refreshPause` is skipped.
+  /// Checks the directory and the provider, suspends the OpenID accounts that haven't signed in for
+  /// too long, and stores the outcome. A refresh token that was used within the last `refreshPause`
+  /// is skipped.
   void run(Duration refreshPause) {
     StoredSettings.Loaded loaded = settings.load();
     long now = parts.clock().currentMillis();
@@ -150,9 +158,9 @@ public final class DepartedUserCheck {
             before.providerDownMillis() + (providerIsUp ? -passedMillis : passedMillis),
             0,
             MAX_OUTAGE_GRACE.toMillis());
-    // Suspend the OpenID accounts that haven't signed in for the configured number of days plus the
-    // downtime, as it was before this check or as it is now, whichever is longer. For example, with
-    // 30 days and a two-day outage, the limit is 32 days.
+    // Suspend the OpenID accounts whose last sign-in (`confirmedMillis`) is older than the
+    // configured number of days plus the downtime. With 30 days and a two-day outage, the limit is
+    // 32 days. The downtime is the larger of its values before and after this check.
     long suspendBeforeMillis =
         now
             - Math.min(
@@ -195,9 +203,9 @@ public final class DepartedUserCheck {
             () ->
                 ldap.bySubject(link.subject())
                     .map(LdapDirectory.Found::person)
-                    // A person who is in no allowed group is treated as missing, and is suspended
-                    // only after the test for a wrong setting below. A disabled entry is a definite
-                    // result, so it is applied immediately.
+                    // An enabled person who is in no allowed group counts as missing. A wrong
+                    // setting could cause that, so the suspension waits for the test below. A
+                    // disabled entry is unambiguous, so `syncAccount` applies it immediately.
                     .filter(person -> rules.admits(person) || !person.enabled())
                     .ifPresentOrElse(
                         person -> accounts.syncAccount(link, person, rules),
@@ -239,6 +247,7 @@ public final class DepartedUserCheck {
     }
   }
 
+  /// Fails if any active accounts are linked to `source`, a sign-in method that is switched off.
   private static void requireNone(List<ExternalLink> active, String source) {
     if (!active.isEmpty()) {
       throw new MillraceException(

@@ -30,10 +30,14 @@ import java.util.function.BiFunction;
 ///
 /// This class never enables an account that an administrator has disabled, and never links an
 /// existing local account. Thread-safe. See decision 105.
+///
+/// An account's `ExternalLink` holds the issuer and subject, and a time, `confirmedMillis`. For an
+/// OpenID account, that is when the user last signed in or, if suspended, when the provider
+/// rejected them.
 record ExternalAccounts(
     Accounts.Parts parts, AccountLookup accountLookup, Users users, Groups groups) {
   /// The author of these changes in the audit log.
-  private static final Caller AUTHOR = SignIn.auditCaller("(directory)", "");
+  private static final Caller AUTHOR = SignIn.auditCaller("(directory)", /* address= */ "");
 
   /// The minimum interval between updates of the time at which a user was last confirmed by the
   /// provider. A program may present a token with every request, which isn't worth a write each
@@ -79,9 +83,10 @@ record ExternalAccounts(
   /// before the account was suspended is rejected. The time of the suspension is the link's
   /// `confirmedMillis`.
   ///
-  /// A token is `thin` if it has no groups claim, so that the user's groups are unknown. If the
-  /// user's admission, role or groups depend on that claim, a thin token neither creates nor
-  /// updates an account, and works only for an existing active one.
+  /// A token is `thin` if it has no groups claim, so the user looks like a member of no group.
+  /// Syncing from such a token could wrongly suspend the user, or take away their role or groups.
+  /// In those cases the account is neither created nor updated, and the token works only if an
+  /// active account already exists.
   Account admitToken(OpenIdPerson presented, GroupRules rules, String address) {
     ExternalPerson person = withLinkedSubject(presented);
     Optional<Account> existingAccount = find(person, person.subject()).map(Row::value);
@@ -123,8 +128,8 @@ record ExternalAccounts(
   /// subject in `presented.person()` is the preferred one. If the account is linked to another
   /// subject, it is relinked to the preferred one, unless a second account already uses that.
   ///
-  /// Until the cluster has been upgraded, only the `sub` claim is used, because older nodes know no
-  /// other.
+  /// The first of `presented.subjects()` is the standard `sub` claim. Until the cluster has been
+  /// upgraded to the data format `MOVES`, only that one is used, because older nodes know no other.
   private ExternalPerson withLinkedSubject(OpenIdPerson presented) {
     ExternalPerson person = presented.person();
     if (presented.subjects().size() == 1 || !parts.records().isFormatEnabled(FeatureFormat.MOVES)) {
@@ -140,6 +145,7 @@ record ExternalAccounts(
       }
       Row<Account> row = found.get();
       ExternalLink before = row.value().external().orElseThrow();
+      // If the preferred subject is already in use, by this account or another, don't relink.
       if (find(person, person.subject()).isPresent()) {
         return person.withSubject(before.subject());
       }
@@ -150,7 +156,8 @@ record ExternalAccounts(
               before.groups(),
               before.confirmedMillis(),
               before.suspended());
-      // It is the same person, so the sessions stay valid.
+      // Write the account and its sign-in index (`ALIAS`) directly. It is still the same person, so
+      // their sessions stay valid.
       parts
           .records()
           .change(
@@ -176,10 +183,14 @@ record ExternalAccounts(
         .map(entry.person()::withSubject);
   }
 
+  /// Finds the account that is linked to `subject` at the person's issuer. The temporary link is
+  /// only needed for its index key, which doesn't depend on the time.
   private Optional<Row<Account>> find(ExternalPerson person, String subject) {
-    return accountLookup.bySignInKey(ExternalLink.to(person.issuer(), subject, 0).signInKey());
+    return accountLookup.bySignInKey(
+        ExternalLink.to(person.issuer(), subject, /* nowMillis= */ 0).signInKey());
   }
 
+  /// Records a failed sign-in in the audit log, and returns the error to throw.
   private MillraceException refusal(
       Optional<Account> account, ExternalPerson person, String address, String why) {
     SignIn.logFailure(
@@ -215,13 +226,13 @@ record ExternalAccounts(
   /// Updates the linked account, if there is one, with the person's names, role and groups, or
   /// suspends it if the group rules no longer admit the person.
   Optional<Account> syncAccount(ExternalLink link, ExternalPerson person, GroupRules rules) {
-    return syncAccount(link, person, rules, true);
+    return syncAccount(link, person, rules, /* isSignIn= */ true);
   }
 
   /// Updates an account from the claims of a token refresh. This doesn't count as a sign-in,
   /// because some providers refresh the tokens of users whom they would no longer let sign in.
   void syncFromRefresh(ExternalLink link, ExternalPerson person, GroupRules rules) {
-    var _ = syncAccount(link, person, rules, false);
+    var _ = syncAccount(link, person, rules, /* isSignIn= */ false);
   }
 
   private Optional<Account> syncAccount(
@@ -230,7 +241,8 @@ record ExternalAccounts(
         link,
         (account, before) -> {
           long now = parts.clock().currentMillis();
-          // A token refresh can suspend an account, but can't lift a suspension.
+          // Suspend a user who isn't admitted. A suspended user who is admitted again also stays
+          // suspended until they sign in, because a token refresh can't lift a suspension.
           if (!rules.admits(person) || (before.suspended() && !isSignIn)) {
             return account.withExternal(Optional.of(before.rejectedAt(now)));
           }
@@ -245,7 +257,8 @@ record ExternalAccounts(
                   link.subject(),
                   rules.localGroups(person),
                   keepConfirmedTime ? before.confirmedMillis() : now,
-                  false);
+                  /* suspended= */ false);
+          // `isAdministrator` is empty if groups don't decide the role, which then stays as it is.
           Role role =
               rules
                   .isAdministrator(person)

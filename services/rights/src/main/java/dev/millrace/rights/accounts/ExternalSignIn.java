@@ -27,8 +27,9 @@ import org.slf4j.LoggerFactory;
 /// Signs users in through an LDAP directory or an OpenID provider. Only sign-ins contact these
 /// services, so other requests aren't delayed if they are slow. Thread-safe.
 ///
-/// An OpenID sign-in takes several requests. Its secrets are derived from a random *seed* that the
-/// client keeps, so any gateway can finish it.
+/// An OpenID sign-in takes several requests. A browser is redirected to the provider and back,
+/// whereas a program uses the *device flow* and polls until the user has approved. The sign-in's
+/// secrets are derived from a random *seed* that the client keeps, so any gateway can finish it.
 final class ExternalSignIn {
   private static final Logger LOG = LoggerFactory.getLogger(ExternalSignIn.class);
   private static final int SEED_BYTES = 32;
@@ -92,10 +93,14 @@ final class ExternalSignIn {
     return settings.get().has(SignInKey.LDAP_URL);
   }
 
-  /// Verifies a name and password against the directory, and returns that user's account.
+  /// Verifies a name and password against the directory, and returns that user's account, which is
+  /// created on first use. Returns empty if the name or password is wrong.
   ///
-  /// @param accountWithName the Millrace account with this name, which may differ from the user's
-  ///   name in the directory
+  /// An account is *linked* to a directory entry by the entry's permanent id, called its *subject*.
+  /// A user can therefore type either their name in the directory or their Millrace account name.
+  ///
+  /// @param accountWithName the Millrace account named `typedName`, if there is one
+  /// @param address the client's IP address
   Optional<Account> byPassword(
       String typedName, Optional<Account> accountWithName, String password, String address) {
     StoredSettings.Loaded loaded = settings.load();
@@ -110,15 +115,16 @@ final class ExternalSignIn {
                         .filter(ExternalLink::ldap)
                         .flatMap(link -> ldap.bySubject(link.subject()));
             Optional<LdapDirectory.Found> found = ldap.byName(name).or(findByLinkedAccount);
+            // Present only if the entry that was found is already linked to an account.
             Optional<ExternalPerson> linked = found.flatMap(accounts::withLinkedSubject);
             if (found.isPresent() && linked.isEmpty()) {
-              // The entry has no account yet. But the typed name may belong to a linked account, so
-              // look that one up by its directory id. The lookup throws if the directory hides the
-              // id attribute, which prevents the person from getting a second account.
+              // The entry seems to have no account. But the typed name may belong to an account
+              // that is linked by an id attribute that the directory hides. In that case this
+              // lookup throws, which prevents the person from getting a second account.
               var _ = findByLinkedAccount.get();
             }
-            // A directory accepts many spellings of a name, so failed attempts are counted per
-            // person.
+            // A directory accepts many spellings of a name, so count failed attempts by subject
+            // where possible. Otherwise each spelling would get its own limit.
             String throttleKey = found.map(it -> it.person().subject()).orElse(name);
             boolean passwordIsCorrect =
                 parts
@@ -138,6 +144,7 @@ final class ExternalSignIn {
     return person.map(it -> accounts.admit(it, loaded.settings().ldapGroups(), address));
   }
 
+  /// Returns the account for a token that a program obtained directly from the OpenID provider.
   Account byWebToken(String token, String address) {
     return accounts.admitToken(
         askProvider(it -> it.verifyWebToken(token)), settings.get().openIdGroups(), address);
@@ -154,6 +161,8 @@ final class ExternalSignIn {
 
   private OpenIdRedirect begin(BeginOpenId request) {
     String seed = Text.hex(parts.randomBytes(SEED_BYTES));
+    // `offline` asks the provider for a refresh token. Millrace uses it later to check that the
+    // provider still admits the user.
     boolean offline = request.offline().orElse(false) && refreshTokens.isEnabled(settings.load());
     return new OpenIdRedirect(
         askProvider(it -> it.authorizationUrl(request.redirectUri(), seed, offline)), seed);
@@ -171,6 +180,7 @@ final class ExternalSignIn {
         code.lifetimeSeconds());
   }
 
+  /// Returns the account of a person whom the provider has authenticated, creating it on first use.
   private Account admit(OpenIdPerson person, Caller caller) {
     return accounts.admit(person, settings.get().openIdGroups(), caller.address());
   }

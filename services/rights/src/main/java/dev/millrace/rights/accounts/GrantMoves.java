@@ -52,6 +52,9 @@ public final class GrantMoves implements MoveParticipant {
     this.audit = audit;
   }
 
+  /// Describes what a move would do, without changing anything: which grants of accounts and groups
+  /// move along, who gains or loses access, and which access keys and tokens stay limited to the
+  /// old folder.
   @Override
   public List<Effect> plan(Move move) {
     List<Effect> effects = new ArrayList<>();
@@ -67,6 +70,7 @@ public final class GrantMoves implements MoveParticipant {
         .groups()
         .forEach(group -> effects.addAll(plan(move, "the group " + group.name(), group.grants())));
     Map<String, String> names = all.stream().collect(Collectors.toMap(Account::id, Account::name));
+    // Check all permanent S3 access keys, and then all tokens. The empty prefix lists every record.
     records.stream(StoredKey.PERMANENT, "")
         .map(Row::value)
         .forEach(key ->
@@ -82,6 +86,9 @@ public final class GrantMoves implements MoveParticipant {
     return effects;
   }
 
+  /// Reports for each affected grant whether it moves with the files or stays behind.
+  ///
+  /// @param holder the account or group that has the grants, as the messages should name it
   private List<Effect> plan(Move move, String holder, List<StoredGrant> grants) {
     List<Effect> effects = new ArrayList<>();
     for (StoredGrant stored : affected(move, grants)) {
@@ -131,15 +138,17 @@ public final class GrantMoves implements MoveParticipant {
   /// A permission is gained if the user didn't have it on the source, but has it on the
   /// destination, or on a subfolder of the destination that receives files. It is lost if the user
   /// had it on the source but not on the destination. Grants on or inside a moved folder don't
-  /// count as lost, because each of them is reported separately.
+  /// count as lost, because `plan` reports each of them separately.
   private List<Effect> changesOfAccess(Move move, Caller person) {
     Set<Right> gained = EnumSet.noneOf(Right.class);
     Set<Right> lost = EnumSet.noneOf(Right.class);
     for (Renamed rename : move.renames()) {
       Set<Right> before = rights(person, scope -> scope.covers(rename.from()));
+      // An empty path is a grant on the whole bucket, which doesn't count as a moved folder.
       Set<Right> onMovedFolder =
           rights(person, scope -> scope.equals(rename.from()) && !scope.path().isEmpty());
       Set<Right> after = rights(person, scope -> scope.covers(rename.to()));
+      // Gained: new permissions on the destination, or on a subfolder of it that receives files.
       rights(
               person,
               scope ->
@@ -171,7 +180,8 @@ public final class GrantMoves implements MoveParticipant {
   }
 
   /// Whether the move will put files into `inner`, a folder within the destination. It will if the
-  /// corresponding folder of the source has any files.
+  /// corresponding folder of the source has any files. For example, moving `a/` to `b/` puts files
+  /// into `b/x/` if there are any in `a/x/`.
   private boolean reachesInto(Renamed rename, KeyScope inner) {
     return !versions.isVacant(inner.moved(rename.to(), rename.from()));
   }
@@ -197,6 +207,7 @@ public final class GrantMoves implements MoveParticipant {
                 credential + " stays limited to " + Text.printable(scope.toString()) + "."));
   }
 
+  /// Moves the grants of all accounts and groups. It runs before the first file moves.
   @Override
   public void begin(Move move) {
     for (Row<Account> row : records.all(Account.KIND, "")) {
@@ -214,7 +225,10 @@ public final class GrantMoves implements MoveParticipant {
     accounts.invalidateCaches();
   }
 
-  /// Moves the grants of one account or group, except those that have a `blockingReason`.
+  /// Moves the grants of one account or group, except those that have a `blockingReason`. The three
+  /// functions read the record's name, read its grants, and copy it with new grants.
+  ///
+  /// @param listed the record as it was listed. It is read again for each attempt to update it
   private <T extends Record> void moveGrants(
       Move move,
       Kind<T> kind,

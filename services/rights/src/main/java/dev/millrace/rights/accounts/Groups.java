@@ -18,7 +18,8 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-/// The operations with which administrators manage groups.
+/// The operations with which administrators manage groups of users. Each group is one catalog
+/// record, which holds the account ids of its members and its *grants* (permissions on buckets).
 final class Groups {
   /// The number of groups is limited because determining a user's permissions reads all of them.
   private static final int MAX_GROUPS = 1000;
@@ -35,19 +36,24 @@ final class Groups {
     this.audit = audit;
   }
 
+  /// Registers the API operations, and lets administrators export the list of groups.
   void addTo(Handlers handlers, Exports exports) {
     handlers.add(AccountOperations.LIST_GROUPS, (_, _) -> list());
     handlers.add(AccountOperations.ADD_GROUP, (caller, request) -> add(caller, request.name()));
     handlers.addAction(
         AccountOperations.REMOVE_GROUP, (caller, request) -> remove(caller, request.name()));
     handlers.add(
-        AccountOperations.ADD_MEMBER, (caller, request) -> setMember(caller, request, true));
+        AccountOperations.ADD_MEMBER,
+        (caller, request) -> setMember(caller, request, /* member= */ true));
     handlers.add(
-        AccountOperations.REMOVE_MEMBER, (caller, request) -> setMember(caller, request, false));
+        AccountOperations.REMOVE_MEMBER,
+        (caller, request) -> setMember(caller, request, /* member= */ false));
     handlers.add(
-        AccountOperations.GRANT_GROUP, (caller, request) -> setRights(caller, request, true));
+        AccountOperations.GRANT_GROUP,
+        (caller, request) -> setRights(caller, request, /* granted= */ true));
     handlers.add(
-        AccountOperations.REVOKE_GROUP, (caller, request) -> setRights(caller, request, false));
+        AccountOperations.REVOKE_GROUP,
+        (caller, request) -> setRights(caller, request, /* granted= */ false));
     exports.add(
         "groups",
         StoredGroup.KIND,
@@ -65,7 +71,8 @@ final class Groups {
     var group = new StoredGroup(AccountLookup.checkedName("group", name), List.of(), List.of());
     return Records.retrying(() -> {
       records.change(changeToCreate(group), audit.entryAsChange(caller, "add-group", name));
-      return accountLookup.view(group, List.of());
+      // `view` converts a group to its API form. A new group has no members to look up.
+      return accountLookup.view(group, /* accounts= */ List.of());
     });
   }
 
@@ -108,9 +115,11 @@ final class Groups {
     }
   }
 
-  /// Returns the changes that add an account to the groups in `after`, and remove it from the other
-  /// groups in `before`. Groups that don't exist are skipped.
+  /// Returns the changes that add the account `id` to the groups named in `after`, and remove it
+  /// from those that are named only in `before`. Groups that don't exist are skipped.
   List<RecordChange> membershipChanges(String id, List<String> before, List<String> after) {
+    // A row's key is the group's name. A group needs a change only if the account's actual
+    // membership differs from the wanted one.
     return Stream.concat(before.stream(), after.stream())
         .distinct()
         .flatMap(name -> records.get(StoredGroup.KIND, name).stream())
@@ -120,8 +129,8 @@ final class Groups {
         .toList();
   }
 
-  /// Returns the group with an account added or removed. The account need not be stored yet.
-  /// Members whose accounts no longer exist are dropped too.
+  /// Returns the group with the account `id` added if `member` is true, or removed if it is false.
+  /// The account need not be stored yet. Other members are kept only if their accounts still exist.
   private StoredGroup withMember(StoredGroup group, String id, boolean member) {
     Set<String> currentMembers = Set.copyOf(group.members());
     List<String> members =
@@ -156,6 +165,8 @@ final class Groups {
         });
   }
 
+  /// Applies `change` to the group `name`, and retries if the group is changed concurrently.
+  /// `action` and `subject` describe the change in the audit log.
   private Group update(
       Caller caller,
       String name,

@@ -31,11 +31,18 @@ import java.util.Optional;
 /// of RFC 8628. It works for every kind of account, and doesn't contact a directory or provider.
 /// See decision 167.
 ///
-/// The program keeps a random secret, and displays a code derived from it. The code only identifies
-/// the request, and the session goes to whoever holds the secret.
+/// 1. The program calls `begin`, and gets a random secret and a short code derived from it.
+/// 2. The program displays the code. The user opens the request with that code in the console, and
+///    approves or refuses it (`decide`).
+/// 3. The program calls `poll` with the secret until it gets a session.
+///
+/// The code only identifies the request. The session goes to whoever holds the secret.
 record LoginApprovals(Accounts.Parts parts, Credentials credentials, SignIn signIn) {
   private static final Duration LIFETIME = Duration.ofMinutes(10);
+
+  /// How often the program should poll.
   private static final int INTERVAL_SECONDS = 2;
+
   private static final int SECRET_BYTES = 32;
   private static final int CODE_CHARS = 8;
   private static final int LABEL_CHARS = 60;
@@ -46,12 +53,14 @@ record LoginApprovals(Accounts.Parts parts, Credentials credentials, SignIn sign
 
   private static final int MAX_REQUESTS_PER_ADDRESS = 50;
 
-  /// The session in which a request was approved.
+  /// The ids of the account that approved a request, and of the console session that it used.
   record Approver(String account, String session) {}
 
   /// A pending login request, keyed by its code.
   ///
   /// @param sha256 the hash of the program's secret
+  /// @param label the program's name, as shown to the user
+  /// @param address the network address from which the program made the request
   /// @param approver empty until the request has been approved
   record Stored(
       String sha256,
@@ -117,6 +126,7 @@ record LoginApprovals(Accounts.Parts parts, Credentials credentials, SignIn sign
   }
 
   private void decide(Caller caller, DecideApproval request) {
+    // The caller must be using a session, rather than a token.
     if (credentials.ownerOfSession(caller.id(), caller.credential()).isEmpty()) {
       throw new MillraceException(
           ErrorCode.ACCESS_DENIED,
@@ -165,7 +175,7 @@ record LoginApprovals(Accounts.Parts parts, Credentials credentials, SignIn sign
               parts.records().change(KIND.delete(row));
               return signIn.beginSession(account, row.value().label(), caller.address());
             }),
-        false);
+        /* slowDown= */ false);
   }
 
   /// Finds the pending request whose code a user typed. Wrong codes are rate-limited like wrong
@@ -177,6 +187,7 @@ record LoginApprovals(Accounts.Parts parts, Credentials credentials, SignIn sign
             .filter(it -> it.matches("[A-Z2-7]{" + CODE_CHARS + "}"))
             .flatMap(it -> parts.records().get(KIND, it))
             .filter(row -> isUnexpired(row) && row.value().approver().isEmpty());
+    // This counts a wrong code, and throws TOO_MANY_REQUESTS if there have been too many.
     var _ = parts.throttle().attempt("approval " + caller.id(), caller.address(), found::isPresent);
     return found.orElseThrow(() ->
         new MillraceException(

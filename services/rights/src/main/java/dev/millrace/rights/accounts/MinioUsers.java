@@ -38,6 +38,9 @@ import java.util.stream.Collectors;
 /// An account or group may get a different name in Millrace. Its *source name* is the name that it
 /// had in MinIO, and is stored with its attached policies. An account or group counts as imported
 /// if it has a source name.
+///
+/// @param parts shared services, such as the record store, the audit log and the clock
+/// @param rules validates MinIO's policies and translates them for Millrace
 record MinioUsers(
     Accounts.Parts parts,
     AccountLookup accountLookup,
@@ -62,11 +65,15 @@ record MinioUsers(
     handlers.add(MinioUserOperations.ADD_KEY, this::addKey);
   }
 
+  /// Runs one import step, and retries it if it conflicts with a concurrent change. Fails if the
+  /// store's data format is older than the version called `INDEXES`.
   private Imported runImport(Supplier<Imported> step) {
     parts.records().requireFormat(FeatureFormat.INDEXES);
     return Records.retrying(step);
   }
 
+  /// Imports a group with its policies, or updates the policies of a group from an earlier import.
+  /// Its members are added when the users are imported.
   private Imported group(Caller caller, MinioGroup group) {
     Optional<String> earlier = importedGroup(group.name());
     String name =
@@ -143,13 +150,14 @@ record MinioUsers(
           "account '%s': it is an administrator: change its keys with 'millrace users key'"
               .formatted(before.name()));
     }
-    Account account = before.with(before.role(), true, before.mayRunCommands());
+    Account account = before.with(before.role(), /* newEnabled= */ true, before.mayRunCommands());
     List<RecordChange> changes =
         new ArrayList<>(
             earlier
                 .map(row -> users.changesToReplace(caller, row, account))
                 .orElseGet(() -> users.changesToCreate(caller, account)));
     if (earlier.isEmpty()) {
+      // Store the source name with no policies, so that the account counts as imported.
       changes.add(AttachedPolicies.KIND.put(account.id(), new Stored(user.name(), Map.of())));
     } else if (!before.enabled()) {
       changes.add(
@@ -175,12 +183,16 @@ record MinioUsers(
     CreateKey requestedKey = request.key();
     Row<Account> parent =
         accountLookup.requireOwnAccountOrAdmin(caller, requestedKey.user(), "access keys");
+    // `forUser` below replaces `${aws:username}` in the policy with this name. The policy was
+    // written for MinIO, so prefer the name that the user had there.
     String user = sourceName(parent.key()).orElse(parent.value().name());
     requestedKey.policy().ifPresent(rules::validateAccountPolicy);
     Optional<String> policy =
         requestedKey
             .policy()
             .map(json -> AttachedPolicies.forUser(rules.fromMinio(json, _ -> {}), user));
+    // If the parent account has the root access key, `parentFor` ties the new key to the root key,
+    // so that the two are revoked together.
     return keys.createChosen(
         caller,
         new ChosenKey(
@@ -198,6 +210,7 @@ record MinioUsers(
         endpoint.get());
   }
 
+  /// Maps the source name of each imported user and group to its name in Millrace.
   private MinioNames names() {
     Map<String, String> ofUsers = new TreeMap<>();
     Map<String, String> ofGroups = new TreeMap<>();
@@ -231,6 +244,7 @@ record MinioUsers(
   private Imported serviceAccount(Caller caller, ServiceAccount key) {
     Optional<Long> lifetimeMillis =
         key.expiresMillis().map(end -> end - parts.clock().currentMillis());
+    // An absent lifetime means that the key never expires.
     if (!key.enabled() || lifetimeMillis.orElse(1L) <= 0) {
       keys.findPermanentKey(key.accessKey())
           .filter(MinioUsers::isImported)
@@ -239,6 +253,7 @@ record MinioUsers(
           Optional.empty(),
           List.of("left out, because it " + (key.enabled() ? "has expired" : "is disabled")));
     }
+    // `ofUser` tells whether the parent is one of the users in MinIO's export archive.
     Row<Account> parent =
         key.ofUser()
             ? importedAccount(key.parent()).orElseThrow(() -> notImported("user", key.parent()))
@@ -249,7 +264,13 @@ record MinioUsers(
             .map(json -> rules.fromMinio(json, it -> differences.add("its policy: " + it)))
             .map(json -> AttachedPolicies.forUser(json, key.parent()));
     String label = key.label().isEmpty() ? LABEL : LABEL + ": " + key.label();
-    var terms = new CreateKey(Optional.empty(), label, lifetimeMillis, Optional.empty(), policy);
+    var terms =
+        new CreateKey(
+            /* user= */ Optional.empty(),
+            label,
+            lifetimeMillis,
+            /* limit= */ Optional.empty(),
+            policy);
     List<RecordChange> changes =
         new ArrayList<>(
             keys.changesToSetKey(
@@ -301,6 +322,8 @@ record MinioUsers(
     return key.value().chosen().isPresent() && key.value().label().startsWith(LABEL);
   }
 
+  /// Finds the account that was imported from the MinIO user `source`. It can only have one of the
+  /// few valid Millrace names that [AdaptedNames] derives from `source`.
   private Optional<Row<Account>> importedAccount(String source) {
     return AdaptedNames.candidatesFor(source).stream()
         .flatMap(name -> accountLookup.find(name).stream())
@@ -314,6 +337,8 @@ record MinioUsers(
         .findFirst();
   }
 
+  /// Returns the name that an account or group had in MinIO, or empty if it wasn't imported.
+  ///
   /// @param key an account's id, or the result of [AttachedPolicies#keyOfGroup]
   private Optional<String> sourceName(String key) {
     return parts

@@ -39,7 +39,8 @@ record NamedPolicies(Records records, AccountLookup accountLookup, Audit audit, 
   /// A policy, keyed by its name.
   ///
   /// @param document the original text
-  /// @param translated the text that Millrace enforces (see [PolicyRules#fromMinio])
+  /// @param translated the text that Millrace enforces. It is `document` adapted to the features
+  ///   that Millrace supports, and never allows more (see [PolicyRules#fromMinio])
   /// @param imported whether it came from an import, so that a later import may replace it
   record Definition(String document, String translated, boolean imported) {}
 
@@ -91,7 +92,7 @@ record NamedPolicies(Records records, AccountLookup accountLookup, Audit audit, 
         .map(actions ->
             "{\"Version\":\"2012-10-17\",\"Statement\":[{\"Effect\":\"Allow\",\"Action\":[\"%s\"],\"Resource\":[\"arn:aws:s3:::*\"]}]}"
                 .formatted(actions.replace(" ", "\",\"")))
-        .map(document -> translated(document, true));
+        .map(document -> translated(document, /* imported= */ true));
   }
 
   private Definition translated(String document, boolean imported) {
@@ -110,6 +111,8 @@ record NamedPolicies(Records records, AccountLookup accountLookup, Audit audit, 
     defined.forEach((name, it) ->
         byNameAndText.put(
             name, new LinkedHashMap<>(Map.of(it.translated, withoutHolders(name, it.document)))));
+    // Each holder's policies are one `Stored` record, whose key is the account's id or
+    // `group/NAME`. `holders` maps these keys to the holders' names.
     Map<String, String> holders = new LinkedHashMap<>();
     accountLookup.accounts().forEach(it -> holders.put(it.id(), it.name()));
     accountLookup
@@ -131,6 +134,8 @@ record NamedPolicies(Records records, AccountLookup accountLookup, Audit audit, 
     return byNameAndText.values().stream().flatMap(it -> it.values().stream()).toList();
   }
 
+  /// Creates a list entry with empty, mutable lists of users and groups. The policy is translated
+  /// only to find the parts of it that Millrace doesn't support.
   private NamedPolicy withoutHolders(String name, String document) {
     List<String> unsupportedParts = new ArrayList<>();
     var _ = rules.fromMinio(document, unsupportedParts::add);
@@ -144,6 +149,7 @@ record NamedPolicies(Records records, AccountLookup accountLookup, Audit audit, 
     boolean imported = records.get(KIND, name).map(row -> row.value().imported).orElse(false);
     List<RecordChange> changes = new ArrayList<>();
     changes.add(KIND.put(name, translated(request.document(), imported)));
+    // Give every holder that has its own copy of this policy a reference instead.
     for (Row<Stored> row : records.all(AttachedPolicies.KIND, "")) {
       if (!row.value().policies().getOrDefault(name, BY_NAME).equals(BY_NAME)) {
         changes.add(AttachedPolicies.KIND.replace(row, withReference(row.value(), name)));
@@ -178,10 +184,12 @@ record NamedPolicies(Records records, AccountLookup accountLookup, Audit audit, 
 
   /// Imports a MinIO policy. An import never replaces a policy that was created in Millrace,
   /// because that would change other users' permissions.
+  ///
+  /// @return the policy's name, or no name and a note for the user if the policy wasn't stored
   private Imported fromMinio(Caller caller, SetPolicy request) {
     String name = request.name();
     checkNameAndLimits(request);
-    Definition incoming = translated(request.document(), true);
+    Definition incoming = translated(request.document(), /* imported= */ true);
     Optional<Definition> existing = find(name);
     if (existing.filter(it -> it.translated.equals(incoming.translated)).isPresent()) {
       return new Imported(Optional.of(name), List.of());
@@ -254,8 +262,9 @@ record NamedPolicies(Records records, AccountLookup accountLookup, Audit audit, 
           records
               .get(AttachedPolicies.KIND, key)
               .map(row -> AttachedPolicies.KIND.replace(row, withReference(row.value(), name)))
-              .orElseGet(
-                  () -> AttachedPolicies.KIND.create(key, new Stored("", Map.of(name, BY_NAME)))));
+              .orElseGet(() ->
+                  AttachedPolicies.KIND.create(
+                      key, new Stored(/* sourceName= */ "", Map.of(name, BY_NAME)))));
       changes.add(
           audit.entryAsChange(
               caller, request.group() ? "attach-group" : "attach", request.name() + " " + name));
@@ -263,8 +272,8 @@ record NamedPolicies(Records records, AccountLookup accountLookup, Audit audit, 
     });
   }
 
-  /// Recovers a policy's definition from the accounts and groups to which it is attached, because
-  /// release 0.3 stored policy texts only with them.
+  /// Recovers the definition of a policy that has no record from its holders' own copies. Release
+  /// 0.3 stored policy texts only in the holders. Fails if there are no copies, or if they differ.
   private Definition definitionFromHolders(String name) {
     List<NamedPolicy> found = listByName(name);
     if (found.size() > 1) {
@@ -274,7 +283,7 @@ record NamedPolicies(Records records, AccountLookup accountLookup, Audit audit, 
           "imports have created several versions of it: choose one with 'millrace policies set'");
     }
     String text = found.stream().findFirst().orElseThrow(() -> missing(name)).document();
-    return new Definition(text, text, true);
+    return new Definition(text, text, /* imported= */ true);
   }
 
   /// Returns the id of the account with this name, which must not be an administrator.

@@ -20,8 +20,11 @@ import java.util.Optional;
 /// account can be suspended. A successful refresh doesn't count as a sign-in, so it doesn't
 /// postpone the suspension of an account that nobody signs in to. Thread-safe.
 ///
-/// A provider may accept each token only once. Before a gateway uses a token, it therefore claims
-/// the token by writing the current time to the token's record.
+/// A provider may accept each token only once. Before a gateway uses a token, it therefore *claims*
+/// the token by writing the current time to the token's record. If two gateways try that at the
+/// same time, only one write succeeds.
+///
+/// The `loaded` parameters hold the current sign-in settings and the provider that they configure.
 record RefreshTokens(Accounts.Parts parts, ExternalAccounts accounts, RedirectUris redirectUris) {
   static final Duration REFRESH_INTERVAL = Duration.ofMinutes(15);
 
@@ -39,14 +42,19 @@ record RefreshTokens(Accounts.Parts parts, ExternalAccounts accounts, RedirectUr
       new Kind<>("refresh-token", Stored.class, Kind.Access.GRANTS)
           .sinceFormat(FeatureFormat.MOVES);
 
+  /// Whether refresh tokens are turned on, and the cluster's data format is new enough to store
+  /// them. That requires at least the format version named `MOVES`.
   boolean isEnabled(StoredSettings.Loaded loaded) {
     return loaded.settings().text(SignInKey.OIDC_REFRESH_TOKENS).equals("on")
         && parts.records().isFormatEnabled(FeatureFormat.MOVES);
   }
 
+  /// Stores the token from a sign-in, replacing the account's previous one.
   void keep(StoredSettings.Loaded loaded, Account account, String token) {
     if (isEnabled(loaded)) {
-      parts.records().change(KIND.put(account.id(), encrypted(clientOf(loaded), token, 0)));
+      parts
+          .records()
+          .change(KIND.put(account.id(), encrypted(clientOf(loaded), token, /* usedMillis= */ 0)));
     }
   }
 
@@ -85,6 +93,8 @@ record RefreshTokens(Accounts.Parts parts, ExternalAccounts accounts, RedirectUr
       // A conflict is harmless: another gateway claimed the token first, or the person has signed
       // in again.
       if (e.code() != ErrorCode.PRECONDITION_FAILED) {
+        // Any other failure leaves the user's status unknown. An error that would normally blame
+        // the caller (`USER`) is reported as a configuration problem, with the account's name.
         makeDue(row.key());
         throw e.code().kind() == ErrorCode.Kind.USER
             ? new MillraceException(
@@ -110,8 +120,8 @@ record RefreshTokens(Accounts.Parts parts, ExternalAccounts accounts, RedirectUr
   /// Sends a claimed token to the provider, and stores the replacement token if one is returned. A
   /// refusal suspends the account, unless the stored token has changed in the meantime.
   ///
-  /// The account is also updated from the provider's response, unless that response is *thin*,
-  /// which means that it lacks the groups claim.
+  /// If the provider's response describes the same user (*subject*), the account is also updated
+  /// from it. A *thin* response, which doesn't list the user's groups, isn't used for that.
   private void refreshAtProvider(StoredSettings.Loaded loaded, Account account, Stored claimed) {
     ExternalLink link = account.external().orElseThrow();
     OpenIdProvider.RefreshResult refreshResult =
@@ -120,7 +130,7 @@ record RefreshTokens(Accounts.Parts parts, ExternalAccounts accounts, RedirectUr
             .refresh(
                 new String(claimed.token().decrypt(parts.keys()), UTF_8),
                 redirectUris.get(),
-                next ->
+                /* onNewToken= */ next ->
                     rowIfTokenUnchanged(account, claimed)
                         .ifPresent(row ->
                             parts

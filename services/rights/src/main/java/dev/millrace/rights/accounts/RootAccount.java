@@ -27,15 +27,20 @@ import java.util.stream.Stream;
 /// node's data directory.
 record RootAccount(
     Accounts.Parts parts, AccountLookup accountLookup, Users users, AccessKeys keys) {
+  /// The label by which a stored access key is recognized as the root key.
   private static final String LABEL = "MILLRACE_ROOT_USER";
 
   /// Makes a key the root key of an administrator account, which is created if necessary.
   /// Implements [Accounts#setRoot].
+  ///
+  /// @param useSecretAsPassword whether the secret also becomes the account's password. This is
+  ///   skipped if the account has a password, or signs in through LDAP or OpenID
   User set(String id, String secret, boolean useSecretAsPassword) {
     parts.records().requireFormat(FeatureFormat.INDEXES);
     return accountLookup.view(Records.retrying(() -> apply(id, secret, useSecretAsPassword)));
   }
 
+  /// Makes one attempt at [#set]. It collects all record changes, and commits them together.
   private Account apply(String id, String secret, boolean useSecretAsPassword) {
     // Use the administrator who already has this key, or else the account that is named after the
     // key's id. If there is neither, create an enabled administrator who may run commands.
@@ -57,9 +62,9 @@ record RootAccount(
     if (changes.isEmpty()) {
       return account;
     }
-    // Revoke the previous root key and its service accounts, except for a key with the new id,
-    // which is being overwritten. Also remove the password that was set from the previous key,
-    // whether that key belonged to this account or to another one.
+    // Revoke the previous root key and its service accounts. Skip any key that has the new `id`,
+    // because `changes` already overwrites it. Also remove the password that was set from the
+    // previous key, whether that key belonged to this account or to another one.
     for (Row<StoredKey> earlier : rootKeys(parts.records())) {
       serviceAccounts(earlier.value())
           .filter(it -> !it.key().equals(id))
@@ -85,10 +90,11 @@ record RootAccount(
     if (row.isEmpty()) {
       changes.addAll(users.changesToCreate(Caller.HOME, account));
     } else if (!row.get().value().equals(account)) {
-      // Write the account only if it has changed. After a restore, an account is re-enabled only if
-      // its record hasn't been modified.
+      // Avoid rewriting an unchanged account. Restoring a backup disables accounts, and resuming
+      // the store can re-enable only those whose records haven't been written since.
       changes.addAll(users.changesToReplace(Caller.HOME, row.get(), account));
     }
+    // An administrator exists, so the one-time link that creates the first one must stop working.
     changes.add(SetupLink.invalidateLink());
     parts.records().change(changes);
     return account;
@@ -99,8 +105,9 @@ record RootAccount(
         .anyMatch(row -> row.key().equals(id) && row.value().secret(parts.keys()).equals(secret));
   }
 
-  /// Returns the parent to record for a new service account of `account`: the root key, if it
-  /// belongs to that account.
+  /// Returns the root key, if it belongs to `account`. A new service account of that account
+  /// records it as its parent, so that the two are revoked together. Returns empty while the
+  /// store's data format is too old to record this.
   static Optional<StoredKey.Parent> parentFor(Records records, String account) {
     if (!records.isFormatEnabled(FeatureFormat.RELEASE_05)) {
       return Optional.empty();

@@ -17,6 +17,9 @@ import java.util.List;
 import java.util.Optional;
 
 /// The operations that check a password and a second factor, and begin sessions.
+///
+/// Accounts are records in the catalog (the metadata database). Each change to an account runs in
+/// `Records.retrying`, which repeats it if someone else changed the record at the same time.
 final class SignIn {
   private final Accounts.Parts parts;
   private final AccountLookup accountLookup;
@@ -75,14 +78,17 @@ final class SignIn {
   /// Verifies a name and password, locally or against the LDAP directory, and returns the account.
   Optional<Account> verifyPassword(String typedName, String password, String address) {
     Optional<Account> known = accountLookup.bySignInName(typedName);
-    // The password of a local account is never sent to the LDAP directory, so local sign-in works
-    // without it.
+    // Use the LDAP directory, if one is configured, only for a name that has no local password. A
+    // local password is never sent there, so local sign-in works while the directory is down.
     return known.flatMap(Account::passwordHash).isEmpty() && external.hasDirectory()
         ? external.byPassword(typedName, known, password, address)
         : verifyLocal(typedName, password, address);
   }
 
   /// Begins a session, unless the account was disabled or got another password in the meantime.
+  ///
+  /// @param verified the account as it was when its password or external identity was checked
+  /// @param label a description of the session, which may be empty
   Issued beginSession(Account verified, String label, String address) {
     return Records.retrying(() -> {
       Row<Account> row = requireUnchangedAccount(verified);
@@ -92,6 +98,7 @@ final class SignIn {
           parts
               .audit()
               .entryAsChange(auditCaller(verified.name(), address), "sign-in", verified.name()));
+      // This adds the session's record to `changes`, so that all of them are committed together.
       Issued issued = credentials.beginSession(verified, label, address, changes);
       parts.records().change(changes);
       return issued;
@@ -116,6 +123,7 @@ final class SignIn {
               .change(Account.KIND.replace(row, row.value().withSecondFactor(Optional.of(tried))));
           return tried;
         });
+    // A correct code resets the number of failures to 0.
     if (next.failures() > 0) {
       parts
           .audit()
@@ -125,6 +133,8 @@ final class SignIn {
     return next;
   }
 
+  /// Rereads an account. Fails if it is no longer active, or if its password, its use of a second
+  /// factor or its external identity has changed since `verified` was read.
   private Row<Account> requireUnchangedAccount(Account verified) {
     return parts
         .records()
@@ -142,9 +152,10 @@ final class SignIn {
         users.update(
             caller,
             account.name(),
-            "change-password",
-            account.name(),
+            /* action= */ "change-password",
+            /* subject= */ account.name(),
             it -> {
+              // Fail if the password has been changed since it was checked above.
               if (!it.passwordHash().equals(account.passwordHash())) {
                 throw refusal();
               }
@@ -167,6 +178,7 @@ final class SignIn {
   private Optional<Account> verifyLocal(String typedName, String password, String address) {
     Optional<Account> known = accountLookup.bySignInName(typedName);
     Optional<String> hash = known.filter(Account::enabled).flatMap(Account::passwordHash);
+    // The throttle limits password guessing. It treats unknown names like real accounts.
     String throttleKey =
         known.map(Account::name).orElse(Profiles.normalizeForComparison(typedName));
     if (parts
@@ -187,7 +199,8 @@ final class SignIn {
 
   /// Creates a caller without permissions, which only supplies a name for the audit log.
   static Caller auditCaller(String name, String address) {
-    return new Caller("", name, Role.USER, false, List.of(), address);
+    return new Caller(
+        /* id= */ "", name, Role.USER, /* mayRunCommands= */ false, List.of(), address);
   }
 
   static MillraceException refusal() {

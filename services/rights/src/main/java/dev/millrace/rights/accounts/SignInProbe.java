@@ -18,8 +18,9 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// A single test of the LDAP and OpenID sign-in settings. It contacts the servers, and reports what
-/// works and what is wrong.
+/// A single test of the settings for *company sign-in*, which uses an LDAP directory or an OpenID
+/// Connect provider. It contacts the servers, and reports what works and what is wrong. Each line
+/// of the report is a *finding*, and the test passes if all findings are `ok`.
 final class SignInProbe {
   private final SignInSettings settings;
   private final List<Account> accounts;
@@ -35,6 +36,7 @@ final class SignInProbe {
   /// Runs the test.
   ///
   /// @param user a person to look up in the LDAP directory
+  /// @param redirectUri the URL to which the OpenID provider sends people back after sign-in
   SignInReport run(Optional<String> user, String redirectUri) {
     if (settings.has(SignInKey.LDAP_URL)) {
       attempt(() -> tryDirectory(user));
@@ -42,15 +44,17 @@ final class SignInProbe {
     if (settings.has(SignInKey.OIDC_ISSUER)) {
       attempt(() -> tryProvider(redirectUri));
     }
+    // Each of the tests above adds a finding, so having none means that neither is configured.
     if (findings.isEmpty()) {
-      addFinding(false, "company sign-in: not set up: set ldap.url or oidc.issuer");
+      addFinding(/* ok= */ false, "company sign-in: not set up: set ldap.url or oidc.issuer");
     } else if (accounts.stream().noneMatch(Account::isLocalAdministrator)) {
-      // This finding is only a warning (the last argument), and doesn't fail the test.
+      // Warn that all administrators depend on the company's server. If it is down, the only way in
+      // is the administrator token in the node's data directory (its home).
       findings.add(
           new SignInFinding(
-              true,
+              /* ok= */ true,
               "no local administrator has a password, so only the home's token will work during an outage: add one with 'millrace users add NAME --role administrator --password-stdin'",
-              Optional.of(true)));
+              /* warning= */ Optional.of(true)));
     }
     return new SignInReport(findings.stream().allMatch(SignInFinding::ok), findings);
   }
@@ -59,8 +63,8 @@ final class SignInProbe {
     try (var ldap = new LdapDirectory(new LdapConnector(settings), clock)) {
       ldap.requirePeopleVisible();
       ldap.requireReadable();
-      addFinding(true, "connected to " + ldap.describe());
-      ldap.warnings().forEach(warning -> addFinding(false, warning));
+      addFinding(/* ok= */ true, "connected to " + ldap.describe());
+      ldap.warnings().forEach(warning -> addFinding(/* ok= */ false, warning));
       noteAudience(settings.ldapGroups(), "everyone in the directory");
       user.ifPresent(name ->
           ldap.byName(name)
@@ -68,19 +72,20 @@ final class SignInProbe {
                   this::describe,
                   () ->
                       addFinding(
-                          false,
+                          /* ok= */ false,
                           "'"
                               + Text.printable(name)
                               + "': this name doesn't match exactly one user: check the name and ldap.base-dn")));
     }
   }
 
+  /// Reports whether a person may sign in, and if so, with which role and Millrace groups.
   private void describe(LdapDirectory.Found found) {
     GroupRules rules = settings.ldapGroups();
     ExternalPerson person = found.person();
     if (!rules.admits(person)) {
       addFinding(
-          false,
+          /* ok= */ false,
           found.dn()
               + (person.enabled()
                   ? " is in no group that may sign in"
@@ -89,7 +94,7 @@ final class SignInProbe {
     }
     List<String> groups = rules.localGroups(person);
     addFinding(
-        true,
+        /* ok= */ true,
         "%s may sign in as %s, and joins %s"
             .formatted(
                 found.dn(),
@@ -101,11 +106,12 @@ final class SignInProbe {
     var provider = new OpenIdProvider(settings, clock);
     provider.check(redirectUri);
     addFinding(
-        true,
+        /* ok= */ true,
         "the provider "
             + provider.issuer()
             + " is reachable, publishes signing keys and did not reject the client");
     noteAudience(settings.openIdGroups(), "everyone whom the provider lets in");
+    // Report each other OpenID issuer to which enabled accounts are still linked.
     accounts.stream()
         .filter(Account::enabled)
         .flatMap(account -> account.external().stream())
@@ -114,25 +120,29 @@ final class SignInProbe {
         .distinct()
         .forEach(old ->
             addFinding(
-                false,
+                /* ok= */ false,
                 "issuer %s: accounts are still linked to it: if only its address has changed, run 'millrace sign-in move-issuer %s'; otherwise link or disable them"
                     .formatted(old, old)));
   }
 
+  /// Reports who may sign in. If no user groups are configured, everyone may.
+  ///
+  /// @param everyone the phrase to use in that case
   private void noteAudience(GroupRules rules, String everyone) {
     String groups =
         Stream.concat(rules.users().stream(), rules.administrators().stream())
             .distinct()
             .collect(Collectors.joining("; "));
     addFinding(
-        true, (rules.users().isEmpty() ? everyone : "members of " + groups) + " may sign in");
+        /* ok= */ true,
+        (rules.users().isEmpty() ? everyone : "members of " + groups) + " may sign in");
   }
 
   private void attempt(Runnable step) {
     try {
       step.run();
     } catch (MillraceException e) {
-      addFinding(false, String.valueOf(e.getMessage()));
+      addFinding(/* ok= */ false, String.valueOf(e.getMessage()));
     }
   }
 

@@ -22,7 +22,10 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Stores the sign-in settings in the catalog, so that all gateways share them. Thread-safe.
+/// Stores the sign-in settings, such as those for LDAP and OpenID Connect, in one catalog record so
+/// that all gateways share them. A setting is identified by its *path*, which is its dotted name.
+/// It can be set by an administrator ([#change]), or in a node's `millrace.toml`
+/// ([#adoptFileSettings]). Thread-safe.
 final class StoredSettings {
   private static final String KEY = "settings";
 
@@ -34,14 +37,15 @@ final class StoredSettings {
           SignInKey.OIDC_CLIENT_SECRET,
           SignInKey.OIDC_ISSUER);
 
-  /// Settings that older nodes can't read, so they may be changed only after the cluster has been
-  /// upgraded.
+  /// Settings that older nodes can't read. They must keep their defaults until the cluster has been
+  /// upgraded to data format 10 (`FeatureFormat.MOVES`).
   private static final List<SignInKey> NEWER_SETTINGS =
       List.of(SignInKey.OIDC_SUBJECT_CLAIM, SignInKey.OIDC_REFRESH_TOKENS);
 
   /// The values that differ from their defaults, keyed by setting path.
   ///
-  /// @param nodes for each path that comes from a `millrace.toml`, the node that set it last
+  /// @param secrets the passwords and client secrets, which are encrypted and not in `values`
+  /// @param nodes for each setting that comes from a `millrace.toml`, the node that set it last
   record Stored(
       Map<String, String> values,
       Map<String, EncryptedSecret> secrets,
@@ -70,6 +74,8 @@ final class StoredSettings {
     return load().settings();
   }
 
+  /// Reads the current settings. They are decrypted again only if the record's revision has
+  /// changed. Revision 0 means that there is no record, so that all defaults apply.
   Loaded load() {
     Optional<Row<Stored>> row = parts.records().get(KIND, KEY);
     long revision = row.map(Row::revision).orElse(0L);
@@ -128,7 +134,8 @@ final class StoredSettings {
       Loaded before = load();
       Map<String, String> changes = new HashMap<>(file);
       Map<String, String> nodes = new HashMap<>(before.nodes());
-      // An empty value resets a setting that this node set earlier, unless the file still has it.
+      // Find the settings that this node set earlier. Reset those that are no longer in its file,
+      // by giving them an empty value.
       for (String path : before.nodes().keySet()) {
         if (nodes.remove(path, node)) {
           changes.putIfAbsent(path, "");
@@ -139,6 +146,8 @@ final class StoredSettings {
     });
   }
 
+  /// Saves the settings with an audit entry, and returns false if there was nothing to change. The
+  /// write fails if the record has changed since `before` was read, and the callers then retry.
   private boolean store(
       Caller caller, Loaded before, SignInSettings after, Map<String, String> nodes) {
     List<String> paths =

@@ -28,7 +28,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
-/// The operations with which administrators manage accounts.
+/// The operations with which administrators manage accounts: listing, creating, changing and
+/// removing them, setting passwords, and granting and revoking permissions.
+///
+/// An account is a record in the catalog, with index records for its name and its *alias*, which is
+/// its e-mail address or external identity (`Account.signInKey()`). Each operation collects a list
+/// of [RecordChange]s, including an audit entry, and commits them atomically. `X.KIND` creates the
+/// changes for records of type `X`.
 final class Users {
   private final Accounts.Parts parts;
   private final Records records;
@@ -42,6 +48,7 @@ final class Users {
     this.credentials = credentials;
   }
 
+  /// Registers the API operations, and makes the accounts available for export as `users`.
   void addTo(Handlers handlers, Exports exports) {
     handlers.add(AccountOperations.LIST_USERS, (_, _) -> list());
     handlers.add(
@@ -70,8 +77,10 @@ final class Users {
     String name = AccountLookup.checkedName("account", request.name());
     Account account =
         Profiles.withProfile(newAccount(name), request.fullName(), request.email())
-            .with(request.role(), true, request.mayRunCommands())
+            .with(request.role(), /* newEnabled= */ true, request.mayRunCommands())
             .withPassword(request.password().map(parts.passwords()::hashAccountPassword));
+    // Older nodes would ignore these two fields, so the cluster must have been upgraded to data
+    // format 9 (`INDEXES`).
     if (account.fullName().isPresent() || account.email().isPresent()) {
       records.requireFormat(FeatureFormat.INDEXES);
     }
@@ -83,16 +92,15 @@ final class Users {
     return Account.of(Text.hex(parts.random().nextLong()), name, parts.clock().currentMillis());
   }
 
-  /// Stores a new account together with other changes. Fails with RECORD_EXISTS if its name is
-  /// taken, or if its *alias* belongs to another account. The alias (`Account.signInKey()`) is the
-  /// account's e-mail address or external identity.
+  /// Stores a new account together with other changes, and then creates its bucket. Fails with
+  /// RECORD_EXISTS if its name is taken, or if its alias belongs to another account.
   Account create(Caller caller, Account account, List<RecordChange> otherChanges) {
     String name = account.name();
     List<RecordChange> changes = new ArrayList<>(otherChanges);
     changes.addAll(changesToCreate(caller, account));
     changes.addAll(claimAlias(account));
     // The setup link, which creates the first administrator, must stop working once there is one.
-    // When that link creates the account, it passes its own deletion in `otherChanges`.
+    // If this account is being created through that link, `otherChanges` already deletes the link.
     if (otherChanges.isEmpty() && account.role() == Role.ADMINISTRATOR) {
       changes.add(SetupLink.invalidateLink());
     }
@@ -121,6 +129,8 @@ final class Users {
             .entryAsChange(caller, "add-user", account.name() + " " + account.role().word()));
   }
 
+  /// Creates the bucket that is named after the account, charges it to the account's quota, and
+  /// gives the account all permissions on it. Does nothing if the bucket already exists.
   private Account withOwnBucket(Caller caller, Account account) {
     Bucket bucket;
     try {
@@ -141,7 +151,7 @@ final class Users {
 
   /// Gives an account all permissions on a bucket that was just created for it.
   Account grantAll(Caller caller, String name, Bucket bucket) {
-    var all = new Rights(name, bucket.name(), "", EnumSet.allOf(Right.class));
+    var all = new Rights(name, bucket.name(), /* prefix= */ "", EnumSet.allOf(Right.class));
     return update(
         caller,
         name,
@@ -154,6 +164,7 @@ final class Users {
   }
 
   private User change(Caller caller, ChangeUser request) {
+    // Administrators may not demote or disable themselves.
     if (request.role().equals(Optional.of(Role.USER)) || !request.enabled().orElse(true)) {
       refuseOwnAccount(caller, request.name());
     }
@@ -201,6 +212,7 @@ final class Users {
   }
 
   private User revoke(Caller caller, Rights request) {
+    // Fails if the bucket doesn't exist or is a system bucket.
     var _ = accountLookup.bucketId(request.bucket());
     return accountLookup.view(
         update(
@@ -216,6 +228,9 @@ final class Users {
 
   /// Changes an account and writes an audit entry. Sessions may be revoked as a result: see
   /// [#changesToReplace].
+  ///
+  /// @param action the operation's name in the audit entry, such as `grant`
+  /// @param subject the audit entry's description of what was changed
   Account update(
       Caller caller, String name, String action, String subject, UnaryOperator<Account> change) {
     return Records.retrying(() -> {
@@ -223,6 +238,7 @@ final class Users {
       Account next = change.apply(row.value());
       List<RecordChange> changes = new ArrayList<>(changesToReplace(caller, row, next));
       changes.add(parts.audit().entryAsChange(caller, action, subject));
+      // The setup link must stop working once there is an administrator.
       if (next.role() == Role.ADMINISTRATOR) {
         changes.add(SetupLink.invalidateLink());
       }

@@ -24,9 +24,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/// Writes successful file changes and started downloads to the audit log. It checks no permissions.
-/// Changes run inside `trail.origin()`, which tells the bucket's change feed who made them.
-/// Thread-safe.
+/// Wraps a [Files] API, and writes successful changes and started downloads to the audit log. It
+/// checks no permissions. Thread-safe.
+///
+/// File changes also appear in the bucket's *change feed*, a list of changes that clients can
+/// follow. Running a change inside `trail.origin()` tells the feed who made it, and `as(COPIED)`
+/// lists the new version there as a copy.
 final class AuditedFiles implements Files {
   private final Files files;
   private final AuditTrail trail;
@@ -131,6 +134,7 @@ final class AuditedFiles implements Files {
 
   @Override
   public ObjectInfo move(ObjectRef current, BucketName bucket, ObjectKey key) {
+    // A move copies the current version and deletes the old key, so both steps are logged.
     ObjectInfo copy =
         trail.origin().as(FeedEntry.Type.COPIED).call(() -> files.move(current, bucket, key));
     trail.recordAction(Event.copy(current, copy.ref()));
@@ -140,6 +144,7 @@ final class AuditedFiles implements Files {
 
   @Override
   public ObjectInfo setAttributes(ObjectRef current, FileAttributes file) {
+    // Changing attributes creates a new version with the same content, so it is logged as a copy.
     ObjectInfo copy =
         trail.origin().as(FeedEntry.Type.COPIED).call(() -> files.setAttributes(current, file));
     trail.recordAction(Event.copy(current, copy.ref()));

@@ -28,8 +28,13 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /// An `ObjectStore` decorator that records the S3 endpoint's changes and downloads in the audit
-/// log. Changes run inside `trail.origin()`, which tells the bucket's change feed who made them.
-/// Thread-safe.
+/// log. Thread-safe.
+///
+/// Separately, a bucket can have a *change feed*, which lists the files that were added or deleted.
+/// Such changes run inside `trail.origin().call(…)`, which tells the feed who made them.
+///
+/// @param trail writes the audit log entries for the current caller
+/// @param detailsLookup looks up the facts about a file that an entry needs
 record AuditedObjects(ObjectStore objects, AuditTrail trail, AuditDetailsLookup detailsLookup)
     implements ObjectStore {
   @Override
@@ -53,6 +58,7 @@ record AuditedObjects(ObjectStore objects, AuditTrail trail, AuditDetailsLookup 
 
   @Override
   public ObjectInfo put(NewObject object, Body body, ObjectCondition condition) {
+    // A body with a `source` is read from another version, so the feed reports it as a copy.
     FeedOrigin origin =
         body.source().isPresent() ? trail.origin().as(FeedEntry.Type.COPIED) : trail.origin();
     return auditStored(origin.call(() -> objects.put(object, body, condition)));
@@ -96,12 +102,15 @@ record AuditedObjects(ObjectStore objects, AuditTrail trail, AuditDetailsLookup 
 
   @Override
   public Deleted delete(ObjectRef ref, ObjectCondition condition, boolean bypassGovernance) {
-    // Removing the delete marker that hides a file brings the file back, which is a restore.
+    // The log has three actions. `delete` only hides a file behind a delete marker, `restore`
+    // removes the marker that hid it, and `destroy` permanently removes any other version or
+    // marker. Whether this is a restore must be looked up while the marker still exists.
     boolean restores = detailsLookup.hidesFile(ref);
     Deleted deleted = trail.origin().call(() -> objects.delete(ref, condition, bypassGovernance));
     switch (deleted.what()) {
       case NOTHING -> {}
       case MARKER_REMOVED -> trail.recordAction(restores ? "restore" : "destroy", ref);
+      // `bypassGovernance` overrides an S3 object lock in governance mode.
       case VERSION_REMOVED ->
           trail.recordAction("destroy", ref + (bypassGovernance ? " bypassing governance" : ""));
       case MARKER_ADDED, NULL_MARKER_ADDED ->
@@ -139,6 +148,7 @@ record AuditedObjects(ObjectStore objects, AuditTrail trail, AuditDetailsLookup 
     return objects.uploads(bucket, prefix, after, limit);
   }
 
+  /// A multipart upload whose completion is audited. Individual parts and aborts are not.
   private record AuditedUpload(MultipartUpload upload, AuditedObjects audited)
       implements MultipartUpload {
     @Override

@@ -30,6 +30,9 @@ import java.util.stream.Stream;
 /// This work belongs in the permission-checking layer, because it must be able to find a log that
 /// the caller may not read, and then reject the query.
 ///
+/// A `PrefixInput` is a job input that stands for all keys with a prefix. Its optional filter
+/// `only` narrows them down, for example to `*.parquet`.
+///
 /// @param files file access without permission checks
 record DeltaInputs(
     UncheckedVersionLookup versions, Files files, DeltaLogReader reader, Caller caller) {
@@ -43,6 +46,7 @@ record DeltaInputs(
       return request;
     }
     refuseLocalTable(request);
+    // This stream is lazy, and isn't evaluated with `--each`.
     Stream<PrefixInput> logs =
         request.prefixes().stream()
             .filter(input -> !input.bucket().system())
@@ -65,8 +69,9 @@ record DeltaInputs(
         request.orphans());
   }
 
-  /// Rejects `--each` over a local folder that contains a Delta table. The uploaded copies of local
-  /// files don't form a folder in which the log could be looked up.
+  /// Rejects `--each` over a local folder that contains a Delta table. Local files are uploaded to
+  /// the system bucket `INPUTS`, and keep their paths only as labels. The copies therefore don't
+  /// form a folder in which the log could be looked up.
   private static void refuseLocalTable(JobRequest request) {
     if (request.program().settings().each()
         && request.inputs().stream().anyMatch(input -> input.bucket().equals(BucketName.INPUTS))
@@ -77,16 +82,16 @@ record DeltaInputs(
     }
   }
 
-  /// Prepares an input for `--each` by excluding the logs in it. Fails if a selected file has rows
-  /// that its table's log has removed.
-  ///
-  /// A `PrefixInput` stands for all keys with a prefix, narrowed by its optional filter `only`.
+  /// Prepares an input for `--each` by excluding the tables' *internal* folders (`_delta_log/` and
+  /// `_change_data/`), which hold no data files. Fails if a selected file belongs to a table,
+  /// unless the log shows that all its rows are still part of the table (`LIVE`).
   private PrefixInput prepareForEachOption(PrefixInput input) {
     KeySelection selection =
         input
             .only()
             .orElseGet(() ->
                 KeySelection.literal(input.prefix(), KeySelection.Reach.OBJECT, KeyFilter.ALL));
+    // An input that explicitly names an internal folder is left as it is.
     if (input.bucket().system() || DeltaNames.isInternal(selection.name())) {
       return input;
     }
@@ -95,6 +100,7 @@ record DeltaInputs(
         .gather(Gatherers.windowFixed(KEYS_AT_ONCE))
         .forEach(keys ->
             tables.states(keys).forEach((key, state) -> requireLive(input.bucket(), key, state)));
+    // There is nothing to exclude if the input is a single file, or selects no internal files.
     return selection.single() || selectedKeys(input).noneMatch(DeltaNames::isInternal)
         ? input
         : new PrefixInput(
@@ -137,7 +143,9 @@ record DeltaInputs(
             .flatMap(_ -> keys(input.bucket(), input.prefix()))
             .filter(key -> key.contains("/" + DeltaNames.LOG))
             .map(key -> key.substring(0, key.lastIndexOf(DeltaNames.LOG)));
-    // Keep a table if the input misses a file of its log, but selects a Parquet file in its folder.
+    // The first filter keeps a table if the input leaves out any file of its log. The second keeps
+    // it if the input selects one of its Parquet files. Such a file lies under both the table's
+    // folder and the input's prefix, so only the deeper of the two is listed.
     return Stream.concat(enclosingTables, nestedTables)
         .distinct()
         .filter(root ->
@@ -154,7 +162,7 @@ record DeltaInputs(
 
   /// Whether a table's log can be ignored although the input lies inside the table's folder. That
   /// is the case if the caller may not read the log, and the input is in a subfolder that the table
-  /// has never used.
+  /// has never used. `states` returns no entry for the keys in such a subfolder.
   private boolean isUnrelatedAndUnreadable(PrefixInput input, String root) {
     var tables = new DeltaTables(versions, reader, input.bucket());
     return !caller.may(Right.READ, input.bucket(), root + DeltaNames.LOG)
@@ -163,6 +171,7 @@ record DeltaInputs(
             .allMatch(keys -> tables.states(keys).isEmpty());
   }
 
+  /// Lists all keys with a prefix, fetching one page at a time.
   private Stream<String> keys(BucketName bucket, String prefix) {
     ListRequest first = ListRequest.all(bucket, prefix);
     return Stream.iterate(
@@ -190,7 +199,7 @@ record DeltaInputs(
         KeySelection.literal(
             log,
             KeySelection.Reach.OBJECT,
-            KeyFilter.of(List.of("*.json", "*.parquet"), List.of()));
+            KeyFilter.of(List.of("*.json", "*.parquet"), /* exclude= */ List.of()));
     return new PrefixInput(before, input.bucket(), log, input.labelHead(), Optional.of(commits));
   }
 }

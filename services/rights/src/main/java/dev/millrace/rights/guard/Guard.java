@@ -44,14 +44,16 @@ import java.util.function.Supplier;
 /// check, and a new default method can only call the checked ones. Ordinary users get no [Admin],
 /// and no [Plans] (direct transfers to and from storage nodes).
 ///
-/// `caller.limit()` is present if the caller uses a *restricted* token or key, which has only part
-/// of its account's permissions. A restricted token's job calls go through `LimitedJobs`, which
-/// allows only queries. A key that is restricted by an S3 policy (`caller.policy()`) gets no access
-/// to jobs.
+/// `caller.limit()` is present if the caller uses a *restricted* token or access key, which has
+/// only part of its account's permissions. A restricted token's job calls go through `LimitedJobs`,
+/// which allows only queries. An access key that is restricted by an S3 policy (`caller.policy()`)
+/// gets no access to jobs.
 public final class Guard implements PermissionCheck {
   private static final int MAX_IDEMPOTENCY_KEYS = 20_000;
 
+  /// The job id chosen for each combination of account, credential and idempotency key.
   private final LruMap<List<String>, JobId> idsByKey = new LruMap<>(MAX_IDEMPOTENCY_KEYS);
+
   private final Millrace backend;
   private final UncheckedVersionLookup versions;
   private final DeltaLogReader deltaLogs;
@@ -85,8 +87,8 @@ public final class Guard implements PermissionCheck {
     this.owners = new JobOwners(backend::jobs);
   }
 
-  /// Whether a caller has a permission on a key: as an administrator, through a grant, or because
-  /// the key is the result of one of the caller's jobs.
+  /// Whether a caller has a permission on an object key: as an administrator, through a grant, or
+  /// because the object is the result of one of the caller's jobs.
   @Override
   public boolean may(Caller caller, Right right, BucketName bucket, String key) {
     return caller.administrator()
@@ -102,7 +104,7 @@ public final class Guard implements PermissionCheck {
   @Override
   public void requireDestroy(Caller caller, BucketName bucket, String key) {
     require(caller, Right.DELETE, bucket, key);
-    requireDestroy(caller, bucket, key, () -> true);
+    requireDestroy(caller, bucket, key, /* isRealVersion= */ () -> true);
   }
 
   public DeltaLogReader deltaLogs() {
@@ -116,6 +118,8 @@ public final class Guard implements PermissionCheck {
   /// Fails if destroying versions is disabled for the caller. The restriction doesn't apply to
   /// system buckets, which hold the inputs and results of an account's own jobs, or to delete
   /// markers.
+  ///
+  /// @param isRealVersion false for a delete marker. It is called only if the answer matters
   private void requireDestroy(
       Caller caller, BucketName bucket, String key, BooleanSupplier isRealVersion) {
     if (!bucket.system() && !mayDestroy.test(caller) && isRealVersion.getAsBoolean()) {
@@ -188,7 +192,8 @@ public final class Guard implements PermissionCheck {
   /// permissions, `OwnedJobs` sets the owner and audits, and `DeltaInputs` adds the Delta Lake logs
   /// that a query needs.
   ///
-  /// @param submission hands the finished request to the backend
+  /// @param submission hands the finished request to the backend's `Jobs`. It may cast that to
+  ///   `PrimaryJobs`, whose `submit` accepts a job id that the gateway has chosen
   private Jobs jobs(Caller caller, BiFunction<Jobs, JobRequest, JobProgress> submission) {
     Permission.SIGNED_IN.check(caller, "jobs");
     Jobs jobs =
@@ -203,6 +208,7 @@ public final class Guard implements PermissionCheck {
     if (caller.limit().isPresent() && caller.policy().isEmpty()) {
       return new LimitedJobs(jobs, new UserPermissions(trail(caller), owners));
     }
+    // This refuses an access key that is restricted by an S3 policy.
     caller.requireUnlimited("jobs");
     return caller.administrator()
         ? jobs
@@ -212,14 +218,15 @@ public final class Guard implements PermissionCheck {
   /// Returns the administration interface. Fails with ACCESS_DENIED unless the caller is an
   /// administrator.
   public Admin admin(Caller caller) {
-    Permission.ADMINISTRATOR.check(caller, "machines");
+    Permission.ADMINISTRATOR.check(caller, /* what= */ "machines");
     return new AuditedAdmin(backend.admin(), trail(caller));
   }
 
   /// Returns the interface for transfer plans, with which a client reads and writes directly on the
   /// storage nodes. Only administrators get plans, for two reasons. A plan contains a version's
-  /// data key, which also decrypts copies and reused results. And a plan's tokens stay valid after
-  /// a permission is revoked. Ordinary users' data therefore goes through a gateway.
+  /// encryption key, which also decrypts other files that share its content, such as copies and
+  /// reused job results. And a plan's tokens stay valid after a permission is revoked. Ordinary
+  /// users' data therefore goes through a gateway.
   ///
   /// @throws MillraceException UNSUPPORTED for an ordinary user, which makes clients transfer
   ///   without a plan

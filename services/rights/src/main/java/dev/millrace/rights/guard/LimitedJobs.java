@@ -26,12 +26,13 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// The jobs interface for a restricted token, which may only run queries that publish nothing, over
-/// files that it may read. The token can follow the jobs that it submitted, but can't list any.
+/// The jobs interface for a restricted token, which has only some of its account's permissions.
+/// Such a token may only run SQL queries over files that it may read, and can't name an output
+/// file. It can follow, read and cancel the jobs that it submitted itself, but can't list any.
 /// Thread-safe.
 final class LimitedJobs implements Jobs {
-  /// The bits of a job id that identify the submitting token. The remaining bits distinguish that
-  /// token's jobs.
+  /// Selects the lowest 40 bits of a job id, which hold the submitting token's *mark*. The
+  /// remaining bits distinguish that token's jobs.
   private static final long MARK_MASK = (1L << 40) - 1;
 
   private final Jobs unchecked;
@@ -50,8 +51,12 @@ final class LimitedJobs implements Jobs {
     this.permissions = permissions;
   }
 
-  /// Returns the id with a hash of the caller's token embedded in it. Callers can't choose ids, so
-  /// any gateway can recognise a token's jobs without a stored record.
+  /// Replaces the lowest bits of an id with the token's mark, which is a hash of the token and the
+  /// id's other bits. The server does this to the id of each job that a restricted token submits.
+  ///
+  /// Marking that id again with the same token leaves it unchanged, so any gateway can recognise a
+  /// token's jobs without a stored record. Callers can't forge a mark, because they can't choose
+  /// job ids.
   static JobId withTokenMark(Id128 id, Caller caller) {
     long kept = id.low() & ~MARK_MASK;
     byte[] hash =
@@ -77,6 +82,7 @@ final class LimitedJobs implements Jobs {
   /// that the token may still read all its inputs.
   private JobId requirePermitted(JobId id) {
     if (!permittedJobs.contains(id)) {
+      // This throws NO_SUCH_JOB if the job belongs to another account.
       var _ = accountJobs.progress(id);
       if (!withTokenMark(id.value(), permissions.caller()).equals(id)
           || !unchecked.explain(id, Integer.MAX_VALUE).inputs().stream()

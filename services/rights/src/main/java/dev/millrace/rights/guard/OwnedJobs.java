@@ -31,13 +31,17 @@ import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Makes the caller the owner of new jobs, and audits the calls that change a job or read its
-/// result. It checks no permissions. Thread-safe.
+/// Wraps the job API for one caller. It makes the caller the owner of new jobs, decides whether
+/// they are trusted, and writes the calls that change a job or read its result to the audit log. It
+/// checks no permissions. Thread-safe.
 final class OwnedJobs implements Jobs {
   private static final int AUDITED_INPUTS = 10;
 
   private final Jobs jobs;
+
+  /// Submits a finished request to `jobs`.
   private final BiFunction<Jobs, JobRequest, JobProgress> submission;
+
   private final AuditTrail trail;
   private final AuditDetailsLookup detailsLookup;
 
@@ -69,6 +73,8 @@ final class OwnedJobs implements Jobs {
   /// are trusted. A request can give up trust but can't claim it. For example, when an
   /// administrator repeats another account's job or a rule's job, the copied options say
   /// "untrusted", and the new job stays untrusted.
+  ///
+  /// The level `FULL` is only a placeholder, which the job scheduler replaces with its own choice.
   private JobRequest withTrust(JobRequest request) {
     boolean trusted =
         trail.caller().administrator()
@@ -79,6 +85,9 @@ final class OwnedJobs implements Jobs {
             : Optional.empty());
   }
 
+  /// Audits the start of a job, with its exact input versions if they can be looked up.
+  ///
+  /// @param origin a phrase for the log entry, such as `from bucket/a.csv`
   private JobProgress auditStart(JobProgress progress, String origin) {
     JobInfo job = progress.job();
     String output = job.spec().outputBucket() + "/" + job.spec().outputKey();
@@ -93,6 +102,7 @@ final class OwnedJobs implements Jobs {
 
   /// Describes the first few inputs for the audit log, as the caller named them.
   private static String inputs(JobRequest request) {
+    // A workflow step's inputs are its *binds*, the files and folders mounted in its container.
     Optional<Step> step = request.program().settings().step();
     if (step.isPresent()) {
       return summary(
@@ -113,9 +123,9 @@ final class OwnedJobs implements Jobs {
         + (more > 0 ? " and " + more + " more" : "");
   }
 
-  /// Runs an earlier job again. The job is resubmitted as a new request if it belongs to another
-  /// user, or if its recorded trust can't be copied. If an administrator repeats another user's
-  /// job, the new job belongs to the administrator.
+  /// Runs an earlier job again. `jobs.again` would copy the job's owner and trust. If either must
+  /// change, the job is rebuilt as a new request and passed to `submit` instead. For example, when
+  /// an administrator repeats another user's job, the new job belongs to the administrator.
   @Override
   public JobProgress again(JobId id) {
     JobSpec earlier = jobs.progress(id).job().spec();
@@ -123,9 +133,11 @@ final class OwnedJobs implements Jobs {
     if (sameOwner && !trustDiffers(id, earlier)) {
       return auditStart(jobs.again(id), "as job " + id);
     }
-    // Submit the same program and input versions. `APART` recomputes everything, and keeps later
-    // jobs from reusing the result. Another user's job with no recorded sandbox gets the strictest.
-    Explanation explanation = jobs.explain(id, Integer.MAX_VALUE);
+    // Submit the same program and input versions. `computed()` is the job that did the work, which
+    // is an earlier one if this job reused a result. `APART` recomputes everything, and keeps later
+    // jobs from reusing the result. For another user's job, `requiredSandbox` fills in "untrusted"
+    // if no trust was recorded, so that the job doesn't gain an administrator's trust.
+    Explanation explanation = jobs.explain(id, /* mostInputs= */ Integer.MAX_VALUE);
     JobSpec spec = explanation.computed().spec();
     return submit(
         new JobRequest(
@@ -145,14 +157,15 @@ final class OwnedJobs implements Jobs {
   }
 
   /// Whether a repeat of the caller's own job needs a different trust setting from the recorded
-  /// one. For an ordinary user, that is the case if the job was trusted, because its owner was then
-  /// an administrator. For an administrator, it is the case if the job was accepted before trust
-  /// was recorded.
+  /// one. There are two such cases:
+  ///
+  /// - The job was trusted, but the caller is no longer an administrator.
+  /// - The caller is an administrator, but the job dates from a release that didn't record trust.
   private boolean trustDiffers(JobId id, JobSpec spec) {
     if (!spec.program().startsProcesses() || spec.options().unsandboxed()) {
       return false;
     }
-    JobOptions computed = jobs.explain(id, 0).computed().spec().options();
+    JobOptions computed = jobs.explain(id, /* mostInputs= */ 0).computed().spec().options();
     return trail.caller().administrator()
         ? computed.sandbox().isEmpty()
         : computed.requiredSandbox().trusted();

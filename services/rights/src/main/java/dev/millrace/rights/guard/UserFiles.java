@@ -31,9 +31,10 @@ import java.util.function.Function;
 
 /// File access that is restricted to an ordinary user's [UserPermissions]. Thread-safe.
 ///
-/// Each method passes on the key that `permissions.require` returns, rather than the requested one.
-/// The two differ in the system buckets `.inputs` and `.programs`, where every user's keys are
-/// mapped into a private prefix.
+/// `permissions.require` fails if the user lacks a permission, and otherwise returns the key or
+/// reference to use. Each method passes that on, rather than the requested key. The two differ in
+/// the system buckets `.inputs` and `.programs`, where every user's keys are mapped into a private
+/// prefix. Calls of `require` are nested where an operation needs two permissions.
 ///
 /// `withRedactedErrors` removes from an error anything that only administrators may see.
 final class UserFiles implements Files {
@@ -80,7 +81,8 @@ final class UserFiles implements Files {
   public ObjectInfo put(PutRequest request, InputStream body) {
     ObjectKey key = permissions.require(Right.WRITE, request.bucket(), request.key());
     if (!(request.precondition() instanceof Precondition.None)) {
-      permissions.require(Right.READ, request.bucket(), key); // A failure reveals what exists.
+      // A conditional put also needs READ, because a failed precondition reveals what is stored.
+      permissions.require(Right.READ, request.bucket(), key);
     }
     if (!request.s3().tags().isEmpty()) {
       requireForTags(S3Action.TAG_NEW_OBJECT, KeyScope.of(request.bucket(), key));
@@ -92,10 +94,10 @@ final class UserFiles implements Files {
     denials.require(permissions.caller(), action, file, "the tags of " + file);
   }
 
-  /// Checks that the caller may copy the source's tags, which a copy inherits. The tags are looked
-  /// up only if a policy concerns them.
+  /// Checks that the caller may read the source's tags and set them on the target, because a copied
+  /// or moved file keeps its tags. The tags are looked up only if a policy may deny either action.
   ///
-  /// @return the source, resolved to the exact version if its tags were looked up
+  /// @return the source. If its tags were looked up, it is pinned to the version that was checked
   private ObjectRef withPermittedTags(ObjectRef source, KeyScope target) {
     KeyScope from = KeyScope.of(source.bucket(), source.key());
     if (!denials.mayDeny(permissions.caller(), S3Action.GET_OBJECT_TAGGING, from)
@@ -110,6 +112,7 @@ final class UserFiles implements Files {
     return version.ref();
   }
 
+  /// Returns the versions whose data is missing or damaged, among those that the user may read.
   @Override
   public List<ObjectRef> lost(List<ObjectRef> versions) {
     return withRedactedErrors(() ->
@@ -186,6 +189,7 @@ final class UserFiles implements Files {
       ObjectRef permitted = permissions.require(Right.DELETE, ref);
       destroyCheck.accept(permitted);
       files.destroy(permitted);
+      // The result is ignored, but `withRedactedErrors` needs one.
       return ref;
     });
   }

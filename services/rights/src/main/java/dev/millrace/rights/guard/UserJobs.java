@@ -40,9 +40,10 @@ import java.util.function.Supplier;
 /// it didn't exist. Every call that starts tasks checks the user's current permissions on the
 /// program, the inputs and the output. Thread-safe.
 ///
-/// Each `permitted` method checks one part of a request, and returns that part with the keys that
-/// `permissions.require` returned. These differ from the requested keys in the system buckets
-/// `.inputs` and `.programs`, where every user's keys are mapped into a private prefix.
+/// `permissions.require` throws if access is denied, and otherwise returns the key to use. That is
+/// the requested key, except in the system buckets `.inputs` and `.programs`, where it maps the key
+/// into the user's private prefix. Each `permitted` method therefore checks one part of a request,
+/// and returns that part with its keys mapped.
 ///
 /// The `redacted` methods and `withRedactedErrors` remove details that the user may not see from
 /// error messages and job descriptions.
@@ -109,6 +110,9 @@ final class UserJobs implements Jobs {
     }
   }
 
+  /// Checks that the user may run this kind of program, and may read all files that it uses: its
+  /// `--with` files, its software environment, a workflow step's mounts, and the scripts that are
+  /// sent along with `--ship`.
   private Program permitted(Program program, JobOptions options) {
     if (options.unsandboxed()) {
       throw AccessErrors.forAdministrators("--unsandboxed");
@@ -175,6 +179,8 @@ final class UserJobs implements Jobs {
   /// Checks write permission on the output, and returns its key. If the result is a folder of
   /// files, the key `out` is treated as `out/`, so that a grant on the folder `out/` covers it.
   private ObjectKey output(Program program, BucketName bucket, ObjectKey key) {
+    // Use `out/` only if the user may write to it but not to `out`. The result is a folder with
+    // `--each` (one output per input), or if the program produces `files()`.
     boolean folder =
         !permissions.may(Right.WRITE, bucket, key.value())
             && permissions.may(Right.WRITE, bucket, key + "/")
@@ -233,7 +239,7 @@ final class UserJobs implements Jobs {
   /// this user, because results are reused only for their owner.
   @Override
   public Explanation explain(JobId id, int mostInputs) {
-    return explain(id, 0, mostInputs);
+    return explain(id, /* firstInput= */ 0, mostInputs);
   }
 
   @Override
@@ -248,7 +254,8 @@ final class UserJobs implements Jobs {
         from.inputFolder());
   }
 
-  /// Hides whether an input still exists from a user who may not read it.
+  /// Removes an input's size if the user may not read it. The size is present only while the input
+  /// exists, so it would reveal that.
   private Explanation.Input redacted(Explanation.Input input) {
     return permissions.may(Right.READ, input.ref().bucket(), input.ref().key().value())
         ? input
@@ -270,6 +277,7 @@ final class UserJobs implements Jobs {
       // weaker sandbox.
       throw AccessErrors.forAdministrators("the sandbox of job " + id);
     }
+    // Check write permission on the output again, unless it goes to the system bucket for results.
     if (!spec.outputBucket().equals(BucketName.RESULTS)) {
       output(spec.program(), spec.outputBucket(), spec.outputKey());
     }
@@ -285,9 +293,9 @@ final class UserJobs implements Jobs {
     if (!permitted(computed.program(), computed.options()).equals(computed.program())
         || !from.inputs().stream()
             .allMatch(input -> permissions.require(Right.READ, input.ref()).equals(input.ref()))) {
-      // The permission check mapped one of the job's keys into the user's private prefix, so the
-      // job uses files outside that prefix. It must have been submitted while the account was an
-      // administrator.
+      // An ordinary user's job already has mapped keys, which a second check leaves unchanged. A
+      // key has changed here, so the job uses a file outside the user's private prefix. It must
+      // have been submitted while the account was an administrator.
       throw AccessErrors.forAdministrators("the files of job " + id);
     }
     return from.job().spec();
@@ -301,7 +309,7 @@ final class UserJobs implements Jobs {
   @Override
   public Page<JobProgress> list(JobFilter filter, Optional<JobId> before, int limit) {
     return isOtherAccount(filter.owner())
-        ? new Page<>(List.of(), true)
+        ? new Page<>(List.of(), /* last= */ true)
         : jobs.list(new JobFilter(self(), filter.unfinished(), filter.run()), before, limit)
             .map(UserJobs::redacted);
   }

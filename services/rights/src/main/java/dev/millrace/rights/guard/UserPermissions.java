@@ -16,7 +16,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// Decides what one ordinary user may do with which keys. Grants apply only to ordinary buckets. In
+/// Decides what one user who isn't an administrator may do with which keys. In ordinary buckets,
+/// that depends on the user's *grants*, each of which gives permissions on a key prefix. In
 /// Millrace's system buckets, a user has exactly these permissions:
 ///
 /// | bucket | keys | permissions |
@@ -24,6 +25,8 @@ import java.util.stream.Stream;
 /// | `.inputs`, `.programs` | those that start with the account id and `:` | read, write, delete |
 /// | `.results` | those that start with the id of one of the user's jobs | read, delete, share |
 /// | `.logs` | the same | read |
+///
+/// The exception is a user who signs in with a restricted token, and gets none of these.
 final class UserPermissions {
   private static final Pattern JOB_ID = Pattern.compile("[0-9a-f]{32}");
 
@@ -68,12 +71,13 @@ final class UserPermissions {
     return allowedForJobOwner && jobIdOf(key).filter(this::owns).isPresent();
   }
 
-  /// Checks a permission, and returns the actual key that the user's key maps to (see
-  /// `resolvePrivateKey`).
+  /// Checks a permission, and returns the key to use in the store (see `resolvePrivateKey`). A
+  /// refusal is recorded in the audit log.
   ///
-  /// @throws MillraceException an error that doesn't depend on whether the key exists:
-  ///   NO_SUCH_BUCKET if the user has no permissions in the bucket, NO_SUCH_KEY for results and
-  ///   logs, and otherwise ACCESS_DENIED
+  /// @param named the key as the user gave it
+  /// @throws MillraceException an error that doesn't depend on whether the key exists. It is
+  ///   NO_SUCH_BUCKET if the user has no permissions in the bucket, NO_SUCH_KEY for a result or log
+  ///   that the user may not read (unless this is a write), and otherwise ACCESS_DENIED
   String require(Right right, BucketName bucket, String named) {
     String key = resolvePrivateKey(bucket, named);
     if (may(right, bucket, key)) {
@@ -88,6 +92,8 @@ final class UserPermissions {
   }
 
   ObjectKey require(Right right, BucketName bucket, ObjectKey named) {
+    // Shortcut: an allowed key outside the personal buckets is returned as it is. In all other
+    // cases, the overload above maps the key or throws.
     return isPersonal(bucket) || !may(right, bucket, named.value())
         ? new ObjectKey(require(right, bucket, named.value()))
         : named;
@@ -107,6 +113,8 @@ final class UserPermissions {
         : named;
   }
 
+  /// Whether the user may know that the bucket exists. That takes a grant in it, except for the
+  /// four system buckets in the table above, which everyone without a restricted token can see.
   boolean canSee(BucketName bucket) {
     return (bucket.system() && caller.limit().isEmpty())
         ? isPersonal(bucket) || isResultsOrLogs(bucket)
@@ -119,12 +127,13 @@ final class UserPermissions {
     }
   }
 
-  /// Returns the parts of a bucket under `prefix` on which the user has some permission. Use it for
-  /// a prefix that the user may not read as a whole.
+  /// Returns the longer prefixes under `prefix` on which the user has some permission, each as a
+  /// `Part` that also says whether it is readable. Call this only to list a prefix that the user
+  /// may not read as a whole.
   List<VisibleListing.Part> visiblePrefixesUnder(BucketName bucket, String prefix) {
     // In an ordinary bucket, each grant gives a part. In `.results` and `.logs`, each of the user's
-    // jobs does. If the prefix already starts with a whole job id, it belongs to a job that the
-    // user may not read, so nothing is visible.
+    // jobs does. A prefix that starts with a whole job id can't be one of those jobs, or the user
+    // could read all of it, so nothing is visible.
     Stream<VisibleListing.Part> parts;
     if (!bucket.system()) {
       parts =
@@ -139,13 +148,15 @@ final class UserPermissions {
     return parts.filter(part -> part.prefix().startsWith(prefix)).toList();
   }
 
+  /// Returns a part for each of the user's jobs whose id starts with `prefix`. Any job can have
+  /// logs, but it has files in `.results` only if that is its output bucket.
   private List<VisibleListing.Part> partsOfJobs(BucketName bucket, String prefix) {
     List<VisibleListing.Part> parts =
         owners
             .jobsOf(caller)
             .filter(job ->
                 bucket.equals(BucketName.LOGS) || bucket.equals(job.job().spec().outputBucket()))
-            .map(job -> new VisibleListing.Part(job.job().id().toString(), true))
+            .map(job -> new VisibleListing.Part(job.job().id().toString(), /* readable= */ true))
             .filter(part -> part.prefix().startsWith(prefix))
             .limit(MAX_LISTED_JOBS + 1L)
             .toList();

@@ -12,9 +12,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/// Builds one page of a listing in which a user may see only some prefixes, called parts. It
-/// queries the catalog once per part, and never reads a key outside them. The folders that lead to
-/// a part are derived from its prefix, so they appear even if the part is empty. Not thread-safe.
+/// Builds one page of a bucket listing for a user who may see only some key prefixes, called
+/// *parts*. For example, a user who may read only `lab/a/` sees `lab/` at the top level, then `a/`
+/// inside it, and then the files. Not thread-safe.
+///
+/// It queries the catalog at most once per part, and never reads a key outside the parts. The
+/// folders that lead to a part are derived from its prefix, so they appear even if it is empty.
 final class VisibleListing {
   private static final Comparator<String> KEY_ORDER =
       Comparator.comparing(key -> key.getBytes(UTF_8), Arrays::compareUnsigned);
@@ -29,7 +32,7 @@ final class VisibleListing {
   private final List<Listed> entries = new ArrayList<>();
   private final List<String> folders = new ArrayList<>();
 
-  /// The position of the last entry or folder that was returned, on this page or the previous one.
+  /// The *cursor*: the last entry or folder that was returned, on this page or the previous one.
   private Optional<ListRequest.Cursor> last;
 
   private VisibleListing(Function<ListRequest, ListPage> source, ListRequest request) {
@@ -40,6 +43,7 @@ final class VisibleListing {
 
   /// Returns the requested page. The last page may be empty.
   ///
+  /// @param source runs a listing query against the catalog
   /// @param parts the visible parts, each of which starts with the request's prefix
   static ListPage page(
       Function<ListRequest, ListPage> source, ListRequest request, List<Part> parts) {
@@ -49,6 +53,8 @@ final class VisibleListing {
   /// Sorts the parts, and leaves out those inside a readable one.
   private static List<Part> outermost(List<Part> parts) {
     List<Part> sorted = new ArrayList<>(parts);
+    // Among equal prefixes, the readable part comes first. A readable part is then directly
+    // followed by the parts inside it, so it is enough to compare with the last part kept.
     sorted.sort(
         Comparator.comparing(Part::prefix, KEY_ORDER).thenComparing(part -> !part.readable()));
     List<Part> kept = new ArrayList<>();
@@ -71,6 +77,7 @@ final class VisibleListing {
   private ListPage fill(List<Part> parts) {
     for (Part part : parts) {
       Optional<String> folder = folderOf(part);
+      // Skip a part that has nothing left to add.
       if (folder.isPresent()
           ? isAtOrBeforeCursor(folder.get())
           : !part.readable() || isFullyListed(part)) {
@@ -86,7 +93,7 @@ final class VisibleListing {
         return new ListPage(entries, folders, last);
       }
     }
-    return new ListPage(entries, folders, Optional.empty());
+    return new ListPage(entries, folders, /* next= */ Optional.empty());
   }
 
   /// Returns the folder (common prefix) that stands for the whole part in this listing, or empty if

@@ -38,6 +38,9 @@ import java.util.stream.Stream;
 /// A `QuotaScope` is a bucket or an account. A bucket's quota limits its bytes and files. An
 /// account's quota limits its bytes, which include those of the buckets that it created, and its
 /// *slots*, the number of its tasks that may run at once.
+///
+/// Usage counts are kept up to date as files change. Early releases didn't keep them, so after an
+/// upgrade the existing files must be counted once before quotas can be shown or set.
 public final class Quotas {
   private static final Duration MAX_COUNTING_TIME = Duration.ofSeconds(3);
   private static final int MAX_SLOTS = 1_000_000;
@@ -50,7 +53,8 @@ public final class Quotas {
   private final Audit audit;
   private final Clock clock;
 
-  /// @param users finds the account that a caller names, if the caller may see it
+  /// @param users finds an account by name, if the caller may see it. Without a name, it returns
+  ///   the caller's own account
   public Quotas(
       Catalog catalog,
       BiFunction<Caller, Optional<String>, User> users,
@@ -71,6 +75,7 @@ public final class Quotas {
     handlers.add(
         QuotaOperations.GET_BUCKET,
         (caller, request) -> {
+          // The empty path stands for the whole bucket.
           if (!caller.may(Right.READ, request.bucket(), "")) {
             throw new MillraceException(
                 ErrorCode.ACCESS_DENIED,
@@ -132,6 +137,7 @@ public final class Quotas {
 
   private BucketUsage setBucket(Caller caller, SetBucketQuota request) {
     QuotaScope scope = countedScope(request.bucket());
+    // A bucket's quota record also holds the id of the account that created it, which must be kept.
     change(() ->
         List.of(
             records.change(
@@ -141,7 +147,7 @@ public final class Quotas {
                         updatedLimit(request.limitBytes(), it.bytes()),
                         updatedLimit(request.limitFiles(), it.files()),
                         it.accountId(),
-                        "")),
+                        /* accountName= */ "")),
             audit.entryAsChange(
                 caller,
                 "set-quota",
@@ -151,6 +157,8 @@ public final class Quotas {
     return ofBucket(request.bucket());
   }
 
+  /// Returns an account's usage and limits, and the buckets that it created. The account's stored
+  /// usage includes only the buckets whose creator is recorded, so its legacy buckets are added.
   private AccountUsage ofAccount(User user) {
     requireCounted();
     QuotaScope scope = QuotaScope.ofAccount(user.id());
@@ -177,6 +185,8 @@ public final class Quotas {
           "slots: not valid: use a number from 1 to " + MAX_SLOTS + ", or none");
     }
     requireCounted();
+    // Record the account as the creator of its legacy buckets, so that they count towards its
+    // quota.
     legacyBuckets(user).forEach(bucket -> stored.recordCreator(bucket, user.id()));
     change(() ->
         List.of(
@@ -185,8 +195,8 @@ public final class Quotas {
                 it ->
                     new Quota(
                         updatedLimit(request.limitBytes(), it.bytes()),
-                        Optional.empty(),
-                        "",
+                        /* files= */ Optional.empty(),
+                        /* accountId= */ "",
                         user.name())),
             QuotaRecords.setSlots(
                 user.id(),
@@ -201,8 +211,10 @@ public final class Quotas {
     return ofAccount(user);
   }
 
-  /// Finds the account's buckets from release 0.2, which didn't record creators: the bucket named
-  /// after the account, and those that it created through S3.
+  /// Finds the account's *legacy* buckets. These date from release 0.2, which didn't record who
+  /// created a bucket. The candidates are the buckets that have no recorded creator, and on which
+  /// the account has bucket-wide permissions. A candidate belongs to the account if it has the
+  /// account's name, or if the account created it through S3 and so owns its ACL.
   private List<BucketName> legacyBuckets(User user) {
     return user.grants().stream()
         .filter(grant -> grant.prefix().isEmpty())
@@ -214,6 +226,8 @@ public final class Quotas {
         .toList();
   }
 
+  /// Returns a bucket's scope, once its usage has been counted. Fails for Millrace's own system
+  /// buckets, which can't have a quota.
   private QuotaScope countedScope(BucketName bucket) {
     if (catalog.query(new CatalogQuery.GetBucket(bucket)).name().system()) {
       throw new MillraceException(
@@ -242,7 +256,7 @@ public final class Quotas {
   }
 
   /// Returns the limit after a change. An empty `requested` keeps the previous limit, and
-  /// `NO_LIMIT` removes it.
+  /// `NO_LIMIT` (-1) removes it.
   private static Optional<Long> updatedLimit(Optional<Long> requested, Optional<Long> before) {
     if (requested.orElse(0L) < QuotaOperations.NO_LIMIT) {
       throw MillraceException.invalid("limit: it is negative: use 0 or more, or -1 for none");

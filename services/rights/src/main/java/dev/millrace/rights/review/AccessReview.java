@@ -37,7 +37,7 @@ import java.util.stream.Stream;
 
 /// One access review: a search for everyone who has access to a file or folder (a `ReviewTarget`),
 /// or to all buckets. It covers roles, grants, share links, S3 policies and ACLs, client keys,
-/// volunteers and backups. Not thread-safe.
+/// volunteers and backups. Each way in which someone has access is a *finding*. Not thread-safe.
 final class AccessReview {
   private static final Set<Right> ALL = EnumSet.allOf(Right.class);
 
@@ -94,6 +94,7 @@ final class AccessReview {
         .flatMap(it -> s3.findAccess(it, reviewer, accountNamesById).stream());
   }
 
+  /// Describes the `Deny` rules that may apply: first those of buckets, and then those of accounts.
   List<String> denials() {
     return Stream.concat(
             reviewTargets.stream().flatMap(it -> s3.denials(it, accountNamesById).stream()),
@@ -108,6 +109,7 @@ final class AccessReview {
         .distinct();
   }
 
+  /// Whether a place overlaps the reviewed one. Always true when all buckets are reviewed.
   private boolean overlaps(String bucket, String path) {
     return reviewTarget.map(it -> it.overlaps(bucket, path)).orElse(true);
   }
@@ -119,7 +121,12 @@ final class AccessReview {
     List<AccessFinding> found = new ArrayList<>();
     found.add(
         nonAccountFinding(
-            Caller.HOME.name(), Basis.ROLE, ALL, "", "whoever has the home or its token"));
+            Caller.HOME.name(),
+            Basis.ROLE,
+            ALL,
+            /* where= */ "",
+            "whoever has the home or its token"));
+    // In one of Millrace's own system buckets, every account may reach the files of its own jobs.
     reviewTarget
         .filter(it -> it.bucket().system())
         .ifPresent(it ->
@@ -133,7 +140,7 @@ final class AccessReview {
     List<Group> groups = millrace.call(AccountOperations.LIST_GROUPS, Operation.NONE).groups();
     for (User user : users) {
       if (user.role() == Role.ADMINISTRATOR) {
-        found.add(of(user, Basis.ROLE, ALL, "", "administrator"));
+        found.add(of(user, Basis.ROLE, ALL, /* where= */ "", "administrator"));
       }
       found.addAll(of(user, Basis.RIGHT, user.grants(), "own right"));
       s3.accountRules(user, reviewTargets).stream()
@@ -180,24 +187,33 @@ final class AccessReview {
             : Optional.of("the account is " + (user.enabled() ? "suspended" : "disabled"));
     return new AccessFinding(
         new AccessEntry(
-            Optional.empty(), user.name(), basis, rights, where, detail, suspended, policy),
-        user.name()::equals,
-        Optional.empty());
+            /* id= */ Optional.empty(),
+            user.name(),
+            basis,
+            rights,
+            where,
+            detail,
+            suspended,
+            policy),
+        /* concerns= */ user.name()::equals,
+        /* end= */ Optional.empty());
   }
 
+  /// Creates a finding that concerns no particular account. A review can't revoke such access, so
+  /// the finding has no `id` and no `end` action.
   private static AccessFinding nonAccountFinding(
       String who, Basis basis, Set<Right> rights, String where, String detail) {
     return new AccessFinding(
         new AccessEntry(Optional.empty(), who, basis, rights, where, detail, Optional.empty()),
-        _ -> false,
-        Optional.empty());
+        /* concerns= */ _ -> false,
+        /* end= */ Optional.empty());
   }
 
   private Stream<AccessFinding> linkFindings() {
     List<AccessFinding> found = new ArrayList<>();
     Optional<String> after = Optional.empty();
     do {
-      var page = millrace.call(LinkOperations.LIST_LINKS, new ListLinks(true, after));
+      var page = millrace.call(LinkOperations.LIST_LINKS, new ListLinks(/* all= */ true, after));
       page.links().stream()
           .filter(link ->
               link.state() != LinkOperations.State.EXPIRED
@@ -248,7 +264,7 @@ final class AccessReview {
                 "(whoever has the recovery key)",
                 Basis.BACKUP,
                 Set.of(Right.READ),
-                "",
+                /* where= */ "",
                 "the snapshots at " + it.target()));
   }
 
@@ -256,6 +272,7 @@ final class AccessReview {
   /// that run pieces of jobs, and so receive files from the buckets that allow them.
   private Stream<AccessFinding> clientKeyAndVolunteerFindings() {
     ClusterAdmin cluster = millrace.admin().cluster();
+    // A standalone node has no cluster status, and no client keys.
     List<ClientKey> keys = cluster.status().isPresent() ? cluster.clientKeys() : List.of();
     return Stream.concat(
         keys.stream().map(AccessReview::of),
@@ -281,7 +298,7 @@ final class AccessReview {
         "(client " + key.name() + ")",
         Basis.CLIENT_KEY,
         rights,
-        "",
+        /* where= */ "",
         "key " + key.id() + " for " + new TreeSet<>(key.rights()));
   }
 }

@@ -50,6 +50,7 @@ public final class AccessRules implements PolicyRules {
 
   static final Kind<Stored> KIND = new Kind<>("bucket-access", Stored.class, Kind.Access.GRANTS);
 
+  /// A bucket's access settings as they are cached, with its policy already parsed.
   record Rules(BucketAccess access, Policy policy, Dialect dialect) {
     boolean usesMinioDialect() {
       return dialect == Dialect.MINIO;
@@ -62,8 +63,9 @@ public final class AccessRules implements PolicyRules {
     }
   }
 
-  /// Maps each Millrace permission to the S3 actions that it corresponds to outside the S3
-  /// endpoint. If a policy denies any of these actions, the permission is removed there.
+  /// Maps each Millrace permission to the corresponding S3 actions. Requests that don't use the S3
+  /// API, such as the console's, are checked only against permissions. For those requests, a caller
+  /// loses a permission if a policy denies any of its actions.
   private static final Map<Right, List<S3Action>> ACTIONS =
       Map.of(
           Right.READ,
@@ -124,6 +126,7 @@ public final class AccessRules implements PolicyRules {
         });
   }
 
+  /// Parses a stored policy. Account names are resolved to the ids that they had when it was set.
   static Policy parse(BucketName bucket, BucketAccess.Policy policy) {
     return Policy.parse(
         bucket,
@@ -141,13 +144,14 @@ public final class AccessRules implements PolicyRules {
         .orElse(new Stored(bucketId, BucketAccess.NONE, Optional.empty()));
   }
 
-  /// Commits a change together with its audit log entry. One gateway's changes are serialized, so
-  /// that they don't use up each other's retries.
+  /// Commits a change together with its audit log entry. A commit that conflicts with another is
+  /// retried only a limited number of times, so each gateway makes its changes one at a time.
   void change(BucketName bucket, UnaryOperator<BucketAccess> change, RecordChange auditEntry) {
     store(bucket, it -> it.with(change.apply(it.access)), auditEntry);
   }
 
   /// Whether the cluster has been upgraded far enough that all nodes respect a bucket's dialect.
+  /// Dialects need the same version of the data format as moves.
   boolean supportsDialects() {
     return records.isFormatEnabled(FeatureFormat.MOVES);
   }
@@ -202,6 +206,8 @@ public final class AccessRules implements PolicyRules {
             .toList());
   }
 
+  /// Converts what the account's policies allow in each bucket into grants. If the caller's
+  /// credential has a limit, each grant is reduced to the part within that limit.
   private Stream<Grant> grantsFromPolicy(Caller caller, Policy accountPolicy) {
     return accountPolicy.statements().isEmpty()
         ? Stream.empty()
@@ -213,9 +219,11 @@ public final class AccessRules implements PolicyRules {
                 caller.limit().map(it -> it.cut(grant)).orElse(Optional.of(grant)).stream());
   }
 
-  /// Removes the denied permissions from a grant. A share link can be opened over any transport, so
-  /// the permission to share is evaluated as if the caller used plain HTTP
-  /// (`withConfidential(false)`). A `Deny` for plain HTTP therefore always removes it.
+  /// Removes the denied permissions from a grant.
+  ///
+  /// A policy may deny access over plain HTTP only. A share link could be opened that way, so the
+  /// permission to share is evaluated as if the caller used plain HTTP (`withConfidential(false)`).
+  /// Such a policy therefore removes that permission even from a caller who uses HTTPS.
   private Grant withoutDenied(Caller caller, Policy accountPolicy, Grant grant) {
     var bucket = new BucketName(grant.bucket());
     ReviewTarget reviewTarget = ReviewTarget.of(new KeyScope(bucket, grant.prefix()));
@@ -233,6 +241,8 @@ public final class AccessRules implements PolicyRules {
     return new Grant(grant.bucket(), grant.prefix(), rights);
   }
 
+  /// Whether a `Deny` in the bucket's or the account's policies may apply to an action anywhere in
+  /// `scope`.
   @Override
   public boolean mayDeny(
       Caller caller, AttachedPolicies.OfAccount attached, S3Action action, KeyScope scope) {

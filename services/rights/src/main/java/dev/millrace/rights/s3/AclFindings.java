@@ -28,11 +28,16 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 
-/// Finds whom the S3 access control lists (ACLs) of a bucket and its versions grant access to, as
-/// part of an access review. Each `AccessFinding` is one way to reach the files, together with an
-/// action that revokes it. All versions with the same grantee are combined into one finding.
+/// The part of an access review (a report of who can reach some files) that covers the S3 access
+/// control lists (ACLs) of a bucket and its versions. Each `AccessFinding` is one way to reach the
+/// files, together with an action that revokes it. All versions with the same grantee are combined
+/// into one finding.
+///
+/// @param scope the bucket and keys under review, the bucket's access settings, and the account
+///   names by id. Its `change()` updates those settings, and takes a text for the audit log
 record AclFindings(BucketFindings.Scope scope, Catalog catalog, Files files) {
-  /// The versions whose ACLs name one grantee.
+  /// The versions whose ACLs name one grantee: their number, the first one's key, and all the
+  /// permissions that any of them gives.
   private record Tally(long count, ObjectKey first, Set<Right> rights) {
     Tally plus(Tally other) {
       Set<Right> both = new HashSet<>(rights);
@@ -45,7 +50,7 @@ record AclFindings(BucketFindings.Scope scope, Catalog catalog, Files files) {
   /// versions' ACLs.
   List<AccessFinding> all() {
     List<AccessFinding> found = new ArrayList<>();
-    rights(scope.rules().access().acl(), true)
+    rights(scope.rules().access().acl(), /* isBucketAcl= */ true)
         .forEach((grantee, rights) ->
             found.add(
                 finding(
@@ -61,7 +66,7 @@ record AclFindings(BucketFindings.Scope scope, Catalog catalog, Files files) {
                                 before -> before.withAcl(without(before.acl(), grantee))))));
     Map<Acl.Grantee, Tally> tallies = new LinkedHashMap<>();
     eachAcl((version, acl) ->
-        rights(acl, false)
+        rights(acl, /* isBucketAcl= */ false)
             .forEach((grantee, rights) ->
                 tallies.merge(grantee, new Tally(1, version.key(), rights), Tally::plus)));
     tallies.forEach((grantee, tally) ->
@@ -96,6 +101,7 @@ record AclFindings(BucketFindings.Scope scope, Catalog catalog, Files files) {
             .getOrDefault(
                 grantee.id(),
                 grantee.equals(Acl.Grantee.EVERYONE) ? BucketFindings.EVERYONE : "(every account)");
+    // The last argument says why a public grant currently has no effect, if public access is off.
     var entry =
         new AccessEntry(
             AccessFinding.id(bucket, grantee.id(), path.isPresent()),
@@ -107,6 +113,7 @@ record AclFindings(BucketFindings.Scope scope, Catalog catalog, Files files) {
             grantee.group()
                 ? scope.suspensionReason(PublicAccessBlock::ignorePublicAcls)
                 : Optional.empty());
+    // The predicate tests whether the finding concerns an account. A group's grant concerns all.
     return new AccessFinding(
         entry, name -> grantee.group() || name.equals(who), Optional.of(revoke));
   }
@@ -117,6 +124,8 @@ record AclFindings(BucketFindings.Scope scope, Catalog catalog, Files files) {
     Map<Acl.Grantee, Set<Right>> rights = new LinkedHashMap<>();
     for (Acl.Entry entry : acl.entries()) {
       Acl.Grantee grantee = entry.grantee();
+      // `READ_ACP` and `WRITE_ACP` allow reading and changing the ACL itself. In S3, `WRITE` has no
+      // effect in the ACL of a version.
       Set<Right> given =
           switch (entry.permission()) {
             case READ -> Set.of(Right.READ);
@@ -135,6 +144,7 @@ record AclFindings(BucketFindings.Scope scope, Catalog catalog, Files files) {
     return rights;
   }
 
+  /// Calls `action` for each version under review that has an ACL.
   private void eachAcl(BiConsumer<ObjectRef, Acl> action) {
     ReviewTarget reviewTarget = scope.reviewTarget();
     Page.<StoredVersion>stream(last ->
@@ -148,7 +158,7 @@ record AclFindings(BucketFindings.Scope scope, Catalog catalog, Files files) {
   }
 
   private void revokeOnVersion(ObjectRef version, Acl acl, Acl.Grantee grantee) {
-    if (rights(acl, false).containsKey(grantee)) {
+    if (rights(acl, /* isBucketAcl= */ false).containsKey(grantee)) {
       Failures.tolerating(
           Set.of(ErrorCode.NO_SUCH_KEY, ErrorCode.NO_SUCH_VERSION),
           () -> files.objects().amend(version, new Amendment.Acl(without(acl, grantee).text())));

@@ -17,14 +17,17 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /// One test in the `Condition` of an S3 policy statement, such as that `aws:SourceIp` is within a
-/// network. Unknown operators and keys are rejected, because a `Deny` that used them would deny
-/// nothing.
+/// network. A policy with an unknown operator or key is rejected. Otherwise, a `Deny` that used one
+/// would silently deny nothing.
 ///
 /// @param key the request property to test, in lower case except for a tag's name
-/// @param operator the operator without its `Not`, its set prefix and its `IfExists` suffix
+/// @param operator the operator without its modifiers. For example, it is `StringLike` for
+///   `ForAllValues:StringNotLikeIfExists`
+/// @param negated whether the operator had `Not`
 /// @param ifExists whether the test passes when the request has no value for the key
 /// @param forAll whether every value in the request must pass (`ForAllValues:`), rather than just
 ///   one
+/// @param values the policy's values, with which the request's values are compared
 record Condition(
     String key,
     String operator,
@@ -32,9 +35,11 @@ record Condition(
     boolean ifExists,
     boolean forAll,
     List<String> values) {
+  /// Group 1 is the `For…:` prefix, group 2 the operator with any `Not`, and group 3 `IfExists`.
   private static final Pattern OPERATOR =
       Pattern.compile(
           "(ForAllValues:|ForAnyValue:)?(String(?:Not)?(?:Equals|EqualsIgnoreCase|Like)|(?:Numeric|Date)(?:(?:Not)?Equals|(?:Less|Greater)Than(?:Equals)?)|Bool|Null|(?:Not)?IpAddress)(IfExists)?");
+
   private static final Pattern KEY =
       Pattern.compile(
           "aws:(securetransport|referer|useragent|sourceip|currenttime|epochtime|username)"
@@ -43,6 +48,7 @@ record Condition(
 
   static Condition parse(String operator, String name, List<String> values) {
     Matcher parts = OPERATOR.matcher(operator);
+    // A key is case-insensitive, except for the tag name that follows a slash.
     int slash = name.contains("/") ? name.indexOf('/') : name.length();
     String key = name.substring(0, slash).toLowerCase(Locale.ROOT) + name.substring(slash);
     if (!parts.matches() || !KEY.matcher(key).matches()) {
@@ -54,9 +60,9 @@ record Condition(
         new Condition(
             key,
             test.replace("Not", ""),
-            test.contains("Not"),
-            parts.group(3) != null,
-            "ForAllValues:".equals(parts.group(1)),
+            /* negated= */ test.contains("Not"),
+            /* ifExists= */ parts.group(3) != null,
+            /* forAll= */ "ForAllValues:".equals(parts.group(1)),
             values);
     for (String value : values) {
       if (!condition.isValidValue(value)) {
@@ -81,7 +87,8 @@ record Condition(
   ///
   /// A request value passes if it matches any of the condition's `values` or, for a negated
   /// operator, none of them. One passing value is enough, except that `ForAllValues:` and negated
-  /// operators need all to pass. `Null` tests only whether the request lacks the key.
+  /// operators need all to pass. Those therefore hold if the request has no values. The `Null`
+  /// operator is different: with `true` it requires the key to be absent, and with `false` present.
   ///
   /// @param requestValues the request's values for the key
   /// @param expandVariables expands the policy variables, such as `${aws:username}`, in a text
@@ -102,7 +109,9 @@ record Condition(
         : requestValues.stream().anyMatch(passes);
   }
 
-  /// Whether only certain addresses or accounts pass, so that the statement is not public.
+  /// Whether only certain callers pass, so that the statement is not public. That requires a plain
+  /// test, without modifiers, for either small networks or fixed user names. A name with `$` is not
+  /// fixed, because it may contain a policy variable.
   boolean restrictsCallers() {
     return !negated
         && !ifExists
@@ -147,7 +156,8 @@ record Condition(
     };
   }
 
-  /// Reads a decimal number, or a time as seconds since 1970. A day begins at midnight UTC.
+  /// Parses a decimal number, or an ISO date and time, which it converts to seconds since 1970. A
+  /// date without a time means midnight UTC.
   private static Optional<BigDecimal> number(String text) {
     if (text.matches("[-+]?\\d{1,100}(\\.\\d{1,100})?")) {
       return Optional.of(new BigDecimal(text));
@@ -160,6 +170,8 @@ record Condition(
     }
   }
 
+  /// Parses a network such as `10.0.0.0/8`. No proxies are involved: `TrustedProxies` is only
+  /// reused as a list of networks, here with one entry.
   private static Optional<TrustedProxies> network(String text) {
     try {
       return Optional.of(TrustedProxies.parse(List.of(text)));

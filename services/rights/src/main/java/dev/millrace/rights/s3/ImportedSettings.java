@@ -48,8 +48,8 @@ public record ImportedSettings(Access access, S3Guard s3, AccessRules rules, Rec
   ///
   /// @param sources the names of the buckets that were imported into it. At most two are recorded,
   ///   which is enough to tell that there were several
-  /// @param digests maps each setting to the hash of its value at the last time that Millrace and
-  ///   the source had the same value
+  /// @param digests maps each setting to the hash of the value that was last imported, or that was
+  ///   found to be equal on both servers. A different hash later reveals a change made in Millrace
   record ImportState(long bucketId, List<String> sources, Map<String, String> digests) {}
 
   private static final Kind<ImportState> KIND =
@@ -59,9 +59,10 @@ public record ImportedSettings(Access access, S3Guard s3, AccessRules rules, Rec
   /// choice is kept.
   private static final String DIALECT = "DIALECT";
 
+  /// The settings of a bucket in which nothing has been configured.
   private static final SourceSettings UNSET =
       new SourceSettings(
-          false,
+          /* suspended= */ false,
           Optional.empty(),
           Optional.empty(),
           Optional.empty(),
@@ -77,9 +78,9 @@ public record ImportedSettings(Access access, S3Guard s3, AccessRules rules, Rec
     handlers.add(ImportOperations.SET_SETTINGS, this::importSettings);
   }
 
-  /// Copies each setting that differs from the source's, and returns the differences, each with the
-  /// reason if it wasn't copied. `request.shared()` means that the bucket also has files that were
-  /// not imported.
+  /// Switches the bucket to MinIO's dialect if appropriate, and then copies each setting that
+  /// differs from the source's. Returns all differences. A setting that wasn't copied comes with
+  /// the reason. `request.shared()` means that the bucket also has files that were not imported.
   private SettingDifferences importSettings(Caller caller, SettingsImport request) {
     Bucket bucket = access.as(caller).files().objects().bucket(request.bucket());
     ImportState before =
@@ -174,9 +175,12 @@ public record ImportedSettings(Access access, S3Guard s3, AccessRules rules, Rec
         && rules.supportsDialects();
   }
 
-  /// Whether changing a setting could remove, lock or publish files that were not imported.
-  /// Updating a policy that was itself imported doesn't count, because the change at the source may
-  /// take access away.
+  /// Whether copying a setting could remove, lock or publish files that were not imported.
+  ///
+  /// Lifecycle rules, suspended versioning and a default retention count as dangerous when they are
+  /// set, but not when they are cleared. A policy counts as dangerous only if the bucket has none
+  /// yet. An existing policy was itself imported, and must follow the source, which may have
+  /// revoked access.
   ///
   /// @param localDigest the digest of the setting in Millrace
   /// @param sourceDigest the digest of the setting at the source
@@ -251,6 +255,8 @@ public record ImportedSettings(Access access, S3Guard s3, AccessRules rules, Rec
     }
   }
 
+  /// Returns the action that applies a setting. A policy is validated here rather than in the
+  /// action, so that a dry run also finds out whether it would be rejected.
   private Runnable prepareChange(
       Caller caller, BucketSetting setting, BucketName bucket, SourceSettings sourceSettings) {
     Millrace millrace = access.as(caller);
@@ -287,6 +293,7 @@ public record ImportedSettings(Access access, S3Guard s3, AccessRules rules, Rec
 
   private Runnable policyChange(
       Caller caller, BucketName bucket, Optional<BucketAccess.Policy> policy) {
+    // An `open` policy is one that allows public access.
     if (policy.filter(BucketAccess.Policy::open).isPresent()
         && rules
             .reloadRules(bucket)

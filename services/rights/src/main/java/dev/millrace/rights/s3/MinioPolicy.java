@@ -26,6 +26,7 @@ final class MinioPolicy {
   private static final Set<String> FIELDS =
       Set.of("Sid", "Effect", "Action", "NotAction", "Resource", "Condition");
 
+  /// Actions that only MinIO has. [#check] accepts them, although they have no effect here.
   private static final Set<String> ONLY_AT_MINIO =
       Set.of(
           "s3:DeleteBucketCors",
@@ -41,9 +42,9 @@ final class MinioPolicy {
           "aws:(SourceIp|SecureTransport|Referer|UserAgent|CurrentTime|EpochTime)"
               + "|s3:(prefix|delimiter|max-keys|(Existing|Request)ObjectTag/.+|x-amz-server-side-encryption.*)");
 
-  /// Recognizes the resources that MinIO applies to a bucket itself, such as `photos`, `pho*` and
-  /// `photos/*`. MinIO matches a wildcard pattern against `BUCKET/`, and a plain name also against
-  /// `BUCKET`.
+  /// Recognizes the resources that MinIO applies to a bucket itself. The three alternatives match
+  /// `photos`, `pho*` and `photos/*`. The pattern `photos/*` covers the bucket because MinIO tests
+  /// wildcard patterns against `photos/`, which it matches.
   private static final Pattern BUCKET_RESOURCE = Pattern.compile("[^/*?]+|[^/]*\\*|[^/]+/\\**");
 
   private final ObjectNode result = JsonNodeFactory.instance.objectNode();
@@ -70,12 +71,13 @@ final class MinioPolicy {
           .put("Resource", "*");
     }
     String translated = policy.result.toString();
-    var _ = Policy.parseAccountPolicy(translated);
+    var _ = Policy.parseAccountPolicy(translated); // Throws if the result isn't valid.
     return translated;
   }
 
   /// Rejects a policy with an unknown action, or an unsupported field, resource or condition.
-  /// Implements [PolicyRules#validateAccountPolicy].
+  /// Actions that exist only in AWS or MinIO aren't unknown: they are accepted, and [#translate]
+  /// drops them. Implements [PolicyRules#validateAccountPolicy].
   static void check(String json) {
     String text = json.replace("${aws:userid}", Policy.USER_NAME);
     for (JsonNode statement : Policy.statementsIn(text)) {
@@ -85,6 +87,7 @@ final class MinioPolicy {
       List<String> unsupported = new ArrayList<>();
       List<String> resources = resources(statement, unsupported);
       copyConditions(statement, JsonNodeFactory.instance.objectNode(), unsupported);
+      // MinIO's admin, KMS and STS actions aren't checked, and need no resource.
       List<String> actions =
           Stream.of("Action", "NotAction")
               .flatMap(field -> texts(statement.path(field)).stream())
@@ -102,6 +105,7 @@ final class MinioPolicy {
     }
   }
 
+  /// Whether a pattern matches an action that exists in Millrace, AWS or MinIO.
   private static boolean isAction(String pattern) {
     return matchesSupportedAction(pattern)
         || PolicyCheck.matchesAwsOnlyAction(pattern)
@@ -115,9 +119,12 @@ final class MinioPolicy {
         || Stream.of(S3Action.values()).anyMatch(it -> matches(pattern, it));
   }
 
-  /// Translates one statement into as many as three. The first is for actions on buckets, and the
-  /// second for actions on objects. The third is for actions on objects that MinIO authorizes by
-  /// bucket.
+  /// Translates one statement into as many as three, because each kind of action needs different
+  /// resources:
+  ///
+  /// 1. Actions on buckets.
+  /// 2. Actions on objects (`need().onObject()`) that MinIO authorizes by the object's name.
+  /// 3. Actions on objects that MinIO authorizes only by the bucket's name.
   private void add(JsonNode source) {
     boolean allows = source.path("Effect").asText().equals("Allow");
     List<String> unknown =
@@ -174,6 +181,9 @@ final class MinioPolicy {
         buckets.stream().filter(it -> !allows || it.matches("[^*?]*\\**")).map(it -> it + "/*"));
   }
 
+  /// Whether a MinIO statement applies to one of Millrace's actions. MinIO may check other actions
+  /// in its place (`actionsCheckedFor`). One of those must be in the statement's `Action`, if it
+  /// has one, and must not be in its `NotAction`.
   private static boolean coversAction(JsonNode source, boolean allows, S3Action action) {
     List<String> listed = texts(source.path("Action"));
     List<String> excepted = texts(source.path("NotAction"));
@@ -191,6 +201,7 @@ final class MinioPolicy {
         || (action == S3Action.GET_OBJECT && patterns.contains("s3:GetObjectVersion"));
   }
 
+  /// Whether a pattern matches an action. `Cors` is accepted as well as the exact spelling `CORS`.
   private static boolean matches(String pattern, S3Action action) {
     return pattern.equals(action.policyName())
         || Wildcards.match(pattern, action.policyName().replace("CORS", "Cors"));
@@ -198,6 +209,7 @@ final class MinioPolicy {
 
   /// Returns a statement's resource patterns without their ARN prefix. An unknown field or resource
   /// is added to `unsupported` and becomes `*`, so that a `Deny` is widened rather than lost.
+  /// MinIO's KMS resources are simply left out.
   private static List<String> resources(JsonNode source, List<String> unsupported) {
     List<String> patterns = new ArrayList<>();
     for (var field : source.properties()) {
@@ -219,6 +231,7 @@ final class MinioPolicy {
     return patterns;
   }
 
+  /// Copies a statement's supported conditions to `target`, and lists the others in `unsupported`.
   private static void copyConditions(JsonNode source, ObjectNode target, List<String> unsupported) {
     for (var operator : source.path("Condition").properties()) {
       for (var test : operator.getValue().properties()) {
@@ -251,6 +264,7 @@ final class MinioPolicy {
     return text.replace(Policy.USER_NAME, "").contains("${");
   }
 
+  /// Adds a statement to the result, unless it would have no action or no resource.
   private void addStatement(
       ObjectNode effectAndConditions, Stream<S3Action> actions, Stream<String> resources) {
     ObjectNode statement = effectAndConditions.deepCopy();
@@ -268,6 +282,7 @@ final class MinioPolicy {
     return values(node).map(JsonNode::asText).toList();
   }
 
+  /// Returns the values of a field that may hold an array, a single value or nothing.
   private static Stream<JsonNode> values(JsonNode node) {
     return node.isArray() || node.isNull() || node.isMissingNode()
         ? node.valueStream()

@@ -53,12 +53,16 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
-/// The [ObjectStore] that the handler of an S3 request sees. Each method lists the S3 actions that
-/// authorize it, and forwards the call only if the request's [S3Permit] includes one of them.
-/// Thread-safe.
+/// The [ObjectStore] that the handler of an S3 request sees. The request's [S3Permit] records which
+/// S3 actions have been authorized for it. Each method here lists the actions that justify the
+/// call, and forwards it only if the permit includes one of them. Thread-safe.
 ///
 /// A call such as `permit.requireOnKey(bucket, key, A, B)` throws unless the action A or B was
 /// allowed on that key. It returns the backend, to which the method then forwards the call.
+///
+/// `requireOnVersion` also checks which version was allowed: the current one, or one given by id.
+/// `requireOnResolvedVersion` additionally accepts the id that [#find] returned for an allowed
+/// version, so a handler can look up the current version and then use exactly that one.
 record PermittedObjects(S3Permit permit) implements ObjectStore {
   private static ObjectStore objects(Millrace backend) {
     return backend.files().objects();
@@ -100,7 +104,8 @@ record PermittedObjects(S3Permit permit) implements ObjectStore {
   }
 
   /// Requires the matching action for each setting that changes. Turning versioning off or
-  /// suspending it (`replaces()`) lets writes destroy versions, so that needs its own check.
+  /// suspending it (`replaces()`) lets writes destroy versions, so the caller then also needs the
+  /// permission to destroy versions.
   private BucketSettings authorizeChanges(
       BucketName name, BucketSettings before, BucketSettings after) {
     if (before.versioning() != after.versioning()) {
@@ -160,7 +165,7 @@ record PermittedObjects(S3Permit permit) implements ObjectStore {
   }
 
   /// Requires read permission for a conditional write or delete whose outcome would reveal
-  /// something about the object's content.
+  /// something about the object's content, as `If-Match` with a guessed ETag does.
   private void requireReadFor(ObjectCondition condition, ObjectRef ref) {
     if (condition.revealsContent()) {
       permit.requireOnVersion(ref, GET_OBJECT);
@@ -178,6 +183,7 @@ record PermittedObjects(S3Permit permit) implements ObjectStore {
                 ref, GET_OBJECT, GET_OBJECT_TAGGING, GET_OBJECT_RETENTION, GET_OBJECT_LEGAL_HOLD);
     Found found = objects(backend).find(ref);
     permit.recordLookup(ref, found.info().ref());
+    // The lookup may have been allowed only for tags or locks, so check again before reading data.
     return new Found() {
       @Override
       public VersionInfo info() {
@@ -206,6 +212,7 @@ record PermittedObjects(S3Permit permit) implements ObjectStore {
         .delete(ref, condition, bypassGovernance);
   }
 
+  /// Requires an extra action if the request asks to override a governance-mode object lock.
   private void requireBypass(boolean bypassGovernance, ObjectRef ref) {
     if (bypassGovernance) {
       permit.requireOnKey(ref.bucket(), ref.key().value(), BYPASS_GOVERNANCE_RETENTION);
@@ -239,6 +246,7 @@ record PermittedObjects(S3Permit permit) implements ObjectStore {
     Millrace backend =
         permit.requireOnKey(
             bucket, key.value(), PUT_OBJECT, ABORT_MULTIPART_UPLOAD, LIST_MULTIPART_UPLOAD_PARTS);
+    // An upload's id becomes the id of its version. Record it for `madeByUpload` in `find`.
     permit.recordUploadVersion(new ObjectRef(bucket, key, Optional.of(id)));
     return new Upload(objects(backend).upload(bucket, key, id), bucket, key, this);
   }
@@ -250,6 +258,7 @@ record PermittedObjects(S3Permit permit) implements ObjectStore {
         .uploads(bucket, prefix, after, limit);
   }
 
+  /// A multipart upload that checks the permit before each read or change of its parts.
   private record Upload(
       MultipartUpload upload, BucketName bucket, ObjectKey key, PermittedObjects objects)
       implements MultipartUpload {

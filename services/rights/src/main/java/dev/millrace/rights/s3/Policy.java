@@ -27,14 +27,20 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// A parsed AWS-style policy of a bucket, an account or an access key. Pure.
+/// A parsed AWS-style policy of a bucket, an account or an access key. Has no side effects.
+///
+/// A policy is a list of statements. Each one allows or denies some *principals* (accounts) some
+/// *actions* (such as `s3:GetObject`) on some *resources* (buckets and objects), optionally under
+/// conditions. Statements are matched against actual requests, and also examined by *access
+/// reviews*, which work out who may be able to reach a file or folder (a `ReviewTarget`).
 record Policy(List<Statement> statements) {
   static final Policy NONE = new Policy(List.of());
 
   /// The account id used for a principal that has no account in Millrace. It matches no caller.
   static final String NO_ONE = "-";
 
-  /// An action that covers only the tags sent with a put, which MinIO allows every writer to set.
+  /// An action, unknown to AWS, that allows tagging an object only as part of the put that creates
+  /// it. Policies that are translated from MinIO use it, because MinIO lets every writer do that.
   static final String TAG_NEW_OBJECT = "s3:tagnewobject";
 
   private static final int MAX_KEY_POLICY_CHARS = 20 << 10;
@@ -62,6 +68,9 @@ record Policy(List<Statement> statements) {
     }
   }
 
+  /// One statement of a policy.
+  ///
+  /// @param allows true for the effect `Allow`, and false for `Deny`
   /// @param principals account ids, or `*`
   /// @param actions patterns in lower case
   /// @param resources patterns for `BUCKET` or `BUCKET/KEY`
@@ -75,6 +84,8 @@ record Policy(List<Statement> statements) {
       return principals.has(id -> id.equals("*") || id.equals(caller.id()));
     }
 
+    /// Whether the statement covers an action. Tagging a new object is covered both by the standard
+    /// action `s3:PutObjectTagging` and by Millrace's own `s3:tagnewobject`.
     boolean has(S3Action action) {
       String name = action.policyName().toLowerCase(Locale.ROOT);
       return actions.has(pattern ->
@@ -152,9 +163,10 @@ record Policy(List<Statement> statements) {
   /// unless one of its patterns excludes the whole target.
   static boolean mayMatchObjectsAt(Choice resources, ReviewTarget reviewTarget) {
     String name = reviewTarget.bucket() + "/" + reviewTarget.prefix();
-    // A `NotResource` pattern excludes the whole target if it matches the target's name, doesn't
-    // depend on the user, and, for a folder, ends in `*` so that it covers everything inside too.
-    // For a negated field, `has` is true if no pattern does that.
+    // The lambda tests whether a `NotResource` pattern excludes the whole target. Such a pattern
+    // doesn't depend on the user, and matches the target's name. For a folder, it must also end in
+    // `*`, so that it covers everything inside. Because the field is negated, `has` returns true
+    // only if no pattern passes that test.
     if (resources.negated()) {
       return resources.has(pattern ->
           !pattern.contains(USER_NAME)
@@ -175,7 +187,8 @@ record Policy(List<Statement> statements) {
   /// of the pattern matches `prefix` exactly. The part never needs to extend past the first `*`.
   /// For example, `lab/scans/*.dcm` matches under `lab/`, because its leading part `lab/` does.
   private static boolean matchesUnder(String pattern, String prefix) {
-    // The leading part is also never longer than twice the prefix, which bounds the work.
+    // Each character before the `*` uses up some of `prefix`, so a part that is over twice as long
+    // as `prefix` can't match. That bounds the work for a very long pattern.
     int star = pattern.indexOf('*');
     return IntStream.rangeClosed(
             1, Math.min(star < 0 ? pattern.length() : star + 1, 2 * prefix.length()))
@@ -227,7 +240,7 @@ record Policy(List<Statement> statements) {
           if (node.has("Principal") || node.has("NotPrincipal")) {
             throw invalid("an access key's policy can't have a Principal");
           }
-          return statement(node, new Choice(List.of("*"), false), Policy::resource);
+          return statement(node, new Choice(List.of("*"), /* negated= */ false), Policy::resource);
         });
   }
 
@@ -258,6 +271,7 @@ record Policy(List<Statement> statements) {
       JsonNode node, Choice principals, UnaryOperator<String> resource) {
     requireFields(node, FIELDS);
     String effect = node.path("Effect").asText();
+    // `Deny` is always valid, and `Allow` is valid only without `NotPrincipal`.
     if (!effect.equals("Deny") && (!effect.equals("Allow") || node.has("NotPrincipal"))) {
       throw invalid("an Effect must be Allow or Deny, and Deny with NotPrincipal");
     }
@@ -279,6 +293,8 @@ record Policy(List<Statement> statements) {
         conditions);
   }
 
+  /// Reads a field such as `Action`, or its opposite `NotAction`. The statement must have exactly
+  /// one of the two.
   private static Choice choice(JsonNode statement, String field, UnaryOperator<String> parse) {
     boolean negated = statement.has("Not" + field);
     if (negated == statement.has(field)) {
@@ -292,9 +308,14 @@ record Policy(List<Statement> statements) {
     return new Choice(texts(value, field).stream().map(parse).toList(), negated);
   }
 
-  /// Resolves a principal to an account id. The three groups of `PRINCIPAL` are a user's ARN, the
-  /// ARN of an AWS account's root, and a plain name. An unknown root matches nobody, whereas an
-  /// unknown user is rejected as a likely mistake.
+  /// Resolves a principal to an account id, or keeps `*`. `PRINCIPAL` captures the account's name
+  /// in one of three groups:
+  ///
+  /// 1. A user's ARN, such as `arn:aws:iam::123:user/ann`.
+  /// 2. The ARN of an AWS account's root, such as `arn:aws:iam::123:root`.
+  /// 3. A plain name, such as `ann`.
+  ///
+  /// An unknown name in group 2 matches nobody. In the others, it is rejected as a likely mistake.
   private static String principal(String text, Function<String, Optional<String>> accounts) {
     Matcher name = PRINCIPAL.matcher(text);
     if (!name.matches()) {
@@ -325,6 +346,8 @@ record Policy(List<Statement> statements) {
     return text.equals("*") ? text : text.substring(ARN.length());
   }
 
+  /// Parses a resource of a bucket policy. The part before the first `/` must match that bucket's
+  /// name. A text that isn't an ARN or `*` becomes an empty pattern, and so fails that check.
   private static String resource(BucketName bucket, String text) {
     String pattern = (text.startsWith(ARN) || text.equals("*")) ? resource(text) : "";
     if (!Wildcards.match(pattern.split("/", 2)[0], bucket.value())) {

@@ -32,6 +32,8 @@ final class PolicyFindings {
 
   /// Returns one finding for each principal of each `Allow` statement that affects the target. A
   /// principal is an account id, or `*` for any caller. Ids of unknown accounts are skipped.
+  ///
+  /// @param scope the target of the review, its bucket's rules, and the account names keyed by id
   static List<AccessFinding> allowed(BucketFindings.Scope scope) {
     List<AccessFinding> found = new ArrayList<>();
     for (Policy.Statement statement : scope.rules().policy().statements()) {
@@ -58,8 +60,9 @@ final class PolicyFindings {
             .getOrDefault(
                 principal, open ? BucketFindings.EVERYONE : "(the accounts of the condition)");
     String detail = "the bucket policy allows " + describe(statement);
-    // The last argument says why a grant to everyone currently has no effect, for example because
-    // the bucket blocks public access. It is empty if the grant is in effect.
+    // The entry is what the reviewer sees. Its last argument says why a grant to everyone currently
+    // has no effect, for example because the bucket blocks public access. That argument is empty if
+    // the grant is in effect.
     var entry =
         new AccessEntry(
             AccessFinding.id(bucket, principal, detail),
@@ -72,8 +75,9 @@ final class PolicyFindings {
                 ? scope.suspensionReason(
                     block -> block.restrictPublicBuckets() && statement.isPublic())
                 : Optional.empty());
-    // The second argument tests whether the finding concerns an account. The third revokes the
-    // access, by removing the principal from this statement of the stored policy.
+    // The second argument tests whether the finding concerns the account with a given name. The
+    // third revokes the access. It calls `scope.change()` with a text for the audit log, and with a
+    // function that removes the principal from this statement of the stored policy.
     return new AccessFinding(
         entry,
         name -> isWildcard || name.equals(who),
@@ -124,6 +128,8 @@ final class PolicyFindings {
     return texts;
   }
 
+  /// Describes a statement without its effect and principals, in the form `ACTIONS on RESOURCES`,
+  /// followed by `, if CONDITION` for each condition.
   private static String describe(Policy.Statement statement) {
     return text(statement.actions())
         + " on "
@@ -139,6 +145,8 @@ final class PolicyFindings {
             .collect(Collectors.joining());
   }
 
+  /// Lists the values of a statement's field. A negated field, such as `NotAction`, starts with
+  /// "all but".
   private static String text(Policy.Choice choice) {
     return (choice.negated() ? "all but " : "") + String.join(", ", choice.values());
   }
@@ -152,9 +160,11 @@ final class PolicyFindings {
   }
 
   /// Maps an S3 action to the Millrace permission that it amounts to, if any. An action that can
-  /// change who has access counts as sharing. The switch is on what the action requires of its
-  /// caller, which can differ from the result: listing multipart uploads (`WRITE_PREFIX`) requires
-  /// write permission, but only reads.
+  /// change who has access counts as sharing.
+  ///
+  /// `action.need()` is what the action requires of its caller, which isn't always what the action
+  /// does. For example, listing multipart uploads requires write permission (`WRITE_PREFIX`), but
+  /// it only reads, so it maps to `READ`.
   private static Stream<Right> rightsOf(S3Action action) {
     return switch (action.need()) {
       case ACCOUNT, ANY_RIGHT -> Stream.empty();
@@ -187,6 +197,8 @@ final class PolicyFindings {
     for (int i = 0; i < nodes.size(); i++) {
       Policy.Statement statement = statements.get(i);
       boolean isTarget = statement.allows() && describe(statement).equals(described);
+      // Keep every other statement. Keep a matching one only if it still has a principal after the
+      // removal, which edits its JSON node in place.
       if (!isTarget
           || removePrincipal(
               (ObjectNode) nodes.get(i), statement.principals().values(), principal)) {
@@ -197,8 +209,11 @@ final class PolicyFindings {
       return Optional.empty();
     }
     String json = root.toString();
+    // A stored policy records whether it is public (`open`). Parse the remaining statements, with a
+    // placeholder for that flag, to compute it again.
     Policy rest =
-        AccessRules.parse(bucket, new BucketAccess.Policy(json, policy.accounts(), false));
+        AccessRules.parse(
+            bucket, new BucketAccess.Policy(json, policy.accounts(), /* open= */ false));
     return Optional.of(
         new BucketAccess.Policy(
             json,
@@ -208,7 +223,8 @@ final class PolicyFindings {
 
   /// Removes a principal from a statement, and returns whether any principal remains.
   ///
-  /// @param ids the ids of the statement's principals, in order
+  /// @param ids the account ids of the statement's principals, in the order in which its JSON lists
+  ///   them. The JSON may use another spelling, such as an ARN, so principals are matched by index
   private static boolean removePrincipal(ObjectNode statement, List<String> ids, String id) {
     JsonNode field = statement.path("Principal");
     List<JsonNode> written =

@@ -41,9 +41,9 @@ import java.util.stream.Stream;
 /// files differently afterwards. Thread-safe.
 ///
 /// Sometimes a pattern must keep the old name, for example if the destination already contains
-/// other files, or is in another bucket. `blockingReason` lists the cases. They are the same as for
-/// an account's grant (a Millrace permission on a path), plus those in which the policy can't
-/// express the new name.
+/// other files, or is in another bucket. `blockingReason` lists the cases. Those in which the
+/// policy can't express the new name are specific to policies. The others apply equally to
+/// Millrace's own permissions on a path.
 ///
 /// A pattern that allows access is replaced when the move begins. A pattern that restricts access
 /// covers both the old and the new name until the last file has moved.
@@ -67,7 +67,8 @@ public record PolicyMoves(Catalog catalog, AccessRules rules, Accounts accounts,
 
   /// A pattern that starts with the exact name of a file or folder that is being moved.
   ///
-  /// @param from the file, or the folder in which the pattern's wildcards start
+  /// @param from the file, or the folder in which the pattern's wildcards start: `a/b/` for the
+  ///   pattern `a/b/c*.csv`
   /// @param to the new name of `from`
   /// @param moved the pattern, rewritten for the new name
   private record Exact(KeyScope from, KeyScope to, String moved) {}
@@ -81,6 +82,7 @@ public record PolicyMoves(Catalog catalog, AccessRules rules, Accounts accounts,
         buckets(Stream.concat(move.sources().stream(), move.targets().stream()))) {
       AccessRules.Rules stored = rules.reloadRules(bucket);
       stored.access().policy().ifPresent(policy -> plan(move, bucket, policy, effects));
+      // The bucket's ACL matters only if some file enters or leaves the bucket.
       if (stored.access().acl().grantsToOthers()
           && move.renames().stream()
               .anyMatch(
@@ -101,9 +103,13 @@ public record PolicyMoves(Catalog catalog, AccessRules rules, Accounts accounts,
     return List.copyOf(effects);
   }
 
+  /// Adds an effect for each pattern in a bucket's policy that the move concerns. A pattern that
+  /// spells out a moved name either follows the files or stays. Any other pattern is reported if it
+  /// may treat the files differently afterwards.
   private void plan(Move move, BucketName bucket, BucketAccess.Policy policy, Set<Effect> effects) {
     for (Patterns patterns : patterns(bucket, policy, read(policy))) {
       for (String value : patterns.values()) {
+        // Bring both a prefix (whose `head` is empty) and a resource into the form `bucket/key`.
         String pattern =
             patterns.head().isEmpty() ? bucket + "/" + value : value.replace(Policy.ARN, "");
         String name =
@@ -140,6 +146,8 @@ public record PolicyMoves(Catalog catalog, AccessRules rules, Accounts accounts,
         name + " can’t move with the files, and may treat them differently at the destination.");
   }
 
+  /// Describes whom a statement applies to, such as `alice, bob` or `all but alice`. An id that the
+  /// policy has no account for is shown as `no one`.
   private static String principals(Policy.Statement statement, BucketAccess.Policy policy) {
     Map<String, String> names = new HashMap<>(Map.of("*", "everyone"));
     policy.accounts().forEach(it -> names.put(it.id(), it.name()));
@@ -182,7 +190,7 @@ public record PolicyMoves(Catalog catalog, AccessRules rules, Accounts accounts,
   /// Whether a resource pattern may match this file, or any file in this folder.
   private static boolean reaches(String pattern, KeyScope scope) {
     return Policy.mayMatchObjectsAt(
-        new Policy.Choice(List.of(pattern), false), ReviewTarget.of(scope));
+        new Policy.Choice(List.of(pattern), /* negated= */ false), ReviewTarget.of(scope));
   }
 
   /// Returns the rewritten pattern if `value` spells out a name that is being moved. That name is
@@ -213,6 +221,8 @@ public record PolicyMoves(Catalog catalog, AccessRules rules, Accounts accounts,
   /// it can be rewritten.
   private Optional<String> blockingReason(Move move, Patterns patterns, Exact exact) {
     KeyScope to = exact.to();
+    // Moving a pattern that allows access opens up the destination. The caller must therefore have
+    // read, write and delete permission there, and every permission that the statement concerns.
     Set<Right> needed = EnumSet.of(Right.READ, Right.WRITE, Right.DELETE);
     needed.addAll(PolicyFindings.rights(patterns.statement(), ReviewTarget.of(exact.from())));
     if (move.leaveRights()) {
@@ -233,6 +243,8 @@ public record PolicyMoves(Catalog catalog, AccessRules rules, Accounts accounts,
         : Optional.of("the destination already contains other files, or deleted ones");
   }
 
+  /// Whether the new name is in the same bucket, and has no `*`, `?` or `${`, which a policy would
+  /// read as a wildcard or a variable.
   private static boolean canExpressNewName(Exact exact) {
     return exact.to().bucket().equals(exact.from().bucket())
         && literalPrefix(exact.to().path()).equals(exact.to().path());
@@ -273,6 +285,8 @@ public record PolicyMoves(Catalog catalog, AccessRules rules, Accounts accounts,
     List<String> of(Patterns patterns, String value, Exact exact);
   }
 
+  /// Applies a rewrite to the policy of each source bucket. It is first tried on the current
+  /// policy, so that nothing is stored or audited unless the policy changes.
   private void rewrite(Move move, Rewrite rewrite) {
     for (BucketName bucket : buckets(move.sources().stream())) {
       UnaryOperator<BucketAccess> change =
@@ -315,6 +329,8 @@ public record PolicyMoves(Catalog catalog, AccessRules rules, Accounts accounts,
     return RecordJson.read(policy.json().getBytes(UTF_8), ObjectNode.class);
   }
 
+  /// Finds all pattern lists in a policy. `root` is the policy's JSON, which the results point into
+  /// so that the caller can edit it.
   private static List<Patterns> patterns(
       BucketName bucket, BucketAccess.Policy policy, ObjectNode root) {
     List<Policy.Statement> statements = AccessRules.parse(bucket, policy).statements();
@@ -323,16 +339,18 @@ public record PolicyMoves(Catalog catalog, AccessRules rules, Accounts accounts,
     for (int i = 0; i < nodes.size(); i++) {
       Policy.Statement statement = statements.get(i);
       boolean negated = statement.resources().negated();
-      // The last argument is `restricts`. It is true for a plain list in a `Deny`, and for a
-      // negated list in an `Allow`. The same goes for the conditions below, where an operator such
-      // as `StringNotLike` negates the list.
+      // `restricts` is true for a plain list in a `Deny`, and for a negated list in an `Allow`. The
+      // same goes for the conditions below, where an operator such as `StringNotLike` negates the
+      // list.
       all.add(
           new Patterns(
               statement,
               (ObjectNode) nodes.get(i),
               negated ? "NotResource" : "Resource",
               Policy.ARN + bucket + "/",
-              statement.allows() == negated));
+              /* restricts= */ statement.allows() == negated));
+      // A condition looks like `"StringLike": {"s3:prefix": […]}`. `test` is the outer field, and
+      // `key` the inner one.
       for (Map.Entry<String, JsonNode> test : nodes.get(i).path("Condition").properties()) {
         for (Map.Entry<String, JsonNode> key : test.getValue().properties()) {
           if (test.getKey().contains("String") && key.getKey().equalsIgnoreCase("s3:prefix")) {
@@ -341,8 +359,8 @@ public record PolicyMoves(Catalog catalog, AccessRules rules, Accounts accounts,
                     statement,
                     (ObjectNode) test.getValue(),
                     key.getKey(),
-                    "",
-                    statement.allows() == test.getKey().contains("Not")));
+                    /* head= */ "",
+                    /* restricts= */ statement.allows() == test.getKey().contains("Not")));
           }
         }
       }

@@ -22,6 +22,7 @@ import java.util.stream.Stream;
 /// by an ACL. The caller's access key can narrow this further, through its own policy and its limit
 /// (a restriction to certain permissions and paths). Not thread-safe.
 final class S3Authorization {
+  /// The prefix of the policy condition keys that test an object's tags. The tag's name follows it.
   private static final String EXISTING_TAG = "s3:existingobjecttag/";
 
   /// The actions that manage a bucket policy. The policy can't deny them to the bucket's owners, so
@@ -90,6 +91,7 @@ final class S3Authorization {
             && (allowedByAccountPolicy() || allowedByBucketPolicy() || allowedByAcl()))) {
       return Verdict.ALLOWED;
     }
+    // A caller with permissions on only part of the bucket still gets a filtered listing.
     return attempt.action().need() == S3Action.Need.LIST && hasAnyRight()
         ? Verdict.ALLOWED_IN_PART
         : Verdict.DENIED;
@@ -132,9 +134,12 @@ final class S3Authorization {
         .orElse(true);
   }
 
-  /// Whether an `Allow` in the bucket policy applies. Two settings disable statements that are open
-  /// to everyone. The bucket's `RestrictPublicBuckets` disables those that AWS calls public.
-  /// Turning public access off also disables those that are limited only to certain addresses.
+  /// Whether an `Allow` in the bucket policy applies. Two settings can disable a statement that
+  /// allows everyone instead of named accounts:
+  ///
+  /// - The bucket's `RestrictPublicBuckets` disables it if it is public as AWS defines that. A
+  ///   statement that is limited to a small range of IP addresses is not public.
+  /// - Turning public access off disables it even if it is limited to certain addresses.
   private boolean allowedByBucketPolicy() {
     boolean restricted = rules.access().blocks(PublicAccessBlock::restrictPublicBuckets);
     return inBucketPolicy(it ->
@@ -143,8 +148,9 @@ final class S3Authorization {
             && !(it.admitsUnlistedCallers() && bounds.publicAccessOff.getAsBoolean()));
   }
 
-  /// Whether the bucket policy has a statement of this kind that applies to the attempt. If the
-  /// bucket follows MinIO's semantics, its policy applies only to anonymous callers.
+  /// Whether the bucket policy has a statement that passes `kind` and applies to the attempt. If
+  /// the bucket follows MinIO's semantics, its policy applies only to anonymous callers, and action
+  /// names are matched as MinIO does. For example, `GetObjectVersion` then also covers `GetObject`.
   private boolean inBucketPolicy(Predicate<Policy.Statement> kind) {
     if (!rules.usesMinioDialect()) {
       return applies(rules.policy(), kind);
@@ -171,6 +177,7 @@ final class S3Authorization {
     return statement.applies(caller, action, resource, this::conditionValues);
   }
 
+  /// Returns the request's values for a policy condition key, such as `aws:sourceip`.
   private List<String> conditionValues(String key) {
     if (key.startsWith(EXISTING_TAG)) {
       return objectDetails
@@ -187,6 +194,7 @@ final class S3Authorization {
     };
   }
 
+  /// Whether the caller's own Millrace permissions allow the attempt.
   private boolean allowedByRights() {
     return switch (attempt.action().need()) {
       case ACCOUNT -> false;
@@ -233,7 +241,8 @@ final class S3Authorization {
   }
 
   private boolean grants(Acl acl, Acl.Permission permission) {
-    // The last argument says whether the ACL's public grants are in effect.
+    // The last argument says whether grants to everyone, or to all signed-in users, count. They
+    // don't if the bucket ignores public ACLs, or if public access is turned off.
     return acl.allows(
         caller,
         permission,

@@ -70,6 +70,7 @@ public final class S3Guard implements S3Access {
   private static final Set<S3Action> PROBES =
       EnumSet.of(S3Action.GET_OBJECT_RETENTION, S3Action.GET_OBJECT_LEGAL_HOLD);
 
+  /// Used for decisions that ignore the bucket's own policy and ACL, or that precede its creation.
   private static final AccessRules.Rules NO_RULES =
       new AccessRules.Rules(BucketAccess.NONE, Policy.NONE, Dialect.AWS);
 
@@ -108,8 +109,9 @@ public final class S3Guard implements S3Access {
     dialect = gatewayDialect;
   }
 
-  /// Sets a callback that creates a bucket for each new subfolder, if the server serves a local
-  /// folder that way. It runs before buckets are listed, removed or reported missing.
+  /// Sets a callback for a server that serves each subfolder of a local folder as a bucket. The
+  /// callback creates the buckets for new subfolders. It runs before buckets are listed, removed or
+  /// reported missing.
   public void findBucketsWith(Runnable step) {
     findBuckets = step;
   }
@@ -192,7 +194,8 @@ public final class S3Guard implements S3Access {
 
   @Override
   public TemporaryKey temporaryKeyForWebToken(String token, String address, Session session) {
-    return accounts.temporaryKey(accounts.withWebToken(token, address), Optional.empty(), session);
+    return accounts.temporaryKey(
+        accounts.withWebToken(token, address), /* parent= */ Optional.empty(), session);
   }
 
   @Override
@@ -216,7 +219,7 @@ public final class S3Guard implements S3Access {
 
   @Override
   public Millrace permit(Caller caller, Attempt attempt) {
-    return permitAfter(caller, attempt, null);
+    return permitAfter(caller, attempt, /* earlier= */ null);
   }
 
   @Override
@@ -273,6 +276,7 @@ public final class S3Guard implements S3Access {
     if (caller.limit().isPresent() || !policiesAllowForNewBucket(caller, attempt)) {
       throw denied();
     }
+    // Setting an ACL at creation also needs PUT_BUCKET_ACL, unless the ACL is ignored as in MinIO.
     if (asksForAcl(attempt)
         && !expectsMinio(caller)
         && !policiesAllowForNewBucket(
@@ -299,6 +303,7 @@ public final class S3Guard implements S3Access {
         && (!isImportedFromMinio(caller) || authorization.allowedByAccountPolicy());
   }
 
+  /// Whether the request has an ACL header that asks for anything but the default, `private`.
   private static boolean asksForAcl(Attempt attempt) {
     return Stream.of(
             "acl",
@@ -322,7 +327,7 @@ public final class S3Guard implements S3Access {
 
   private static Attempt onBucket(
       S3Action action, BucketName bucket, Function<String, List<String>> context) {
-    return new Attempt(action, bucket, "", Optional.empty(), context);
+    return new Attempt(action, bucket, /* key= */ "", /* version= */ Optional.empty(), context);
   }
 
   private Millrace authorizeInBucket(Caller caller, Attempt attempt) {
@@ -350,6 +355,7 @@ public final class S3Guard implements S3Access {
     }
     return switch (verdict) {
       case ALLOWED -> uncheckedBackend(caller);
+      // This backend applies the caller's own permissions, and so filters the listing.
       case ALLOWED_IN_PART -> access.as(refreshedCaller);
       case DENIED -> throw refusal(refreshedCaller, attempt);
     };
@@ -359,7 +365,8 @@ public final class S3Guard implements S3Access {
   /// two cases:
   /// - The attempt reads the tags of a copy request's source, and either the bucket has the MinIO
   ///   dialect or the account has policies.
-  /// - The attempt reads the version with the id `null`, and that is the key's current version.
+  /// - The attempt reads the version with the id `null` (one stored without versioning), and that
+  ///   is the key's current version.
   private boolean isPlainRead(Caller caller, Attempt attempt) {
     return switch (attempt.action()) {
       case GET_OBJECT_TAGGING, GET_OBJECT_VERSION_TAGGING ->
@@ -433,7 +440,13 @@ public final class S3Guard implements S3Access {
   private Millrace uncheckedBackend(Caller caller) {
     String id = caller.signedIn() ? caller.id() : "anonymous";
     return access.as(
-        new Caller(id, caller.name(), Role.ADMINISTRATOR, false, List.of(), caller.address()));
+        new Caller(
+            id,
+            caller.name(),
+            Role.ADMINISTRATOR,
+            /* mayRunCommands= */ false,
+            /* grants= */ List.of(),
+            caller.address()));
   }
 
   @Override
@@ -458,7 +471,10 @@ public final class S3Guard implements S3Access {
   }
 
   /// Whether `ListBuckets` shows a bucket to the caller. It does if the caller may perform at least
-  /// one of three actions on it. The bucket's own policy and ACL aren't consulted.
+  /// one of three actions on it. The key's and the account's policies must not forbid the action.
+  /// The caller must also have some permission in the bucket, or else an account policy that allows
+  /// the action and a key whose limit includes the bucket. The bucket's own policy and ACL aren't
+  /// consulted.
   private boolean isListedFor(
       Caller caller, BucketName bucket, Function<String, List<String>> context) {
     boolean withinLimit = caller.limit().map(it -> it.reaches(bucket)).orElse(true);
@@ -469,6 +485,7 @@ public final class S3Guard implements S3Access {
         .anyMatch(it -> it.hasAnyRight() || (withinLimit && it.allowedByAccountPolicy()));
   }
 
+  /// Returns the values of a policy condition key as if the request listed a bucket's top level.
   private static List<String> topLevelListingContext(
       String conditionKey, Function<String, List<String>> request) {
     return switch (conditionKey) {
@@ -480,6 +497,7 @@ public final class S3Guard implements S3Access {
 
   @Override
   public void own(Caller caller, Bucket bucket, Acl acl) {
+    // An administrator needs no grant, and an imported account gets its access from its policies.
     if (!caller.administrator() && !isImportedFromMinio(caller)) {
       accounts.grantAll(caller, bucket);
     }
@@ -491,6 +509,7 @@ public final class S3Guard implements S3Access {
 
   @Override
   public boolean owns(Caller caller, BucketName bucket) {
+    // A caller whose account policy allows creating this bucket also counts as its owner.
     return S3Authorization.owns(caller, bucket)
         || authorization(caller, onBucket(S3Action.CREATE_BUCKET, bucket, _ -> List.of()), NO_RULES)
             .allowedByAccountPolicy();

@@ -49,11 +49,12 @@ final class S3Permit implements Millrace {
   private final Runnable destroyCheck;
   private final @Nullable S3Permit earlier;
 
-  // All permits of one request share these two sets.
+  // All permits of one request share these two sets. `resolved` has the lookups made so far, and
+  // `uploads` has the versions that the request's multipart uploads will become.
   private final Set<Resolved> resolved;
   private final Set<ObjectRef> uploads;
 
-  /// @param backend executes the calls that `attempt` covers
+  /// @param backend executes the calls that `attempt` covers. The `require…` methods return it
   /// @param destroyCheck throws when the caller may not destroy versions
   /// @param earlier the permit for the request's previous attempt, or null for the first attempt
   S3Permit(
@@ -85,8 +86,8 @@ final class S3Permit implements Millrace {
     return require(bucket, anyOf, it -> it.key().equals(key));
   }
 
-  /// Requires one of these actions on the version that `ref` names. Allowing an action on the
-  /// current version does not allow it on a named one, nor the other way round.
+  /// Requires one of these actions on exactly this `ref`. An attempt on a key without a version id
+  /// doesn't cover a `ref` that has one, nor the other way round.
   Millrace requireOnVersion(ObjectRef ref, S3Action... anyOf) {
     return require(ref.bucket(), withVersions(anyOf), it -> targets(it, ref));
   }
@@ -104,7 +105,8 @@ final class S3Permit implements Millrace {
                     .anyMatch(found -> found.exact.equals(ref) && targets(it, found.asked)));
   }
 
-  /// Requires either a listing that may include this version, or permission to read it.
+  /// If this permit's attempt is a listing, requires that its prefix covers `ref`. Otherwise,
+  /// requires permission to read `ref`.
   Millrace requireListedOrReadable(ObjectRef ref) {
     boolean listing =
         attempt.action() == S3Action.LIST_BUCKET
@@ -144,6 +146,8 @@ final class S3Permit implements Millrace {
     return Stream.of(actions).flatMap(it -> Stream.of(it, it.onVersion())).toArray(S3Action[]::new);
   }
 
+  /// Searches the request's attempts, newest first, for one that has this bucket and one of these
+  /// actions, and passes `covers`. Returns that attempt's backend, or throws if there is none.
   private Millrace require(BucketName bucket, S3Action[] anyOf, Predicate<Attempt> covers) {
     List<S3Action> actions = List.of(anyOf);
     for (S3Permit permit = this; permit != null; permit = permit.earlier) {

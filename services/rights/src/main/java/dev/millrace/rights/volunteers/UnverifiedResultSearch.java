@@ -51,9 +51,12 @@ public final class UnverifiedResultSearch {
 
   /// The search for the results of one suspended volunteer.
   private static final class Search {
-    // Both maps have one entry for each job that was found to have current files.
+    // Both maps have one entry for each job that was found to have current files: the problem to
+    // report, and the job's index entry, which is needed to check the job again.
     private final Map<JobId, Problem> problems = new LinkedHashMap<>();
     private final Map<JobId, Entry> reportedJobs = new LinkedHashMap<>();
+
+    /// The volunteer's name.
     private final String name;
 
     /// The last job that `indexOlderJobs` has examined.
@@ -116,19 +119,19 @@ public final class UnverifiedResultSearch {
             new Problem(
                 "more results may contain unverified output from " + describeVolunteer(search),
                 "fix the results listed above, then run 'millrace health' again",
-                false));
+                /* reminder= */ false));
       } else if (!search.complete) {
         problems.add(
             new Problem(
                 "still searching for unverified results from " + describeVolunteer(search),
                 "run 'millrace health' again in a minute",
-                false));
+                /* reminder= */ false));
       }
     }
     return problems;
   }
 
-  /// Returns the report with these problems added at the start.
+  /// Returns the store's health report with the [#problems] added at the start.
   ///
   /// @param finishFirst whether to finish the searches first, however long that takes
   public LedgerReport addTo(LedgerReport report, boolean finishFirst) {
@@ -140,8 +143,9 @@ public final class UnverifiedResultSearch {
         Stream.concat(problems().stream(), report.problems().stream()).toList());
   }
 
-  /// Adds an alert for each volunteer with such results, based on the last call to [#problems]. An
-  /// alert isn't resolved while its search is unfinished.
+  /// Adds an alert for each suspended volunteer whose unverified output has been found so far. This
+  /// doesn't advance the searches. An active alert is kept while its search is unfinished, so that
+  /// a new leader doesn't report it as resolved before finding the files again.
   ///
   /// @param others the current alerts from other sources, as messages by alert key
   /// @param before the alerts that were active so far
@@ -200,7 +204,7 @@ public final class UnverifiedResultSearch {
   }
 
   /// Reports a job if it still has current files, and otherwise withdraws its report.
-  /// `entry.certain()` is false if the job only may have used this volunteer.
+  /// `entry.certain()` is false if it is unknown which volunteers the job used.
   private void checkJobFiles(Search search, JobId job, Entry entry) {
     Page<StoredVersion> files = catalog.query(new CatalogQuery.FindJobFile(job));
     if (files.entries().isEmpty()) {
@@ -223,7 +227,7 @@ public final class UnverifiedResultSearch {
                     : " from release 0.2 used unverified output, possibly from ")
                 + describeVolunteer(search),
             "compute it again with: millrace verify --replace " + ToolCommand.quoted(name),
-            false));
+            /* reminder= */ false));
   }
 
   private static String describeVolunteer(Search search) {
@@ -241,33 +245,39 @@ public final class UnverifiedResultSearch {
     for (Job job : page.entries()) {
       if (job.endedMillis() >= history.createdMillis()
           && job.provenance().filter(from -> from.volunteers().unchecked() > 0).isPresent()) {
+        // `SOURCES` lists each job's volunteers. If that list is only a guess, or doesn't exist,
+        // add this volunteer to it.
         Sources recorded =
             records
                 .get(SOURCES, job.id().toString())
                 .map(Row::value)
-                .orElse(new Sources(List.of(), false));
+                .orElse(new Sources(List.of(), /* certain= */ false));
         if (!recorded.certain()) {
           List<String> all =
               Stream.concat(recorded.volunteers().stream(), Stream.of(row.key()))
                   .distinct()
                   .toList();
-          records.change(UncheckedJobs.put(job.id(), new Sources(all, false)));
+          records.change(UncheckedJobs.put(job.id(), new Sources(all, /* certain= */ false)));
         }
       }
       search.indexedUpTo = Optional.of(job.id());
     }
     if (page.last()) {
-      // The two flags are `suspended` and `indexed`.
       records.change(
           HISTORIES.put(
-              row.key(), new History(history.name(), history.createdMillis(), true, true)));
+              row.key(),
+              new History(
+                  history.name(),
+                  history.createdMillis(),
+                  /* suspended= */ true,
+                  /* indexed= */ true)));
     }
     return page.last();
   }
 
   /// Examines one page of the records that list each job's volunteers (`SOURCES`). It deletes a
-  /// record and its index entries once the catalog has no such job and no longer reports its id as
-  /// in use.
+  /// record and its index entries once the job itself has been deleted, and is no longer *in use*:
+  /// no file and no other job derives from its result.
   private synchronized void deleteRecordsOfRemovedJobs() {
     Page<Row<Sources>> page = records.list(SOURCES, "", sweptUpTo, PAGE_JOBS);
     List<JobId> jobs = page.entries().stream().map(row -> JobId.parse(row.key())).toList();

@@ -40,6 +40,10 @@ import java.util.function.Supplier;
 /// The operations with which administrators invite, list and revoke volunteers, and choose the
 /// buckets whose files volunteers may process. A *volunteer* is a PC that contributes spare CPU
 /// time to jobs without joining the cluster. Thread-safe.
+///
+/// The catalog holds each volunteer's token, its *presence* (its current connection), and its
+/// *reputation*, which says how its results have fared when they were computed again as a check. A
+/// volunteer that has returned a wrong result is *suspended*.
 public final class VolunteerAdmin {
   private static final int MAX_VOLUNTEERS = 500;
   private static final int SECRET_BYTES = 20;
@@ -107,7 +111,9 @@ public final class VolunteerAdmin {
           TOKENS.create(name, new Token(id, VolunteerRecords.hash(token), clock.currentMillis())),
           REPUTATIONS.create(id, VolunteerReputation.NEW),
           UncheckedJobs.HISTORIES.create(
-              id, new UncheckedJobs.History(name, clock.currentMillis(), false, true)),
+              id,
+              new UncheckedJobs.History(
+                  name, clock.currentMillis(), /* suspended= */ false, /* indexed= */ true)),
           audit.entryAsChange(caller, "add-volunteer", name));
       return true;
     });
@@ -150,7 +156,8 @@ public final class VolunteerAdmin {
       String id = row.value().id();
       Optional<Row<VolunteerReputation>> reputation = records.get(REPUTATIONS, id);
       // A suspended volunteer keeps its history record, so that the results that it may have
-      // corrupted can still be found.
+      // corrupted can still be found. Deleting a record by its `Row` succeeds only if it hasn't
+      // changed since it was read.
       records.change(
           TOKENS.delete(row),
           reputation.map(REPUTATIONS::delete).orElse(REPUTATIONS.delete(id)),
@@ -214,6 +221,8 @@ public final class VolunteerAdmin {
         presence.map(Presence::connection));
   }
 
+  /// Whether a bucket's permission for volunteers still applies. It doesn't if the bucket has been
+  /// deleted, even if a new one has the same name.
   private boolean stillAllows(BucketName bucket) {
     return Failures.emptyOn(ErrorCode.NO_SUCH_BUCKET, () -> volunteers.allows(bucket))
         .orElse(false);

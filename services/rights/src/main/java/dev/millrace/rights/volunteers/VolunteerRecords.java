@@ -43,7 +43,10 @@ import org.slf4j.LoggerFactory;
 public final class VolunteerRecords implements VolunteerLedger {
   private static final Logger LOG = LoggerFactory.getLogger(VolunteerRecords.class);
 
-  /// The token of a volunteer, stored under its name.
+  /// The token of a volunteer, stored under the volunteer's name.
+  ///
+  /// @param id the volunteer's id
+  /// @param hash the SHA-256 of the token, which isn't stored itself
   record Token(String id, String hash, long createdMillis) {}
 
   /// The permission to send a bucket's files to volunteers, stored under the bucket's name. It
@@ -142,8 +145,8 @@ public final class VolunteerRecords implements VolunteerLedger {
     }
   }
 
-  /// Returns whether a bucket allows volunteers. Fails with `NO_SUCH_BUCKET` if it did but has
-  /// since been removed.
+  /// Returns whether a bucket allows volunteers. Fails with `NO_SUCH_BUCKET` if there is a
+  /// permission for this name, but the bucket has since been removed.
   boolean allows(BucketName bucket) {
     return records
         .get(BUCKETS, bucket.value())
@@ -155,6 +158,8 @@ public final class VolunteerRecords implements VolunteerLedger {
     return catalog.query(new CatalogQuery.GetBucket(bucket)).id();
   }
 
+  /// Applies *verdicts*, the outcomes of checking volunteers' results, to their reputations. A
+  /// wrong result can suspend a volunteer. Returns the reputations of all volunteers.
   @Override
   public Map<VolunteerId, VolunteerReputation> record(List<VolunteerVerdict> verdicts) {
     return Records.retrying(() -> {
@@ -202,7 +207,7 @@ public final class VolunteerRecords implements VolunteerLedger {
         .ifPresent(
             before -> changes.addAll(UncheckedJobs.deleteIndexEntries(job, before.value(), ids)));
     if (!ids.isEmpty() || !changes.isEmpty()) {
-      changes.addAll(UncheckedJobs.put(job, new UncheckedJobs.Sources(ids, true)));
+      changes.addAll(UncheckedJobs.put(job, new UncheckedJobs.Sources(ids, /* certain= */ true)));
       records.change(changes);
     }
   }
@@ -213,6 +218,7 @@ public final class VolunteerRecords implements VolunteerLedger {
   List<Row<History>> suspensionHistories() {
     Map<VolunteerId, VolunteerReputation> reputations = reputations();
     Map<String, Row<History>> known = historiesMarkedSuspended();
+    // There is nothing to copy if every suspended volunteer is already marked in its history.
     if (reputations.entrySet().stream()
         .filter(entry -> entry.getValue().suspended())
         .allMatch(entry -> known.containsKey(entry.getKey().toString()))) {
@@ -242,7 +248,8 @@ public final class VolunteerRecords implements VolunteerLedger {
     boolean indexed =
         records.get(UncheckedJobs.HISTORIES, id).filter(row -> row.value().indexed()).isPresent();
     return UncheckedJobs.HISTORIES.put(
-        id, new History(token.key(), token.value().createdMillis(), true, indexed));
+        id,
+        new History(token.key(), token.value().createdMillis(), /* suspended= */ true, indexed));
   }
 
   /// Returns the reputations of all volunteers whose tokens are valid. Recording an empty list of
@@ -276,7 +283,8 @@ public final class VolunteerRecords implements VolunteerLedger {
   /// no volunteers. Until the cluster has been upgraded to the format of release 0.7, the address
   /// is recorded only if there are volunteers.
   public List<GatewayAddress> advertise(NodeId gateway, Supplier<GatewayAddress> address) {
-    boolean hasVolunteers = !records.list(TOKENS, "", Optional.empty(), 1).entries().isEmpty();
+    boolean hasVolunteers =
+        !records.list(TOKENS, "", Optional.empty(), /* limit= */ 1).entries().isEmpty();
     if (hasVolunteers || records.isFormatEnabled(FeatureFormat.RELEASE_07)) {
       GatewayAddress currentAddress = address.get();
       if (!advertisedAddress(gateway).equals(Optional.of(currentAddress))) {

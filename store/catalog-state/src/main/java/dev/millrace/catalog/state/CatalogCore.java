@@ -14,13 +14,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/// The catalog's state machine, independent of Raft and RocksDB. It executes the commands of log
-/// entries on the tables, in order. A command that has an id is executed only once. Not
-/// thread-safe.
+/// The state machine of the catalog (the metadata database), independent of Raft and RocksDB. It
+/// executes the commands of log entries on the catalog's tables, in order. A command that has an id
+/// is executed only once, even if it is sent again. Not thread-safe.
 ///
-/// Each command is first *decided*: it is checked, and turned into a list of changes. An [Overlay]
-/// buffers the changes, so that each command sees the effects of earlier ones in the same entry.
-/// The entry's changes and its index are then written atomically.
+/// Each command is first *decided*: it is checked, and turned into a list of changes
+/// (`CatalogRecord`). An [Overlay] buffers the changes, so that each command sees the effects of
+/// earlier ones in the same entry. The entry's changes and its position in the log are then written
+/// atomically.
 ///
 /// A refused command changes nothing. The one exception is a command from a balancer (job
 /// scheduler) that is no longer the primary, which increments a counter.
@@ -77,7 +78,7 @@ public final class CatalogCore {
   /// outcomes.
   ///
   /// @throws MillraceException CORRUPT_CATALOG, IO_ERROR or DISK_FULL if the tables fail. None of
-  ///   the entry has then been executed, and no later entry may be
+  ///   the entry has then been executed, and the caller must not apply any later entry
   public List<Outcome> apply(CatalogTables.Applied position, EntryCodec.Entry entry) {
     if (position.index() <= tables.applied().index()) {
       return List.of();
@@ -86,13 +87,15 @@ public final class CatalogCore {
     EntryTime time = recordEntryTime(entry, overlay);
     var usage = new UsageCounter(overlay);
     RecordApplier applier = new RecordApplier(overlay, entry.format(), usage);
-    // The first entry of a higher format records that format. It also starts building the data that
-    // the format adds: the job index, the usage totals for quotas, and the gaps in file histories.
+    // The first entry of a higher format records that format (from format `IDS` on). It also starts
+    // building the data that newer formats add: the job index, the usage totals for quotas, and the
+    // record of the gaps that destroyed versions leave in file histories.
     if (entry.format() >= FeatureFormat.IDS
         && entry.format() > new Rows(overlay).counterValue(Rows.Counter.FORMAT)) {
       overlay.put(Table.META, Rows.Counter.FORMAT.key(), Keys.number(entry.format()));
       if (entry.format() >= FeatureFormat.INDEXES) {
-        applier.indexJobs(); // A catalog with few jobs needs no further step.
+        // Each call processes one batch of existing rows, which is all of them in a small catalog.
+        applier.indexJobs();
         usage.countNextBatch();
       }
       if (entry.format() >= FeatureFormat.RELEASE_05) {
@@ -100,6 +103,8 @@ public final class CatalogCore {
       }
     }
 
+    // `sessions` remembers the outcomes of recent commands by id, so that a resent command gets its
+    // earlier outcome instead of running again. An entry without ids isn't deduplicated.
     Sessions sessions = new Sessions(overlay, entry.format());
     List<Outcome> outcomes = new ArrayList<>(entry.commands().size());
     for (int i = 0; i < entry.commands().size(); i++) {
@@ -139,6 +144,7 @@ public final class CatalogCore {
     }
   }
 
+  /// Decides one command and, unless it is refused, applies its changes to `overlay`.
   private static Outcome execute(
       CatalogCommand<?> command,
       EntryTime time,
@@ -146,8 +152,9 @@ public final class CatalogCore {
       Overlay overlay,
       RecordApplier applier,
       UsageCounter usage) {
-    // A `Fenced` command carries the epoch of its balancer's lease. If the lease has another epoch,
-    // that balancer has been replaced.
+    // The primary balancer holds a lease, whose epoch (a number) changes when another balancer
+    // takes over. A `Fenced` command carries its sender's epoch, so a mismatch means that the
+    // sender has been replaced.
     if (command instanceof CatalogCommand.Fenced<?> fenced
         && fenced.epoch() != LeaseRows.epoch(overlay, Lease.BALANCER)) {
       return refuseStale(fenced.epoch(), overlay);
@@ -156,12 +163,15 @@ public final class CatalogCore {
     Outcome outcome =
         outcome(() -> {
           Object result = new CommandDecider(overlay, time, format, records).decide(command);
+          // From format `MOVES` on, a restore is exempt from the quota check.
           if (format < FeatureFormat.MOVES || !restoresOldVersion(command)) {
             usage.requireWithinQuotas(records);
           }
           return result;
         });
     if (outcome instanceof Outcome.Executed) {
+      // Apply the changes. Newer formats also add them to the buckets' change feeds, and record any
+      // gaps that they leave in file histories.
       records.forEach(applier::replay);
       if (format >= FeatureFormat.INDEXES) {
         FeedRows.append(overlay, command, records, time.millis());
@@ -177,6 +187,7 @@ public final class CatalogCore {
   /// version onto its own key, without new file attributes. A restore is exempt from quotas,
   /// because otherwise the user could make space for it only by destroying files or old versions.
   private static boolean restoresOldVersion(CatalogCommand<?> command) {
+    // The first three cases are wrappers around another command.
     return switch (command) {
       case CatalogCommand.WithRecords<?> with -> restoresOldVersion(with.command());
       case IfReplaceable<?> guarded -> restoresOldVersion(guarded.command());
@@ -201,8 +212,9 @@ public final class CatalogCore {
             .formatted(epoch));
   }
 
-  /// Runs a decision, and turns its result or user error into an outcome. Other errors are
-  /// rethrown. So is `HOME_VERSION`, which means that the data was written by a newer release.
+  /// Runs a decision. Its result becomes `Executed`, and a user error becomes `Refused`. Any other
+  /// error is rethrown. `HOME_VERSION` is rethrown too, although it counts as a user error, because
+  /// it means that the data was written by a newer release.
   static Outcome outcome(Supplier<Object> decision) {
     try {
       return new Outcome.Executed(decision.get());

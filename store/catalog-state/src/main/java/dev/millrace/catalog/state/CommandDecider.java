@@ -38,8 +38,8 @@ import java.util.Set;
 /// the same tables always has the same outcome. [JobDecider] handles the commands for jobs.
 ///
 /// `bucket.settings().replaces()` is true while a bucket's S3 versioning is off or suspended. A new
-/// version or delete marker then becomes its key's *null version*, and replaces the previous null
-/// version.
+/// version or delete marker then becomes its key's *null version* (S3 reports its id as `null`),
+/// and replaces the previous null version.
 final class CommandDecider {
   private final Rows rows;
   private final long timeMillis;
@@ -97,7 +97,7 @@ final class CommandDecider {
       case CatalogCommand.CondemnChunks condemn -> condemn(condemn);
       case CatalogCommand.ReplaceChunks replace -> replaceChunks(replace);
       case CatalogCommand.RewrapKeys rewrap -> rewrap(rewrap);
-      // `CatalogCore` has already checked that the sender still holds the balancer's lease.
+      // `CatalogCore` has already checked that the sender is still the primary job scheduler.
       case CatalogCommand.Fenced<?> fenced -> decide(fenced.command());
       case CatalogCommand.ChangeRecords change ->
           RecordRows.decide(rows.view(), change.changes(), records);
@@ -124,6 +124,7 @@ final class CommandDecider {
       case CatalogCommand.RestoreJob restore -> jobs().restore(restore.job());
       case CatalogCommand.RetryJob retry -> jobs().retry(retry);
       case CatalogCommand.ReuseResult reuse -> jobs().reuse(reuse, Optional.empty());
+      // Each of the next two commands adds a batch of data from before format 9 to an index.
       case CatalogCommand.IndexJobs _ -> {
         records.add(new CatalogRecord.JobsIndexed());
         yield Done.DONE;
@@ -156,6 +157,7 @@ final class CommandDecider {
         guarded.command() instanceof CatalogCommand.ReuseResult reuse
             ? jobs().reuse(reuse, Optional.of(guarded.policy()))
             : decide(guarded.command());
+    // The check throws to refuse the command. Its result is only a warning, which isn't used here.
     var _ =
         new OverwriteCheck(rows).apply(guarded.policy(), records.subList(first, records.size()));
     return result;
@@ -196,6 +198,8 @@ final class CommandDecider {
     return Done.DONE;
   }
 
+  /// Adds a version. A retried commit returns the version that its first attempt added, without
+  /// checking the precondition again.
   private StoredVersion commit(CatalogCommand.CommitVersion commit) {
     Bucket bucket = rows.requireBucket(commit.bucket());
     Optional<StoredVersion> existing = findStoredVersion(bucket, commit.key(), commit.id());
@@ -338,10 +342,9 @@ final class CommandDecider {
   /// Rejects references to chunks whose bytes may already be gone: chunks that are garbage, are in
   /// a lost volume, or were *condemned* (marked for deletion while nothing referred to them).
   ///
-  /// Condemnation marks are dropped after a while. The counter `PARDON` is the time before which
-  /// they may have been dropped. If the writer leased its volume before that time, its chunks may
-  /// have been condemned without leaving a trace, so any of them that nothing refers to yet is
-  /// rejected too.
+  /// Condemnation marks expire: those set before the time in the counter `PARDON` may be gone. If
+  /// the writer began before that time (`leasedMillis`), its chunks may have been condemned without
+  /// leaving a trace, so any of them that nothing refers to yet is rejected too.
   void requireChunksAvailable(Manifest manifest) {
     boolean tooOld =
         manifest.leasedMillis().isPresent()
@@ -481,8 +484,8 @@ final class CommandDecider {
             .filter(chunk -> rows.referenceCount(chunk) == 0 && !rows.isGarbage(chunk))
             .toList();
     if (!unreferenced.isEmpty()) {
-      // The time of a condemnation mark is later compared with the time at which a writer leased
-      // its volume, so it must never decrease, even if the clock goes back.
+      // A mark's time is later compared with the time at which a writer began, so it must not go
+      // back with the clock. `PEAK_TIME` is the latest time seen before the clock was set back.
       long markMillis = Math.max(timeMillis, rows.counterValue(Rows.Counter.PEAK_TIME));
       records.add(new CatalogRecord.ChunksCondemned(unreferenced, markMillis));
     }

@@ -21,13 +21,17 @@ import dev.millrace.model.catalog.PublishStep;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/// The part of a command's result that can't be recovered from the command or the tables. If a
-/// command that has already been executed is sent again, this is enough to reproduce its result.
+/// What the catalog (the metadata database) remembers of an executed command's result.
 ///
-/// @param number the id or sequence number assigned to what the command created, or a count; 0 if
-///   there is none
+/// A client that misses a response sends its command again. The catalog must then return the result
+/// without executing the command twice. Most of a result can be rebuilt from the resent command and
+/// the catalog's tables, so only these two numbers are stored.
+///
+/// @param number the id or sequence number assigned to what the command created, a count, or the
+///   code of a deletion's outcome; 0 if there is none
 /// @param millis the creation time; 0 if the result has none
 record CompactResult(long number, long millis) {
+  /// Extracts the numbers to store from a command's result.
   static CompactResult of(Object result) {
     return switch (result) {
       case Bucket bucket -> new CompactResult(bucket.id(), bucket.createdMillis());
@@ -39,21 +43,27 @@ record CompactResult(long number, long millis) {
     };
   }
 
-  /// Reconstructs the command's result. Some results are read from the tables, and so show the
-  /// current state instead of the original one. These are volumes, jobs, and versions whose content
-  /// isn't in the command.
+  /// Reconstructs the result of a resent command. Some results are read from the tables (`rows`),
+  /// and so show the current state instead of the original one. Examples are volumes, jobs, and
+  /// file versions whose content isn't in the command.
   ///
   /// @throws dev.millrace.base.MillraceException NO_SUCH_BUCKET, NO_SUCH_VERSION or NO_SUCH_JOB if
   ///   the result has been removed since
   Object of(CatalogCommand<?> command, Rows rows) {
     return switch (command) {
+      // These four wrap another command, and return its result.
       case CatalogCommand.Fenced<?> fenced -> of(fenced.command(), rows);
       case CatalogCommand.WithRecords<?> with -> of(with.command(), rows);
       case IfReplaceable<?> guarded -> of(guarded.command(), rows);
       case CatalogCommand.IfCurrent<?> condition -> of(condition.command(), rows);
       case CatalogCommand.CreateBucket create ->
           new Bucket(
-              number, create.name(), create.policy(), millis, false, BucketSettings.VERSIONED);
+              number,
+              create.name(),
+              create.policy(),
+              millis,
+              /* fullWrites= */ false,
+              BucketSettings.VERSIONED);
       case CatalogCommand.SetBucketPolicy set ->
           new Bucket(
               number,
@@ -63,7 +73,8 @@ record CompactResult(long number, long millis) {
               set.fullWrites(),
               settings(rows, set.name()));
       case ObjectCommand.MakeBucket make ->
-          new Bucket(number, make.name(), make.policy(), millis, false, make.settings());
+          new Bucket(
+              number, make.name(), make.policy(), millis, /* fullWrites= */ false, make.settings());
       case ObjectCommand.Configure configure -> rows.requireBucket(configure.name());
       case ObjectCommand.Put put -> added(rows, put.bucket(), put.key(), put.id(), put.stored());
       case ObjectCommand.ImportObject object ->
@@ -84,8 +95,8 @@ record CompactResult(long number, long millis) {
               number,
               millis,
               version.stored(),
-              false,
-              Optional.empty());
+              /* nullVersion= */ false,
+              /* origin= */ Optional.empty());
       case CatalogCommand.AddDeleteMarker add ->
           new DeleteMarker(
               add.bucket(),
@@ -93,8 +104,8 @@ record CompactResult(long number, long millis) {
               add.id(),
               number,
               millis,
-              settings(rows, add.bucket()).replaces(),
-              Optional.empty());
+              /* nullVersion= */ settings(rows, add.bucket()).replaces(),
+              /* origin= */ Optional.empty());
       case CatalogCommand.CopyVersion copy ->
           version(rows, copy.bucket(), copy.key(), Optional.of(copy.id()));
       case CatalogCommand.CreateVolume _ -> rows.volume(new VolumeId(number)).orElseThrow();
@@ -145,6 +156,8 @@ record CompactResult(long number, long millis) {
         .orElseGet(() -> added(rows, commit.bucket(), commit.key(), commit.id(), commit.stored()));
   }
 
+  /// Rebuilds the version that a command added, with the bucket's lock and encryption defaults. If
+  /// the bucket's versioning isn't enabled, it is a *null version*, whose id S3 reports as `null`.
   private StoredVersion added(
       Rows rows, BucketName bucket, ObjectKey key, VersionId id, Stored stored) {
     BucketSettings settings = settings(rows, bucket);
@@ -155,14 +168,17 @@ record CompactResult(long number, long millis) {
         number,
         millis,
         settings.applyTo(stored, millis),
-        settings.replaces(),
-        Optional.empty());
+        /* nullVersion= */ settings.replaces(),
+        /* origin= */ Optional.empty());
   }
 
+  /// Returns the bucket's current settings, or defaults if the bucket has since been deleted.
   private static BucketSettings settings(Rows rows, BucketName bucket) {
     return rows.bucket(bucket).map(Bucket::settings).orElse(BucketSettings.VERSIONED);
   }
 
+  /// Looks up the version that an `Amend` command changed. `ref` may lack a version id, so it is
+  /// first resolved to an exact version.
   private static StoredVersion amended(Rows rows, ObjectRef ref) {
     return rows.stored(ObjectRef.of(ObjectRefs.find(rows, ref)))
         .orElseThrow(() -> NotFoundErrors.version(ref));

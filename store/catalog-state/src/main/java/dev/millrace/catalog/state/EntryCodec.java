@@ -35,10 +35,17 @@ public final class EntryCodec {
   private EntryCodec() {}
 
   /// Returns the lowest feature format that a cluster must be using before its log accepts a
-  /// command. A master from an older release would stop at a command that it doesn't know. No
-  /// cluster has a format older than [FeatureFormat#IDS], so commands that need only that format
-  /// are always accepted. A higher number is a newer format, and a command that wraps another needs
-  /// the higher of their two formats.
+  /// command. This matters because a master from an older release would stop at a command that it
+  /// doesn't know.
+  ///
+  /// A format is a number, and includes all lower ones. Each is named after one feature that it
+  /// added, but may have added others. From old to new, they are `IDS`, `CLUSTER`, `JOBS`,
+  /// `RECORDS`, `INDEXES`, `MOVES`, and `RELEASE_05` onwards. Every cluster has at least
+  /// [FeatureFormat#IDS].
+  ///
+  /// Some commands need a newer format only if they use a newer option, such as erasure coding. For
+  /// `AcceptJob`, the cases test the newest options first. A command that wraps another needs the
+  /// higher of their two formats.
   public static int requiredFormat(CatalogCommand<?> command) {
     if (command instanceof CatalogCommand.CreateBucket(_, StoragePolicy.Erasure _)
         || command instanceof CatalogCommand.SetBucketPolicy(_, StoragePolicy.Erasure _, _)) {
@@ -122,9 +129,12 @@ public final class EntryCodec {
     return CommandCodec.write(id, command).toByteArray();
   }
 
-  /// Builds the bytes of a `LogEntry` in the given format, from commands that are encoded already.
-  /// The entry has up to two times: `millis` dates its changes, and `earliestMillis`, a lower bound
-  /// on the true time, decides whether locks have expired.
+  /// Builds the bytes of a `LogEntry`. The protobuf fields are written by hand, because the
+  /// commands are encoded already.
+  ///
+  /// @param time has up to two values. `millis` is the timestamp of the entry's changes. The
+  ///   optional `earliestMillis` is a lower bound on the true time, in case the clock is ahead, and
+  ///   decides whether locks have expired
   public static byte[] entry(EntryTime time, List<byte[]> commands, int format) {
     long timeMillis = time.millis();
     OptionalLong earliest = time.earliestMillis();
@@ -223,6 +233,7 @@ public final class EntryCodec {
     return readNumberField(bytes, LogEntry.TIME_MILLIS_FIELD_NUMBER);
   }
 
+  /// Returns a numeric protobuf field of an entry, or 0 if it is absent.
   private static long readNumberField(byte[] bytes, int field) {
     try {
       CodedInputStream in = CodedInputStream.newInstance(bytes);

@@ -21,9 +21,10 @@ import dev.millrace.model.catalog.ObjectChecks;
 import dev.millrace.model.catalog.ObjectCommand;
 import java.util.Optional;
 
-/// Decides the catalog commands that import versions and delete markers from another S3 server, on
-/// behalf of [ObjectRules]. Each imported version records its origin, including whether it has been
-/// changed (amended) in Millrace since. An import never overwrites such changes.
+/// Checks and applies the catalog commands that import versions and delete markers from another S3
+/// server (the *source*), on behalf of [ObjectRules]. Each imported version records its origin,
+/// including whether it has been changed (amended) in Millrace since. An import never overwrites
+/// such changes.
 ///
 /// An `ImportOrder` describes the version at the source, and specifies which version must currently
 /// be the key's newest. A key's *null version* is the one that was written while S3 versioning was
@@ -88,9 +89,13 @@ record ImportRules(ObjectState state, long lockMillis) {
     return Done.DONE;
   }
 
-  /// Whether the imported entry becomes its key's null version. An empty version id means that the
-  /// source is unversioned. The entry is then treated like any upload, which is a null version
-  /// unless this bucket has versioning enabled. Otherwise, it is one if it was at the source.
+  /// Whether the imported entry becomes its key's null version. That depends on the version id that
+  /// it has at the source:
+  ///
+  /// - An empty id means that the source is unversioned. Like any upload, the entry then becomes a
+  ///   null version unless this bucket has versioning enabled.
+  /// - The id `null` means that it is a null version at the source, so it is one here too.
+  /// - With any other id, it is an ordinary version.
   private static boolean becomesNullVersion(Bucket bucket, ImportOrder order) {
     return order.versionId().isEmpty()
         ? bucket.settings().replaces()
@@ -99,7 +104,8 @@ record ImportRules(ObjectState state, long lockMillis) {
 
   private Optional<ImportOrigin> origin(ImportOrder order) {
     return Optional.of(
-        new ImportOrigin(order.source(), order.versionId(), state.timeMillis(), false));
+        new ImportOrigin(
+            order.source(), order.versionId(), state.timeMillis(), /* amended= */ false));
   }
 
   private void add(Bucket bucket, ObjectVersion version, ImportOrder order) {
@@ -115,13 +121,14 @@ record ImportRules(ObjectState state, long lockMillis) {
             ? state.find(bucket, version.key(), Optional.of(VersionId.NULL))
             : Optional.empty();
     replaced.ifPresent(old -> {
-      // Versions imported by release 0.2 have no origin. Such a version is replaced only if the
-      // import lists it as the expected current version.
+      // A version with an origin may be replaced unless it was amended here. A version without one
+      // was written in Millrace, or imported by release 0.2. It may be replaced only if the import
+      // lists it as the expected current version.
       boolean isExpectedCurrent = order.current().equals(Optional.of(old.id()));
       if (old.origin().map(ImportOrigin::amended).orElse(!isExpectedCurrent)) {
         throw changedLocallyError(old);
       }
-      ObjectRules.requireUnlocked(old, lockMillis, false);
+      ObjectRules.requireUnlocked(old, lockMillis, /* bypassGovernance= */ false);
     });
     state.append(bucket, version);
     replaced.ifPresent(old -> state.remove(bucket, old));
@@ -155,8 +162,12 @@ record ImportRules(ObjectState state, long lockMillis) {
     if (!command.lock().equals(ObjectLock.NONE)) {
       ObjectChecks.requireObjectLock(bucket);
     }
-    if (!before.lock().allows(command.lock().retention(), lockMillis, true)) {
-      throw new ObjectLock(before.lock().retention(), false).refusal(command.ref());
+    if (!before
+        .lock()
+        .allows(command.lock().retention(), lockMillis, /* bypassGovernance= */ true)) {
+      // The retention is the obstacle, so leave any legal hold out of the error.
+      throw new ObjectLock(before.lock().retention(), /* legalHold= */ false)
+          .refusal(command.ref());
     }
     state.replace(
         bucket,

@@ -54,13 +54,20 @@ final class JobDecider {
   private final Rows rows;
   private final long timeMillis;
   private final List<CatalogRecord> records;
+
+  /// Whether a result that consists of files, rather than one object, is recorded for reuse.
   private final boolean recordFiles;
+
   private final boolean keepHistories;
   private final boolean dropSessionKeys;
+
+  /// Whether a job's *sources* are recorded: its inputs, and the other stored files that it reads.
   private final boolean keepSources;
+
   private final boolean keepNotes;
 
-  /// Whether the records of a job's sources include the fields that were added in format 11.
+  /// Whether each source includes two fields of format 11: the version's first chunk, and the
+  /// *mark* that identifies the input from which an `--each` job computed the version.
   private final boolean keepMarks;
 
   private final boolean keepSandbox;
@@ -87,9 +94,11 @@ final class JobDecider {
     this.records = records;
   }
 
-  /// Stores a new job, or returns the existing one if the command is a repeat. `takeOver` holds the
-  /// task results that the job inherits from an earlier job, so that those tasks need not run
-  /// again.
+  /// Stores a new job, or returns the existing one if the command is a repeat.
+  ///
+  /// `accept.takeOver()` holds task results from an earlier job, so that those tasks need not run
+  /// again. If they can't be reused, the job is still accepted, but its provenance (the record of
+  /// how its result was produced) no longer refers to the earlier job.
   Job accept(CatalogCommand.AcceptJob accept) {
     Optional<Job> existing = rows.job(accept.id());
     if (existing.isPresent()) {
@@ -124,7 +133,8 @@ final class JobDecider {
       sources.add(SourceRecords.Source.of(input));
     }
     if (spec.program().isStep()) {
-      sources.clear(); // A workflow step's input is a guess. Its commit records the real ones.
+      // A workflow step's inputs are a guess. Those that it really read are recorded when it ends.
+      sources.clear();
     }
     if (keepSources) {
       for (ObjectRef ref : SourceRecords.furtherFiles(accept.spec().program())) {
@@ -137,11 +147,12 @@ final class JobDecider {
     return job;
   }
 
-  /// The options as the job's row stores them. Older masters drop the fields that they don't know,
-  /// and all replicas must store the same row.
+  /// Returns the options to store in the job's row. Options that the log entry's format lacks are
+  /// removed, because an older master would drop them, and all masters must store the same row.
   ///
-  /// An overwrite policy without a cutoff gets the catalog's current sequence number as its cutoff,
-  /// which identifies the files that are written after the job was accepted.
+  /// An overwrite policy says which existing files the job's output may replace. If it has no
+  /// cutoff, the catalog's current sequence number becomes the cutoff. A file with a higher number
+  /// was written after the job was accepted.
   private JobOptions toStore(JobOptions options) {
     return options
         .withSandbox(keepSandbox ? options.sandbox() : Optional.empty())
@@ -153,8 +164,9 @@ final class JobDecider {
                 : Optional.empty());
   }
 
-  /// Applies the job's overwrite policy to the records from index `first` on, and returns the notes
-  /// to store with the job.
+  /// Checks the file changes in `records`, from index `first` on, against the job's overwrite
+  /// policy. Throws PRECONDITION_FAILED if an enforced policy protects one of the files. Otherwise
+  /// returns the notes to store with the job: `notes`, plus one about any overwritten changes.
   private List<String> checkOverwrites(Job job, int first, List<String> notes) {
     List<String> all = new ArrayList<>(keepNotes ? notes : List.of());
     job.spec()
@@ -168,6 +180,7 @@ final class JobDecider {
 
   /// Whether a new job can reuse task results from an earlier job. The earlier job's result must
   /// still exist and contain all their chunks, which guarantees that the chunks haven't been freed.
+  /// In addition, no task may be listed twice.
   private boolean canReuseTasks(CatalogCommand.TakeOver takeOver) {
     Optional<StoredVersion> earlierResult = rows.stored(takeOver.answer());
     if (earlierResult.isEmpty()) {
@@ -196,6 +209,9 @@ final class JobDecider {
     }
   }
 
+  /// Records the results of finished tasks. A result is ignored if the job has ended, or if its
+  /// task already has a result. With `replacing()`, a result does replace one that an earlier
+  /// command recorded, whose output was lost.
   Done recordTasks(CatalogCommand.RecordTasks command) {
     Job job = rows.requireJob(command.id());
     Set<TaskId> added = new HashSet<>();
@@ -220,6 +236,8 @@ final class JobDecider {
     return Done.DONE;
   }
 
+  /// Updates an unfinished job's history of task attempts. Without `keepUsage`, the total resource
+  /// usage is left out.
   private void recordHistory(Job job, JobHistory change) {
     if (keepHistories && !job.state().ended() && !change.isEmpty()) {
       records.add(
@@ -228,6 +246,7 @@ final class JobDecider {
     }
   }
 
+  /// Ends a job as succeeded, and stores its result as one object. A repeat returns that object.
   StoredVersion publish(CatalogCommand.PublishJob publish) {
     Job job = rows.requireJob(publish.id());
     Bucket bucket = rows.requireBucket(job.spec().outputBucket());
@@ -257,6 +276,7 @@ final class JobDecider {
                 .withNotes(notes)
                 .succeeded(timeMillis, publish.versionId(), publish.nodes())));
     recordResultForReuse(job, publish.nodes(), new RecordedResult.One(ObjectRef.of(version)));
+    // A later job that shares only some of the inputs can reuse these parts of the result.
     publish.parts().ifPresent(parts -> records.add(new CatalogRecord.PartsKept(job.id(), parts)));
     return version;
   }
@@ -356,6 +376,8 @@ final class JobDecider {
     return new RecordedResult.One(ObjectRef.of(version));
   }
 
+  /// Copies a recorded result's files to the new job's output folder. For example, if the result is
+  /// under `old` and `reuse.key()` is `new`, then `old/a.csv` is copied to `new/a.csv`.
   private RecordedResult.Location reuseFiles(
       Bucket bucket,
       List<StoredVersion> sources,
@@ -392,6 +414,7 @@ final class JobDecider {
     }
   }
 
+  /// Ends a job as succeeded, and stores its result as a set of files.
   Job publish(CatalogCommand.PublishFiles publish) {
     Job job = rows.requireJob(publish.id());
     Bucket bucket = rows.requireBucket(job.spec().outputBucket());
@@ -421,6 +444,8 @@ final class JobDecider {
     return succeeded;
   }
 
+  /// Ends a workflow step (a job that runs a command directly on stored folders), and commits its
+  /// file changes. If the job already has published files, the command is a repeat.
   Job publish(PublishStep publish) {
     Job job = rows.requireJob(publish.id());
     if (job.files().isPresent()) {
@@ -524,6 +549,7 @@ final class JobDecider {
     return running;
   }
 
+  /// Deletes the record of an ended job.
   Done forget(CatalogCommand.ForgetJob forget) {
     Job job = rows.requireJob(forget.id());
     if (!job.state().ended()) {

@@ -23,8 +23,10 @@ import java.util.Optional;
 /// It also lists the jobs that may be unused. A job is in use while it has a *descendant*: a stored
 /// file version that the job produced, or another job that reused or read its result.
 ///
-/// The rows are in [Table#META], under `job-index/`. A *scope* is either all jobs or the jobs of
-/// one owner. Job ids are stored with their bits inverted, so that the newest job sorts first.
+/// The rows are in the catalog's [Table#META], with the keys below after the prefix `job-index/`. A
+/// *scope* is either all jobs or the jobs of one owner. In the code, it is an `Optional<String>`
+/// that holds the owner's id, or is empty for all jobs. Job ids are stored with their bits
+/// inverted, so that the newest job sorts first.
 ///
 /// ```
 /// | c | scope |        the number of jobs in each state
@@ -40,8 +42,9 @@ import java.util.Optional;
 /// Every ended job without a descendant has a `u` row. A job also gets one whenever it loses a
 /// descendant, even if it still has others, so a reader must check again.
 ///
-/// Jobs from before storage format 9 are added in batches, newest first, so a new job is always
-/// indexed. The index isn't used for queries until it includes all jobs.
+/// After an upgrade to storage format 9, the existing jobs are added in batches, newest first. A
+/// job counts as indexed if it is no older than the one in the `through` row, so once this has
+/// begun, new jobs are indexed at once. The index isn't used for queries until it has all jobs.
 final class JobIndex {
   /// The maximum number of older jobs indexed in one batch, because a batch delays the commands
   /// after it.
@@ -61,6 +64,8 @@ final class JobIndex {
   private JobIndex() {}
 
   /// Indexes the next batch of older jobs, and returns them.
+  ///
+  /// @param tables the catalog's tables, with a buffer for the current command's changes
   static List<Job> indexNextBatch(Overlay tables) {
     List<Job> added = new ArrayList<>();
     byte[] oldestIndexedKey = tables.get(Table.META, THROUGH);
@@ -85,7 +90,8 @@ final class JobIndex {
     return added;
   }
 
-  /// Indexes a new or changed job. Call this before the job's row is written.
+  /// Indexes a new or changed job. Call this before the job's row is written, because it reads the
+  /// old row to remove the job's old index entries.
   static void set(Overlay tables, Job job) {
     if (isIndexed(tables, job.id())) {
       new Rows(tables).job(job.id()).ifPresent(old -> remove(tables, old));
@@ -116,6 +122,7 @@ final class JobIndex {
     }
   }
 
+  /// Whether indexing has reached this job. A smaller key means a newer job.
   private static boolean isIndexed(CatalogView view, JobId id) {
     byte[] oldestIndexedKey = view.get(Table.META, THROUGH);
     return oldestIndexedKey != null
@@ -153,6 +160,7 @@ final class JobIndex {
     }
   }
 
+  /// Returns the keys of a job's `a` rows (all jobs of an owner) and `o` rows (unfinished jobs).
   private static List<byte[]> keys(Job job) {
     List<byte[]> keys = new ArrayList<>();
     for (Optional<String> scope : scopes(job)) {
@@ -166,11 +174,13 @@ final class JobIndex {
     return keys;
   }
 
+  /// Returns the scope of all jobs, followed by the scope of the job's owner if it has one.
   private static List<Optional<String>> scopes(Job job) {
     Optional<String> owner = job.spec().owner().map(JobOwner::id);
     return owner.isEmpty() ? List.of(owner) : List.of(Optional.empty(), owner);
   }
 
+  /// Counts the jobs of `owner`, or all jobs without one. Returns empty if the index is incomplete.
   static Optional<JobCounts> counts(CatalogView view, Optional<String> owner) {
     return complete(view) ? Optional.of(storedCounts(view, owner)) : Optional.empty();
   }
@@ -207,9 +217,10 @@ final class JobIndex {
 
   /// Reads one page of the jobs that are indexed under `prefix`.
   ///
-  /// @param rows the number of rows with this prefix. Reading stops there, because each finished
-  ///   job has left a deleted row in storage, and searching beyond the last live row would scan all
-  ///   of those
+  /// @param before if present, only jobs older than this one are read
+  /// @param rows the number of rows with this prefix, or `Long.MAX_VALUE` if it is unknown. Reading
+  ///   stops there, because each finished job has left a deleted row (a tombstone) in storage, and
+  ///   searching beyond the last live row would scan all of those
   private static Page<Job> page(
       CatalogView view, byte[] prefix, Optional<JobId> before, int limit, long rows) {
     Page.Filler<Job> page = new Page.Filler<>(limit);
@@ -225,8 +236,8 @@ final class JobIndex {
           break;
         }
         byte[] key = cursor.key();
-        // The job may be missing, because a version may refer to a producing job that isn't in the
-        // catalog.
+        // The rest of the index key is the job's key. The job may be missing, because a `u` row can
+        // be written for a version's producer that isn't in the catalog.
         byte[] row = view.get(Table.JOBS, Arrays.copyOfRange(key, prefix.length, key.length));
         if (row != null && !Queries.addJob(page, row)) {
           return page.full();

@@ -34,17 +34,22 @@ import org.jspecify.annotations.Nullable;
 ///                    | 01 | time 8 | chunk 16 |
 /// ```
 ///
-/// An imported version has a second row in `version_ids`, under its *alias*, which is the id that
-/// it had at its source. *Kin* are jobs that can reuse parts of each other's results, and they
-/// share a hash. A *condemned* chunk must never be referenced again. It has two rows: the first has
-/// the time at which it was condemned as its value, and the second has no value. `held` has the
-/// inputs whose chunks a job keeps until it ends. A job's *descendants* are the versions that it
-/// produced, and the jobs that reused or read its result.
+/// - `version_ids` has a second row for a version that was imported from another store. That row is
+///   under the version's *alias*, which is the id that it had there.
+/// - `held` lists the inputs whose chunks a job keeps until it ends.
+/// - `descendants` lists the versions that a job produced, and the jobs that reused or read its
+///   result.
+/// - `kin` groups the jobs that can reuse parts of each other's results. They share a hash.
+/// - `condemned` lists the chunks that must never be referenced again. Each has two rows. The `00`
+///   row finds it by id, and its value is the time at which it was condemned. The `01` row finds it
+///   by that time, and has no value.
 ///
 /// Object keys contain no NUL byte, so versions sort in the order of their keys: every version of
 /// `a` comes before every version of `a!`.
 public final class Keys {
   static final int BUCKET_BYTES = 8;
+
+  /// The bytes after the object key in a `versions` row key: the NUL and the sequence.
   static final int VERSION_TAIL_BYTES = 9;
 
   private Keys() {}
@@ -88,7 +93,8 @@ public final class Keys {
     return id(id.value());
   }
 
-  /// Returns the key of the row that finds an imported version by its id at the source.
+  /// Returns the key of the row that finds an imported version by its alias, or empty if the
+  /// version has no alias.
   static Optional<byte[]> alias(long bucketId, ObjectVersion version) {
     return version
         .origin()
@@ -97,7 +103,8 @@ public final class Keys {
             join(aliases(bucketId, version.key().utf8(), alias), number(~version.sequence())));
   }
 
-  /// The common prefix of one alias's rows. These rows sort before all time-based ids.
+  /// The common prefix of one alias's rows in `version_ids`. Ordinary version ids start with a
+  /// timestamp, so the eight leading zeros make these rows sort before all of them.
   static byte[] aliases(long bucketId, byte[] key, VersionId alias) {
     return join(join(number(0), id(alias)), versions(bucketId, key));
   }
@@ -136,12 +143,13 @@ public final class Keys {
     return ByteBuffer.allocate(16).putLong(~id.value().high()).putLong(~id.value().low()).array();
   }
 
-  /// Returns a task's row key. The stage is more significant than the task number, so a job's tasks
-  /// are read in stage order.
+  /// Returns a task's row key. `TaskId.TASKS` is 2^24, so the stage goes into the top byte of a
+  /// four-byte number, and the task number into the other three. Tasks therefore sort by stage.
   static byte[] task(JobId id, TaskId task) {
     return ofJob(id, task.stage() * TaskId.TASKS + task.task());
   }
 
+  /// Returns the key of one of a job's numbered rows: the inverted job id, followed by `number`.
   static byte[] ofJob(JobId id, int number) {
     return ByteBuffer.allocate(20)
         .putLong(~id.value().high())
@@ -154,6 +162,7 @@ public final class Keys {
     return join(job(id), id(descendant));
   }
 
+  /// Extracts the descendant's id, which is the second half of a row key of `descendants`.
   static Id128 descendantOf(byte[] row) {
     ByteBuffer id = ByteBuffer.wrap(row, row.length / 2, row.length / 2);
     return new Id128(id.getLong(), id.getLong());
@@ -200,7 +209,9 @@ public final class Keys {
         && Arrays.equals(bytes, 0, prefix.length, prefix, 0, prefix.length);
   }
 
-  /// The first key after all that begin with `prefix`, or null when there is none.
+  /// Returns the first key after all keys that begin with `prefix`, by dropping trailing `ff` bytes
+  /// and incrementing the last remaining byte: `01 02 ff` gives `01 03`. Returns null if no byte
+  /// remains.
   static byte @Nullable [] afterPrefix(byte[] prefix) {
     for (int length = prefix.length; length > 0; length--) {
       if (prefix[length - 1] != (byte) 0xff) {
@@ -212,7 +223,7 @@ public final class Keys {
     return null;
   }
 
-  /// The first key after this one.
+  /// Returns the first possible key after this one, which is the key with a zero byte appended.
   static byte[] after(byte[] key) {
     return Arrays.copyOf(key, key.length + 1);
   }

@@ -18,8 +18,9 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 
-/// Builds one page of a listing by seeking, so that the cost depends on what is returned rather
-/// than on what is stored. All keys under one common prefix (a folder) cost a single seek.
+/// Builds one page of an S3-style listing of a bucket, from the catalog's sorted tables. It seeks
+/// past the rows that it doesn't need, so the cost depends on what is returned rather than on what
+/// is stored. For example, all keys under one common prefix (a folder) cost at most one seek.
 ///
 /// A listing of current versions scans the `objects` table, whose rows contain everything that it
 /// shows. A listing of all versions scans the `versions` table, and reads only the front of each
@@ -39,7 +40,10 @@ final class Listing {
   private final Rows rows;
   private final ListRequest request;
   private final Optional<Long> asOf;
+
+  /// Whether the listing scans the `versions` table rather than `objects`.
   private final boolean walksVersions;
+
   private final long bucketId;
 
   /// The encoded bucket id, with which the key of each of the bucket's rows begins.
@@ -50,7 +54,11 @@ final class Listing {
 
   private final List<Listed> entries = new ArrayList<>();
   private final List<String> commonPrefixes = new ArrayList<>();
+
+  /// The last entry or common prefix on the page so far, after which the next page continues.
   private Optional<ListRequest.Cursor> last = Optional.empty();
+
+  /// The row key at which to resume after the previous page, or the start of the bucket.
   private byte[] startRow;
 
   /// The object key of the row that was listed last. A key's versions are stored newest first, so a
@@ -97,12 +105,14 @@ final class Listing {
   private boolean walk(CatalogView.RowCursor cursor) {
     byte[] range = Keys.join(bucket, prefix);
     findStartRow();
+    // Start at the requested prefix, or where the previous page ended if that is later.
     cursor.seek(Arrays.compareUnsigned(startRow, range) > 0 ? startRow : range);
     while (cursor.valid()) {
       byte[] row = cursor.key();
       if (!Keys.startsWith(row, range)) {
         return false;
       }
+      // `row` is the table's row key, and `key` is the object key inside it.
       byte[] key =
           walksVersions
               ? Keys.keyOfVersion(row)
@@ -120,7 +130,8 @@ final class Listing {
         last = Optional.of(new ListRequest.Cursor(common, Optional.empty()));
         skip(cursor, Keys.join(bucket, Arrays.copyOf(key, groupLength)));
       } else {
-        add(cursor, key, !Arrays.equals(key, previousKey));
+        add(cursor, key, /* current= */ !Arrays.equals(key, previousKey));
+        // A listing as of an earlier position shows one version per key, so skip the older ones.
         if (asOf.isPresent()) {
           skip(cursor, Keys.versions(bucketId, key));
         } else {
@@ -135,11 +146,13 @@ final class Listing {
   /// Skips what a listing as of an earlier catalog position must not show, and returns whether it
   /// skipped anything. There are two cases:
   ///
-  /// - The row was stored after that position. Only this row is skipped. The exception is a null
-  ///   version (one written without versioning) that isn't a delete marker. It stays visible,
-  ///   because it may have replaced the version that was current at that position.
+  /// - The row was stored after that position. Only this row is skipped.
   /// - The row is a delete marker that already existed at that position. The key was deleted at the
   ///   time, so all its remaining versions are skipped too.
+  ///
+  /// The first case has an exception: a file written without versioning (a *null version*) stays
+  /// visible. It may have overwritten the version that was current at that position, so skipping it
+  /// could hide a key that existed then.
   private boolean skipIfInvisible(CatalogView.RowCursor cursor, byte[] key, long position) {
     ListingRow row = ListingRow.read(cursor.value());
     if (row.sequence() > position && (row.deleteMarker() || !row.nullVersion())) {
@@ -186,12 +199,14 @@ final class Listing {
       }
     }
     byte[] next = Keys.afterPrefix(common);
-    // The prefix begins with the bucket's id, which is never all ones, so `next` isn't null.
+    // `afterPrefix` returns null only if every byte is 0xff. That can't happen here, because the
+    // prefix begins with the bucket's id.
     cursor.seek(Objects.requireNonNull(next));
   }
 
-  /// Finds the first row that may belong to the page. If the previous page ended within a key's
-  /// versions, it also remembers that key, because its next version isn't the current one.
+  /// Sets `startRow` to the first row that may belong to the page. If the previous page ended
+  /// within a key's versions, it also sets `previousKey`, so that the key's next version isn't
+  /// mistaken for the current one.
   private void findStartRow() {
     if (request.after().isEmpty()) {
       return;
@@ -213,6 +228,7 @@ final class Listing {
         startRow = Keys.after(Keys.version(bucketId, key, sequence.get()));
         previousKey = key;
       } else {
+        // That version has been destroyed since, so restart at the key's newest version.
         startRow = Keys.versions(bucketId, key);
       }
     }

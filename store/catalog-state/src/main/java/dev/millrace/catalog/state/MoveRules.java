@@ -26,15 +26,17 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/// Validates an [ObjectCommand.Move], and produces its changes to the catalog. A key is moved
-/// either *whole*, with all its versions, or by copying its current version and leaving a delete
-/// marker. All keys are checked before the first change is made, so a rejected move changes
-/// nothing: each `prepare` method checks one key, and returns the action that moves it. See
-/// decision 137.
+/// Validates an [ObjectCommand.Move], which renames files, and produces its changes to the catalog.
+/// A key is moved either *whole*, with all its versions, or by copying its current version and
+/// leaving a delete marker. All keys are checked before the first change is made, so a rejected
+/// move changes nothing: each `prepare` method checks one key, and returns the action that moves
+/// it. See decision 137.
 ///
-/// In a whole move, the moved versions become the newest versions at the destination. There is one
-/// exception. If the source file is deleted and the destination has a live file, the destination's
-/// own versions are put back on top, so that its file stays current.
+/// A file is *live* if its newest version holds data, and *deleted* if it is a delete marker. A
+/// key's versions are ordered by their sequence numbers. In a whole move, the moved versions get
+/// new sequence numbers, and so become the newest versions at the destination. There is one
+/// exception: a deleted file must not hide a live file at the destination. In that case the
+/// destination's own versions are renumbered afterwards, so that they stay on top.
 final class MoveRules {
   private final ObjectState state;
   private final long lockCheckMillis;
@@ -74,24 +76,31 @@ final class MoveRules {
     return CatalogCommand.Done.DONE;
   }
 
+  /// Returns the source key's newest version, provided that it is the one that the command expects.
+  /// Otherwise the file has changed since the move was planned, and the command is rejected.
   private ObjectVersion requireExpected(KeyMove key, Optional<ObjectVersion> newest) {
     return newest
         .filter(it -> it.id().equals(key.newest()))
         .orElseThrow(() -> NotFoundErrors.changed(source.name(), key.from()));
   }
 
+  /// Prepares a move by copying. `key.copy()` is the id for the new version, and `key.marker()` is
+  /// the id for the delete marker at the old name.
   private Runnable prepare(KeyMove.Current key) {
     ObjectVersion newest = requireExpected(key, state.find(source, key.from(), Optional.empty()));
     if (!(newest instanceof StoredVersion file)) {
       throw NotFoundErrors.deleted(ObjectRef.of(newest), newest.id());
     }
+    // Derive the new version's details exactly as an ordinary copy would. The `CopyVersion` command
+    // is only used for that, and isn't executed. The shortfall is present if the data has fewer
+    // replicas than the target bucket's storage policy requires.
     Stored stored =
         new CatalogCommand.CopyVersion(
                 ObjectRef.of(file),
                 target.name(),
                 key.to(),
                 key.copy(),
-                Optional.empty(),
+                /* file= */ Optional.empty(),
                 key.shortfall())
             .applyTo(file.stored());
     return () -> {
@@ -108,11 +117,13 @@ final class MoveRules {
     };
   }
 
+  /// Prepares the move of a key with all its versions and delete markers.
   private Runnable prepare(KeyMove.Whole key) {
     List<ObjectVersion> history = history(source, key.from());
     ObjectVersion newest = requireExpected(key, history.stream().findFirst());
     history.forEach(version -> ObjectChecks.requireMovable(version, lockCheckMillis));
     boolean sourceIsLive = newest instanceof StoredVersion;
+    // A bucket without versioning can't store older versions or delete markers.
     if (!keepsVersions(target) && (history.size() > 1 || !sourceIsLive)) {
       throw ObjectChecks.historyRefused(from(key), target.name());
     }
@@ -127,10 +138,11 @@ final class MoveRules {
     }
     List<ObjectVersion> versionsToKeepOnTop =
         !sourceIsLive && liveAtDestination.isPresent() ? history(target, key.to()) : List.of();
-    // A key has at most one null version (one written without versioning). A moved version can
-    // therefore remain the null version only if the destination has none and won't get one. The
-    // destination gets one if this move replaces a file in a bucket that stores new delete markers
-    // as the null version.
+    // As in S3, a version that was written without versioning is its key's "null version", and a
+    // key has at most one. The moved null version therefore loses that status in two cases:
+    // - The destination already has a null version.
+    // - The move replaces a file, and the target bucket stores the resulting delete marker as the
+    //   null version (`replaces()`).
     boolean mayBeNull =
         atDestination
                 .flatMap(_ -> state.find(target, key.to(), Optional.of(VersionId.NULL)))
@@ -143,6 +155,7 @@ final class MoveRules {
         state.move(target, version, withSequence(version, state.nextSequence()));
       }
       if (sourceIsLive) {
+        // Report the rename in the change feeds.
         state.announceMove(newest, moved.getLast());
       }
     };
@@ -157,6 +170,7 @@ final class MoveRules {
   private List<ObjectVersion> move(List<ObjectVersion> history, KeyMove key, boolean mayBeNull) {
     List<ObjectVersion> moved = new ArrayList<>();
     for (ObjectVersion before : history) {
+      // In a bucket without versioning, a key's only version is always the null version.
       boolean isNull = !keepsVersions(target) || (before.nullVersion() && mayBeNull);
       moved.add(renamed(before, key.to(), isNull));
       state.move(source, before, moved.getLast());
@@ -174,13 +188,13 @@ final class MoveRules {
               state.timeMillis(),
               part.getFirst().sequence(),
               ids,
-              Optional.empty()));
+              /* copy= */ Optional.empty()));
     }
     return moved;
   }
 
-  /// Returns a version under its new name. An imported version is marked as changed locally, so
-  /// that no later import removes it.
+  /// Returns a version under its new name, with the next sequence number. If it was imported from
+  /// another store, it is marked as changed locally, so that no later import removes it.
   private ObjectVersion renamed(ObjectVersion version, ObjectKey key, boolean isNull) {
     BucketName bucket = target.name();
     long sequence = state.nextSequence();
@@ -235,6 +249,8 @@ final class MoveRules {
     };
   }
 
+  /// Returns all of a key's versions and delete markers, newest first, and counts them against the
+  /// command's limit. It reads one more than `versionsLeft`, to detect that the limit is exceeded.
   private List<ObjectVersion> history(Bucket bucket, ObjectKey key) {
     List<ObjectVersion> history = state.history(bucket, key, versionsLeft + 1);
     versionsLeft -= history.size();

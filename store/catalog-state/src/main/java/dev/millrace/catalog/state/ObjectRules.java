@@ -22,14 +22,16 @@ import dev.millrace.model.catalog.ObjectCondition;
 import java.util.Optional;
 
 /// Validates an [ObjectCommand], such as a put, a delete or a change of bucket settings, and
-/// produces its change to the catalog through [ObjectState]. It does all its reads before it makes
-/// its single change. See decision 61.
+/// produces its change to the catalog. [ObjectState] gives it access to the buckets and versions,
+/// and records the change. Each command does all its reads first, and then makes at most one
+/// change. See decision 61.
 final class ObjectRules {
 
   private final ObjectState state;
 
-  /// The time that decides whether an object lock has expired. It is the time of the command,
-  /// except that it lags behind after a clock jump, so that the jump can't end a lock early.
+  /// The time that decides whether an object lock (S3's protection of a version against deletion)
+  /// has expired. It is the time of the command, except that it lags behind after a clock jump, so
+  /// that the jump can't end a lock early.
   private final long lockCheckMillis;
 
   ObjectRules(ObjectState state, long lockCheckMillis) {
@@ -52,6 +54,8 @@ final class ObjectRules {
   }
 
   /// Fails with OBJECT_LOCKED if an object lock protects the version.
+  ///
+  /// @param bypassGovernance whether to ignore a retention period in S3's governance mode
   static void requireUnlocked(
       ObjectVersion version, long lockCheckMillis, boolean bypassGovernance) {
     if (version instanceof StoredVersion stored
@@ -69,6 +73,7 @@ final class ObjectRules {
           ErrorCode.PRECONDITION_FAILED,
           "bucket '" + bucket.name() + "': its settings were changed in the meantime: try again");
     }
+    // Neither object lock nor versioning can go back to being off.
     if ((before.objectLock() && !next.objectLock())
         || (before.versioning() != BucketSettings.Versioning.OFF
             && next.versioning() == BucketSettings.Versioning.OFF)) {
@@ -80,8 +85,8 @@ final class ObjectRules {
     return bucket.with(next);
   }
 
-  /// Checks that a copy that shares its source's chunks still refers to the current ones. A change
-  /// of storage policy may have replaced the chunks since the copy read them.
+  /// Checks that a copy that shares its source's chunks still lists the source's current chunks
+  /// (`extents`). A change of storage policy may have replaced them since the copy was prepared.
   private static void requireCurrentChunks(Stored source, Stored copy) {
     // `key()` is the content's data key. A copy that shares its source's chunks has the same one.
     if (source.key().equals(copy.key())
@@ -98,11 +103,13 @@ final class ObjectRules {
     if (!put.stored().details().lock().equals(ObjectLock.NONE)) {
       ObjectChecks.requireObjectLock(bucket);
     }
+    // Only a copy has a source.
     put.source()
         .ifPresent(source ->
             requireCurrentChunks(
                 requireStoredVersion(state.bucket(source.bucket()), source).stored(),
                 put.stored()));
+    // Test a conditional put against the current version. A delete marker counts as no version.
     if (!put.condition().equals(ObjectCondition.NONE)) {
       Optional<ObjectVersion> current =
           state.find(bucket, put.key(), Optional.empty()).filter(StoredVersion.class::isInstance);
@@ -125,6 +132,7 @@ final class ObjectRules {
     boolean addsDeleteMarker =
         ref.version().isEmpty() && bucket.settings().versioning() != BucketSettings.Versioning.OFF;
     if (addsDeleteMarker && (found.isPresent() || !delete.condition().needsVersion())) {
+      // `marker` is the new marker's id. A null version is one whose id S3 reports as `null`.
       return state.addDeleteMarker(bucket, ref.key(), delete.marker()).nullVersion()
           ? ObjectCommand.Deletion.NULL_MARKER_ADDED
           : ObjectCommand.Deletion.MARKER_ADDED;
@@ -139,6 +147,7 @@ final class ObjectRules {
         : ObjectCommand.Deletion.VERSION_REMOVED;
   }
 
+  /// Changes an existing version's tags, ACL, legal hold or retention.
   private StoredVersion amend(ObjectCommand.Amend amend) {
     Bucket bucket = state.bucket(amend.ref().bucket());
     StoredVersion version = requireStoredVersion(bucket, amend.ref());
@@ -156,7 +165,8 @@ final class ObjectRules {
             ObjectChecks.requireObjectLock(bucket);
             if (!lock.allows(retain.retention(), lockCheckMillis, retain.bypassGovernance())) {
               // Leave out the legal hold, so that the error gives the retention as the reason.
-              throw new ObjectLock(lock.retention(), false).refusal(ObjectRef.of(version));
+              throw new ObjectLock(lock.retention(), /* legalHold= */ false)
+                  .refusal(ObjectRef.of(version));
             }
             yield details.with(new ObjectLock(retain.retention(), lock.legalHold()));
           }

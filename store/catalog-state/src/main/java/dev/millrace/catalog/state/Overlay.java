@@ -13,9 +13,10 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Buffers changes on top of a view, so that each command of a log entry sees the effects of the
-/// preceding ones before anything is written. The underlying view must not change in the meantime.
-/// Not thread-safe.
+/// Buffers changes in memory on top of a read-only view of the catalog's tables (the *base*). One
+/// entry of the catalog's log can contain several commands, and this lets each of them see the
+/// effects of the preceding ones before anything is written. The base must not change in the
+/// meantime. Not thread-safe.
 public final class Overlay implements CatalogView {
   /// The tables whose reads are cached. Their rows are small, and are read several times while a
   /// command is validated and applied.
@@ -26,6 +27,8 @@ public final class Overlay implements CatalogView {
 
   private final CatalogView base;
   private final Map<Address, Optional<byte[]>> readCache = new HashMap<>();
+
+  /// Each table's changed rows, by key. An empty value marks a removed row.
   private final Map<Table, NavigableMap<byte[], Optional<byte[]>>> changes =
       new EnumMap<>(Table.class);
 
@@ -73,9 +76,11 @@ public final class Overlay implements CatalogView {
   }
 
   /// Opens a cursor over the rows with a prefix. It copies only the buffered changes with that
-  /// prefix, because a move opens a cursor for each of its keys.
+  /// prefix. Copying all of them would be slow for a command that moves many files, which opens a
+  /// cursor for each file.
   @Override
   public RowCursor range(Table table, byte[] prefix) {
+    // `end` is the first key beyond the prefix, or null if no key can follow.
     byte[] end = Keys.afterPrefix(prefix);
     var changed =
         end == null
@@ -91,7 +96,8 @@ public final class Overlay implements CatalogView {
     return cursor;
   }
 
-  /// The base's rows and the changed ones, merged: a change hides the base's row of the same key.
+  /// Merges the base's rows with the buffered changes, in key order. A change hides the base's row
+  /// with the same key.
   private static final class MergedCursor implements RowCursor {
     private final RowCursor base;
     private final NavigableMap<byte[], Optional<byte[]>> changes;
@@ -121,8 +127,8 @@ public final class Overlay implements CatalogView {
       return laterChanges.hasNext() ? laterChanges.next() : null;
     }
 
-    /// Compares a change's key with that of the base. The result is negative when the change is
-    /// first.
+    /// Compares a change's key with that of the base's current row. The result is negative if the
+    /// change comes first, or if the base has no more rows.
     private int compareWithBase(Map.Entry<byte[], Optional<byte[]>> at) {
       return base.valid() ? Arrays.compareUnsigned(at.getKey(), base.key()) : -1;
     }
@@ -151,6 +157,7 @@ public final class Overlay implements CatalogView {
       if (change == null) {
         base.next();
       } else {
+        // Advance whichever side has the smaller key, or both if the keys are equal.
         int order = compareWithBase(change);
         if (order >= 0) {
           base.next();

@@ -30,6 +30,9 @@ import java.util.stream.Collectors;
 /// sorted by binary row keys, which `Keys` builds. Most queries seek to a key, and scan rows until
 /// their page is full. An empty key is the start of a table, and `Keys.after` gives the position
 /// just after the previous page's last row.
+///
+/// A `Page.Filler` collects a page. Its `add` returns false if the entry doesn't fit. `full()` then
+/// returns a page that has more after it, whereas `last()` returns the final page.
 public final class Queries {
   /// The maximum number of versions that one page of a search examines.
   private static final int MAX_SCANNED_VERSIONS = 50_000;
@@ -82,6 +85,7 @@ public final class Queries {
           case CatalogQuery.CountJobs count -> JobIndex.counts(rows.view(), count.owner());
           case CatalogQuery.GetHistory get -> HistoryRows.page(rows.view(), get);
           case CatalogQuery.GetTasks get -> tasks(get);
+          // A job's recorded result counts only while its stored versions exist.
           case CatalogQuery.FindResult find ->
               rows.result(find.result())
                   .filter(result -> !rows.versions(result.location()).isEmpty());
@@ -136,6 +140,8 @@ public final class Queries {
     return List.copyOf(chunks);
   }
 
+  /// Returns those of the chunks (sections of files) that the catalog knows: they are either in
+  /// use, or are *garbage* that is waiting to be deleted.
   private Set<ChunkId> referencedOrGarbage(List<ChunkId> chunks) {
     return chunks.stream()
         .filter(chunk -> rows.referenceCount(chunk) > 0 || rows.isGarbage(chunk))
@@ -157,7 +163,8 @@ public final class Queries {
     return page.last();
   }
 
-  /// Adds the job of a row without its inputs. Returns false when the page is full.
+  /// Decodes a job row, and adds the job to the page without its list of inputs. Returns false when
+  /// the page is full.
   static boolean addJob(Page.Filler<Job> page, byte[] row) {
     Job job = RowCodec.job(row).withoutInputs();
     return page.add(job, RowCodec.message(job).getSerializedSize());
@@ -170,8 +177,9 @@ public final class Queries {
     return page(rows.view().range(Table.TASKS, range), first, RowCodec::task);
   }
 
-  /// Returns a page of the jobs whose results a new job could partly reuse. Such jobs share a hash,
-  /// which is called `kin`.
+  /// Returns a page of the jobs whose results a new job could partly reuse, because they ran the
+  /// same program with the same arguments. `find.kin()` is a hash of those two. If `find.before()`
+  /// is given, only jobs older than that one are returned.
   private Page<CatalogQuery.ReusableJob> reusableJobs(CatalogQuery.FindReusableJobs find) {
     Page.Filler<CatalogQuery.ReusableJob> page = new Page.Filler<>();
     for (JobId id : rows.reusableJobs(find.kin())) {
@@ -186,9 +194,9 @@ public final class Queries {
     return page.last();
   }
 
-  /// Returns a job with the parts of its result that a similar job can reuse, or empty if the
-  /// version that holds those parts no longer exists. That version is the job's result, unless
-  /// `parts.apart()` specifies a separate one.
+  /// Returns a job with its `AnswerParts`, which say which part of its output came from which
+  /// input. That output is normally the job's result, but `parts.apart()` can refer to a separate
+  /// version that holds it. Returns empty if the version with the output no longer exists.
   private Optional<CatalogQuery.ReusableJob> reusableJob(JobId id) {
     Job job = rows.requireJob(id).withoutInputs();
     AnswerParts parts = rows.reusableParts(id).orElseThrow();
@@ -210,8 +218,8 @@ public final class Queries {
     return jobs.stream().filter(rows::hasDescendants).collect(Collectors.toUnmodifiableSet());
   }
 
-  /// Returns the first current file that a job produced. The page is marked as the last one only if
-  /// there is no other such file.
+  /// Finds a version that a job produced and that is still its file's current version. The page
+  /// holds at most one. Its `last` flag tells the caller that there is no second such version.
   private Page<StoredVersion> findCurrentFileOfJob(JobId job) {
     List<StoredVersion> found = new ArrayList<>();
     try (CatalogView.RowCursor cursor = rows.view().range(Table.DESCENDANTS, Keys.job(job))) {
@@ -220,21 +228,23 @@ public final class Queries {
             rows.findPlace(new VersionId(Keys.descendantOf(cursor.key()))).filter(this::isCurrent);
         if (place.isPresent()) {
           if (!found.isEmpty()) {
-            return new Page<>(found, false);
+            return new Page<>(found, /* last= */ false);
           }
           found.add(versionAt(place.get()));
         }
       }
     }
-    return new Page<>(found, true);
+    return new Page<>(found, /* last= */ true);
   }
 
+  /// A `Place` locates a version by its bucket id, object key and commit sequence number.
   private boolean isCurrent(Rows.Place place) {
     return rows.current(place.bucketId(), place.key().toArray())
         .filter(row -> row.sequence() == place.sequence())
         .isPresent();
   }
 
+  /// Reads the version at a place. Buckets are keyed by name, so finding one by id takes a scan.
   private StoredVersion versionAt(Rows.Place place) {
     try (CatalogView.RowCursor cursor = rows.view().rows(Table.BUCKETS)) {
       for (cursor.seek(new byte[0]); cursor.valid(); cursor.next()) {
@@ -248,9 +258,11 @@ public final class Queries {
     throw new IllegalStateException("bug: no bucket has the id " + place.bucketId());
   }
 
-  /// Returns a page of the versions whose data keys must be re-encrypted (*rewrapped*) after a key
-  /// rotation. It goes through the buckets in order. The bucket in which the previous page ended is
-  /// scanned from the version after `query.after()`, and each later bucket from its start.
+  /// Returns a page of the versions that must be *rewrapped*. Each version has its own data key,
+  /// which is encrypted with the master key, and must be re-encrypted when that key is rotated.
+  ///
+  /// This goes through the buckets in order. The bucket in which the previous page ended is scanned
+  /// from the version after `query.after()`, and each later bucket from its start.
   private Page<StoredVersion> versionsToRewrap(CatalogQuery.VersionsToRewrap query) {
     Page.Filler<StoredVersion> page = new Page.Filler<>(query.limit());
     Optional<ObjectRef> after = query.after();

@@ -37,24 +37,20 @@ import java.util.stream.Stream;
 /// is the only code that applies them, and behaves identically on a leader, on a follower and after
 /// a restart.
 ///
-/// The code uses these terms:
-/// - A *condemned* chunk must never be referenced again. Its mark expires after a while, and the
-///   `PARDON` counter is the time before which marks may have been dropped.
-/// - A *descendant* of a job is a file version that the job produced, or another job that reused or
-///   read its result. A job's record is kept while it has any.
-/// - A job's *sources* are the stored files that it read, and a source's *producer* is the job that
-///   wrote it.
-/// - A job's *parts* describe which parts of its result a later job can reuse. Jobs that can reuse
-///   each other's parts have the same *kin* digest.
+/// A job's *sources* are the stored files that it read, and a file's *producer* is the job that
+/// wrote it. A *descendant* of a job is a file version that the job produced, or another job that
+/// reused or read its result. A job's record is kept while it has any descendants.
 ///
-/// It maintains these invariants between the tables, which are described in `Table`:
+/// This class maintains these invariants between the tables, which are described in `Table`:
 ///
 /// - For each key that has a version, `objects` and `deleted` together have exactly one row, which
-///   describes the newest version.
-/// - `version_ids` has one row for each row of `versions`, and one for each alias of a version id.
+///   describes the newest version. The row is in `deleted` if that version is a delete marker.
+/// - `version_ids` has one row for each row of `versions`, and one for each alias (the id that an
+///   imported version had at its source).
 /// - `chunks` counts the references from the extents of versions, from task results, and from the
 ///   inputs that running jobs hold.
-/// - No chunk is in both `chunks` and `garbage`, or in both `chunks` and `condemned`.
+/// - A chunk in `chunks` is never also in `garbage` (unreferenced), or in `condemned` (must never
+///   be referenced again).
 /// - The job of each row in `results` is in `jobs`.
 final class RecordApplier {
   private static final byte[] NO_BYTES = {};
@@ -80,6 +76,8 @@ final class RecordApplier {
     this.tracksAddedSources = format >= FeatureFormat.RELEASE_05;
   }
 
+  // A job's *parts* describe which parts of its result a later job can reuse. Jobs that can reuse
+  // each other's parts have the same *kin* digest.
   void replay(CatalogRecord fact) {
     switch (fact) {
       case CatalogRecord.BucketMade made -> {
@@ -94,9 +92,9 @@ final class RecordApplier {
       }
       case CatalogRecord.UsageCounted _ -> usage.countNextBatch();
       case CatalogRecord.VersionAdded(long bucketId, ObjectVersion version) ->
-          usage.count(bucketId, version, true, () -> add(bucketId, version));
+          usage.count(bucketId, version, /* added= */ true, () -> add(bucketId, version));
       case CatalogRecord.VersionRemoved(long bucketId, ObjectVersion version) ->
-          usage.count(bucketId, version, false, () -> remove(bucketId, version));
+          usage.count(bucketId, version, /* added= */ false, () -> remove(bucketId, version));
       case CatalogRecord.VersionMoved moved -> move(moved);
       case CatalogRecord.MoveAnnounced _ -> {} // Only the change feed records this; see FeedRows.
       case CatalogRecord.VersionChanged changed ->
@@ -196,6 +194,8 @@ final class RecordApplier {
     chunks.forEach(this::removeReference);
   }
 
+  /// Points a version at other chunks that hold the same bytes. The old and new lists of chunks
+  /// correspond by position, and reference counts change only where they differ.
   private void replace(CatalogRecord.ChunksReplaced replaced) {
     StoredVersion after = replaced.after();
     tables.put(Table.VERSIONS, versionKey(replaced.bucketId(), after), RowCodec.write(after));
@@ -296,6 +296,8 @@ final class RecordApplier {
     }
   }
 
+  /// Records `version` as the newest version of its key: in `objects` if it is a file, and in
+  /// `deleted` if it is a delete marker. Any row in the other table is removed.
   private void setCurrent(long bucketId, byte[] key, ObjectVersion version) {
     boolean isFile = version instanceof StoredVersion;
     byte[] objectKey = Keys.object(bucketId, key);
@@ -320,6 +322,8 @@ final class RecordApplier {
     producer(version).ifPresent(job -> removeDescendant(job, version.id().value()));
   }
 
+  /// After a key's current version has been removed, makes the newest remaining one current. That
+  /// is the key's first row in `versions`. If none remains, the key disappears.
   private void makeNewestCurrent(long bucketId, ObjectKey key) {
     byte[] utf8 = key.utf8();
     byte[] prefix = Keys.versions(bucketId, utf8);
@@ -392,6 +396,7 @@ final class RecordApplier {
   private void condemn(CatalogRecord.ChunksCondemned condemned) {
     long oldestMillis = Math.max(0, condemned.timeMillis() - CONDEMNATION_LIFETIME_MILLIS);
     List<ChunkId> expired = rows.condemnedBefore(oldestMillis, Limits.PAGE_ENTRIES);
+    // The `PARDON` counter records the time before which marks may have been dropped.
     if (tracksDroppedCondemnations && !expired.isEmpty()) {
       setCounter(Rows.Counter.PARDON, rows.condemnedAtMillis(expired.getLast()).orElseThrow() + 1);
     }
@@ -412,6 +417,7 @@ final class RecordApplier {
     }
   }
 
+  /// Handles a chunk that its writer has abandoned (`ChunksOffered`).
   private void markGarbageIfUnreferenced(ChunkId chunk) {
     if (rows.referenceCount(chunk) == 0) {
       tables.put(Table.GARBAGE, Keys.chunk(chunk), NO_BYTES);

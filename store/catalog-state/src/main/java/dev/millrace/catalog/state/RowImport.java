@@ -21,17 +21,22 @@ import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
 /// Restores a catalog from a backup. It fills empty tables with the rows of a [RowExport], in the
-/// order in which they were exported, and derives the rows that the export leaves out. Not
-/// thread-safe.
+/// order in which they were exported. It also derives the rows that the export leaves out: the
+/// indexes of file versions, and the reference counts of chunks. Not thread-safe.
 public final class RowImport {
 
   private final CatalogTables tables;
+
+  /// The ids of the buckets that have been imported so far.
   private final Set<Long> buckets = new HashSet<>();
+
+  /// The ids of buckets that imported versions belong to, but whose own rows weren't in the backup.
   private final Set<Long> missingBucketIds = new TreeSet<>();
 
   /// The bucket id and key of the previously imported version, as a row key.
   private byte[] lastObject = {};
 
+  /// The highest sequence number (position in commit order) of any imported version.
   private long highestSequence;
 
   public RowImport(CatalogTables tables) {
@@ -40,10 +45,13 @@ public final class RowImport {
 
   /// Adds rows in one write, and raises the reference count of each chunk that they refer to.
   public void add(List<CatalogRow> rows) {
+    // An `Overlay` buffers changes in memory, and lets later reads see them.
     Overlay changes = new Overlay(tables);
     for (CatalogRow row : rows) {
       changes.put(row.table(), row.key(), row.value());
       row.bucket().ifPresent(bucket -> buckets.add(bucket.id()));
+      // Chunks are referenced by file versions, by task outputs, and by `HELD` rows, which keep a
+      // job's inputs until the job ends. A version is also indexed here.
       List<ChunkId> referencedChunks =
           switch (row.table()) {
             case VERSIONS -> RecordApplier.chunks(index(row, changes));
@@ -75,11 +83,12 @@ public final class RowImport {
         Keys.id(version.id()),
         Rows.write(new Rows.Place(row.bucketId(), Bytes.copyOf(key), version.sequence())));
     // A version that was imported from another S3 server can also be found by its id on that
-    // server, its *alias*.
+    // server, its *alias*. An alias row consists of a key alone, so its value is empty.
     Keys.alias(row.bucketId(), version)
         .ifPresent(alias -> changes.put(Table.VERSION_IDS, alias, new byte[0]));
     byte[] object = Keys.object(row.bucketId(), key);
-    // A key's newest version is exported first, so the first one seen is its current version.
+    // A key's newest version is exported first, so the first one seen is its current version. That
+    // is listed in `OBJECTS` if it has content, and in `DELETED` if it is a delete marker.
     if (!Arrays.equals(object, lastObject)) {
       changes.put(
           version instanceof StoredVersion ? Table.OBJECTS : Table.DELETED,
@@ -96,17 +105,17 @@ public final class RowImport {
         id,
         new BucketName("unnamed-" + id),
         StoragePolicy.AUTO,
-        0,
-        false,
+        /* createdMillis= */ 0,
+        /* fullWrites= */ false,
         BucketSettings.VERSIONED);
   }
 
   /// Repairs an import from an incomplete backup, after all surviving rows have been added. It
   /// creates a placeholder for each missing bucket or volume that those rows refer to, and raises
-  /// the counters so that no number in use is assigned again. Returns the names given to the
-  /// placeholder buckets.
+  /// the counters from which the catalog assigns ids, sequence numbers and revisions, so that none
+  /// is assigned twice. Returns the names given to the placeholder buckets.
   ///
-  /// @param format the feature format of the rows
+  /// @param format the version number of the rows' data format
   /// @param millis the time at which the rows were exported
   public List<BucketName> recreateMissingRows(int format, long millis) {
     Overlay changes = new Overlay(tables);
@@ -118,6 +127,7 @@ public final class RowImport {
       for (; chunks.valid(); chunks.next()) {
         VolumeId id = Keys.chunk(chunks.key()).volume();
         if (changes.get(Table.VOLUMES, Keys.volume(id)) == null) {
+          // The placeholder volume is stored on no nodes, is marked as lost, and has epoch 1.
           var volume =
               new Volume(id, new StoragePolicy.Replicated(1), List.of(), Volume.State.LOST, 1);
           changes.put(Table.VOLUMES, Keys.volume(id), RowCodec.write(volume));
@@ -174,6 +184,8 @@ public final class RowImport {
     return new Rows(tables).findPlace(id).isPresent();
   }
 
+  /// Commits the changes. Every write to the tables must state the position (term and index) of the
+  /// log entry that caused it. An import has no log, so it uses term 0 and counts up from index 1.
   private void write(Overlay changes) {
     tables.write(changes, new CatalogTables.Applied(0, Math.max(0, tables.applied().index()) + 1));
   }

@@ -54,8 +54,9 @@ final class Rows {
     PEAK_TIME,
     /// The number of client sessions that have been opened (see [Sessions]).
     SESSION,
-    /// The time before which the marks of condemned chunks may have been dropped. A condemned chunk
-    /// is one that must never be referenced again, and its mark is kept only for a limited time.
+    /// How far the expiry of *condemned* marks has advanced, as a time. A chunk is marked as
+    /// condemned when it must never be referenced again. Such a mark is kept only for a limited
+    /// time, and marks older than this counter may have been dropped.
     PARDON,
     /// The number of commands refused because their balancer (job scheduler) was no longer the
     /// primary.
@@ -85,6 +86,7 @@ final class Rows {
   ///
   /// @param key the object's key in UTF-8
   record Place(long bucketId, Bytes key, long sequence) {
+    /// Whether this version belongs to the given bucket id and object key.
     boolean of(long bucket, byte[] utf8) {
       return bucketId == bucket && key.equals(Bytes.copyOf(utf8));
     }
@@ -144,8 +146,9 @@ final class Rows {
     return value == null ? 0 : Keys.number(value);
   }
 
-  /// Returns an id that is at least as high as those of all versions and jobs, and as any id
-  /// created up to the time of the last log entry. Ids are ordered by time.
+  /// Returns an upper bound for the ids used so far. Ids start with a timestamp, so later ids are
+  /// higher. No version or job has a higher id than the result, and neither does any id that was
+  /// generated up to the time of the last log entry.
   Id128 lastId() {
     Id128 last = IdSource.lastOf(counterValue(Counter.TIME));
     try (CatalogView.RowCursor jobs = view.rows(Table.JOBS)) {
@@ -157,9 +160,9 @@ final class Rows {
       }
     }
     try (CatalogView.RowCursor versions = view.rows(Table.VERSION_IDS)) {
-      // Cursors only go forward, so the highest version id is found by binary search over the upper
-      // half of the id. An id can be later than the last entry's time only if the clock was set
-      // back.
+      // Usually no version id is above `last`, and the loop is skipped. One can be if the clock was
+      // set back. A cursor can't step back from the table's end, so the highest id is then found by
+      // binary search on its upper 64 bits, which are always at least `low` and below `high`.
       long low = last.high();
       long high = hasIdAtOrAfter(versions, low + 1) ? Long.MAX_VALUE : low + 1;
       while (high - low > 1) {
@@ -175,6 +178,7 @@ final class Rows {
     }
   }
 
+  /// Whether any version id has upper 64 bits of at least `high`.
   private static boolean hasIdAtOrAfter(CatalogView.RowCursor versions, long high) {
     versions.seek(Keys.id(new Id128(high, 0)));
     return versions.valid();
@@ -233,8 +237,8 @@ final class Rows {
         .map(sequence -> version(bucket.name(), key, bucket.id(), sequence));
   }
 
-  /// Returns the sequence number of the version with this id. The id may also be [VersionId#NULL],
-  /// or an alias: the id that an imported version had at its source.
+  /// Returns the sequence number of the version with this id. The id may also be [VersionId#NULL]
+  /// (see [#nullVersion]), or an alias: the id that an imported version had at its source.
   Optional<Long> sequence(long bucketId, byte[] key, VersionId id) {
     return findPlace(id)
         .filter(place -> place.of(bucketId, key))
@@ -319,8 +323,10 @@ final class Rows {
     return job(id).orElseThrow(() -> NotFoundErrors.job(id));
   }
 
-  /// Returns the job result that was recorded under a key for identical jobs to reuse, whether or
-  /// not its versions still exist.
+  /// Returns a job's result that was recorded so that identical jobs can reuse it, whether or not
+  /// its versions still exist.
+  ///
+  /// @param key the digest that identical jobs share
   Optional<RecordedResult> result(Sha256 key) {
     byte[] row = view.get(Table.RESULTS, key.value().toArray());
     return Optional.ofNullable(row).map(ProvenanceCodec::result);
@@ -368,8 +374,10 @@ final class Rows {
     return Optional.ofNullable(view.get(Table.PARTS, Keys.job(id))).map(ProvenanceCodec::parts);
   }
 
-  /// Returns the jobs whose partial results are kept for reuse under a kin digest, newest first.
-  /// Jobs have the same kin digest if they can reuse each other's partial results.
+  /// Returns the jobs whose partial results are kept for reuse, newest first.
+  ///
+  /// @param kin selects the jobs. It is a digest that jobs share if they can reuse each other's
+  ///   partial results
   List<JobId> reusableJobs(Sha256 kin) {
     List<JobId> jobs = new ArrayList<>();
     byte[] prefix = kin.value().toArray();

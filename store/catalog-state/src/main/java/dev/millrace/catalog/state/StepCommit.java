@@ -43,15 +43,22 @@ import java.util.stream.Stream;
 /// the changes is applied, and the step's files are saved in a conflict folder instead. See
 /// decision 255.
 final class StepCommit {
+  /// Appends the changes for new versions and delete markers to `records`.
   private final CommandDecider decider;
+
+  /// The catalog's current contents.
   private final Rows rows;
+
   private final List<CatalogRecord> records;
   private final Job job;
   private final Step step;
   private final PublishStep command;
   private final StepReport report;
   private final Bucket bucket;
+
+  /// Decides which existing files the step may replace or delete.
   private final Overwrite policy;
+
   private final Map<Long, BucketName> bucketNames;
   private long idsTaken;
 
@@ -81,8 +88,7 @@ final class StepCommit {
   }
 
   /// Adds the catalog records for the step's file changes and for the files that it read, and
-  /// returns the ended job. The file changes are added first and then checked for conflicts. If
-  /// there are any, clearing the `changes` sublist removes them from `records` again.
+  /// returns the ended job.
   Job decide(long timeMillis) {
     List<ObjectRef> inputs = recordSources();
     List<PublishedFile> files =
@@ -91,6 +97,7 @@ final class StepCommit {
                 report.copied().stream().map(this::copiedFile))
             .filter(file -> !isFolderCreatedConcurrently(file.key()))
             .toList();
+    // Add the file changes tentatively, and then check them for conflicts.
     int first = records.size();
     decider.addVersions(bucket, files);
     report.removed().stream()
@@ -98,8 +105,10 @@ final class StepCommit {
         .forEach(this::remove);
     List<CatalogRecord> changes = records.subList(first, records.size());
     List<StoredVersion> conflicts = new OverwriteCheck(rows).conflicts(policy, changes);
+    // The files for the results bucket: stdout, stderr and, after a conflict, the step's files.
     List<PublishedFile> results = new ArrayList<>();
     if (!conflicts.isEmpty()) {
+      // `changes` is a view of `records`, so this takes the tentative changes back.
       changes.clear();
       files.forEach(file -> results.add(inConflictFolder(file)));
     }
@@ -112,6 +121,7 @@ final class StepCommit {
     if (!results.isEmpty()) {
       decider.addVersions(rows.requireBucket(BucketName.RESULTS), results);
     }
+    // The ended job lists the files that the step read, and drops the key that encrypted its files.
     Job ended =
         job.withInputs(inputs)
             .withoutSessionKey()
@@ -120,6 +130,8 @@ final class StepCommit {
     return conflicts.isEmpty() ? ended : ended.withConflict(conflictMessage(conflicts));
   }
 
+  /// Summarises the step for the job's record. If its files weren't `published`, because of a
+  /// conflict, the summary counts none of them.
   private JobFiles outcome(List<PublishedFile> files, boolean published) {
     var result =
         new StepResult(
@@ -214,8 +226,8 @@ final class StepCommit {
               .formatted(job.id(), Text.printable(copy.key().value())));
     }
     Stored stored = source.stored();
-    // Clear the manifest's lease time, which only serves to check newly written chunks. These
-    // chunks are already referenced by the original.
+    // Clear the lease time in the manifest (the list of chunks). It only serves to check newly
+    // written chunks, and these chunks are already referenced by the original.
     if (stored.content() instanceof Content.Chunked(Manifest manifest)) {
       stored =
           stored.with(
@@ -232,9 +244,9 @@ final class StepCommit {
     }
   }
 
-  /// Whether someone else has stored a marker for this folder since the step started. Steps that
-  /// run at the same time often create the same folder, which isn't a conflict. The policy's cutoff
-  /// is the commit sequence number after which a file counts as changed by someone else.
+  /// Whether `key` is a folder marker (a key that ends with `/`) that someone else has stored since
+  /// the step started. Concurrent steps often create the same folder, which isn't a conflict. The
+  /// policy's cutoff is the commit sequence number after which a file counts as changed by others.
   private boolean isFolderCreatedConcurrently(ObjectKey key) {
     return key.value().endsWith("/")
         && current(key).filter(row -> row.sequence() > policy.cutoff().orElseThrow()).isPresent();

@@ -31,13 +31,16 @@ import java.util.regex.Pattern;
 /// `usage-upload/BUCKET/VERSION` holds the size of the parts that will become that version.
 /// `usage-result/VERSION` holds the owner, because a job's record may be removed before its result.
 final class UsageCharges {
+  // These patterns extract an id from a key in a system bucket. An upload part's key ends with the
+  // upload's id, a slash and a number. The other two ids are at the start of the key.
   private static final Pattern UPLOAD_ID = Pattern.compile("([0-9a-f]{32})/\\d+$");
   private static final Pattern JOB_ID = Pattern.compile("^([0-9a-f]{32})");
   private static final Pattern ACCOUNT_ID = Pattern.compile("^([0-9a-f]{16}):");
 
-  /// A change to one scope's usage total.
+  /// A change to the usage total of one scope, which is a bucket or an account.
   ///
-  /// @param updateBookkeeping updates this class's bookkeeping rows when the change is applied
+  /// @param updateBookkeeping updates the `usage-upload` or `usage-result` row, if there is one.
+  ///   The caller runs it when it applies the change
   record Charge(QuotaScope scope, StorageUse change, Runnable updateBookkeeping) {}
 
   private final Overlay tables;
@@ -74,11 +77,12 @@ final class UsageCharges {
         : Optional.empty();
   }
 
-  /// Charges a file to its bucket. Any charge for the parts of its upload is refunded at the same
-  /// time, although the parts are only destroyed later.
+  /// Charges an added file to its bucket, or refunds a removed one. If an added file was uploaded
+  /// in parts, the charge for those parts is refunded now, so that the same bytes don't count twice
+  /// until the parts are destroyed.
   private Charge ofFile(StoredVersion version, boolean added) {
     QuotaScope scope = QuotaScope.of(version.bucket());
-    StorageUse file = StorageUse.ofVersions(version.sizeBytes(), 1);
+    StorageUse file = StorageUse.ofVersions(version.sizeBytes(), /* files= */ 1);
     if (added && totals.use(scope).uploadBytes() > 0) {
       byte[] row = uploadRow(version.bucket(), version.id().toString());
       long partBytes = number(row);
@@ -104,9 +108,11 @@ final class UsageCharges {
     return new Charge(
         QuotaScope.of(target),
         StorageUse.ofUpload(after - before),
-        () -> set(row, after > 0, Keys.number(after)));
+        () -> set(row, /* present= */ after > 0, Keys.number(after)));
   }
 
+  /// Charges an added job result to the job's owner, and saves the owner in a `usage-result` row. A
+  /// removed result is refunded to the owner in that row. Returns empty if there is no owner.
   private Optional<Charge> ofResult(StoredVersion result, boolean added) {
     byte[] row = ("usage-result/" + result.id()).getBytes(UTF_8);
     Optional<String> account =
@@ -117,6 +123,7 @@ final class UsageCharges {
         id -> ofAccount(id, result, added, () -> set(row, added, id.getBytes(UTF_8))));
   }
 
+  /// Charges or refunds a version to an account. Every such version also counts as a current one.
   private static Charge ofAccount(
       String id, StoredVersion version, boolean added, Runnable updateBookkeeping) {
     StorageUse use =
@@ -140,6 +147,7 @@ final class UsageCharges {
     return ("usage-upload/" + bucket + "/" + upload).getBytes(UTF_8);
   }
 
+  /// Returns the number stored in the row with this key, or 0 if there is no such row.
   private long number(byte[] row) {
     byte[] value = tables.get(Table.META, row);
     return value == null ? 0 : Keys.number(value);

@@ -23,13 +23,14 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Tracks the storage used by buckets and accounts, and enforces their quotas, while one log entry
-/// is applied. See decision 106.
+/// Tracks the storage used by buckets and accounts, and enforces their quotas, while one entry of
+/// the catalog's log is applied. See decision 106.
 ///
-/// Rows that were written before data format 9 are counted in batches while writes continue: first
-/// the `versions` table, then `objects`, which holds each key's current version. A cursor, made of
-/// the table number and the last counted key, ensures that each row is counted exactly once.
-/// Nothing is counted until the first batch has created the cursor.
+/// Usage totals exist only from data format 9 on, so a catalog that is upgraded to that format must
+/// also count the rows that it already has. It does so in batches while writes continue: first the
+/// `versions` table, then `objects`, which holds each key's current version. A cursor, made of the
+/// table number and the last counted key, ensures that each row is counted exactly once. Nothing is
+/// counted, and no quota is enforced, until the first batch has created the cursor.
 ///
 /// For example, the cursor has reached `m.csv` in `versions`. A new version of `a.csv` in the same
 /// bucket is counted immediately, because the scan has already passed it. A new version of `z.csv`
@@ -44,7 +45,9 @@ final class UsageCounter {
 
   private static final List<Table> TABLES = List.of(Table.VERSIONS, Table.OBJECTS);
 
+  /// The catalog's tables, including the changes that this entry has made so far.
   private final Overlay tables;
+
   private final UsageTotals totals;
   private final UsageCharges charges;
 
@@ -71,6 +74,7 @@ final class UsageCounter {
     if (cursor == null) {
       return;
     }
+    // A job's results are charged to its owner, and the job may not be in the tables yet.
     for (CatalogRecord record : records) {
       if (record instanceof CatalogRecord.JobSet(Job job)) {
         charges.registerOwner(job);
@@ -79,13 +83,13 @@ final class UsageCounter {
     List<UsageCharges.Charge> all = new ArrayList<>();
     for (CatalogRecord record : records) {
       if (record instanceof CatalogRecord.VersionAdded added) {
-        charges.chargeFor(added.version(), true).ifPresent(all::add);
+        charges.chargeFor(added.version(), /* added= */ true).ifPresent(all::add);
       } else if (record instanceof CatalogRecord.VersionRemoved removed) {
-        charges.chargeFor(removed.version(), false).ifPresent(all::add);
+        charges.chargeFor(removed.version(), /* added= */ false).ifPresent(all::add);
       } else if (record instanceof CatalogRecord.VersionMoved moved
           && moved.bucketId() != moved.toBucketId()) {
-        charges.chargeFor(moved.before(), false).ifPresent(all::add);
-        charges.chargeFor(moved.after(), true).ifPresent(all::add);
+        charges.chargeFor(moved.before(), /* added= */ false).ifPresent(all::add);
+        charges.chargeFor(moved.after(), /* added= */ true).ifPresent(all::add);
       }
     }
     totals.requireWithinQuotas(all);
@@ -99,8 +103,9 @@ final class UsageCounter {
     if (isAlreadyCounted(Table.VERSIONS, Keys.version(bucketId, key, version.sequence()))) {
       charge(version, added);
     }
-    // The usage of current versions is tracked separately. The write may change which version is
-    // current, so compare the key's row in `objects` before and after it.
+    // The usage of current versions is tracked separately, except in Millrace's own system buckets.
+    // The write may change which version is current, so compare the key's row in `objects` before
+    // and after the write.
     byte[] object = Keys.object(bucketId, key);
     if (version.bucket().system() || !isAlreadyCounted(Table.OBJECTS, object)) {
       write.run();
@@ -113,7 +118,8 @@ final class UsageCounter {
         current(tables.get(Table.OBJECTS, object)).plus(before.negated()));
   }
 
-  /// Applies any quota changes among these record changes. Call this before they are written.
+  /// Picks out the changes that set or delete a quota, and applies them to the totals. Call this
+  /// before the changes are written.
   void applyQuotaChanges(List<RecordChange> changes) {
     for (RecordChange change : changes) {
       if (cursor != null && change.kind().equals(QuotaRecords.QUOTA)) {
@@ -134,7 +140,7 @@ final class UsageCounter {
     }
   }
 
-  /// Counts the next batch of older rows.
+  /// Counts the next batch of older rows, unless all of them have been counted.
   void countNextBatch() {
     if (cursor == null || cursor.length > 0) {
       // The initial cursor is a single zero byte: the first table, and an empty key.
@@ -168,6 +174,7 @@ final class UsageCounter {
           }
         }
       }
+      // The next table is scanned from its beginning.
       first = new byte[0];
     }
     return new byte[0];
@@ -177,7 +184,7 @@ final class UsageCounter {
     if (table == Table.VERSIONS) {
       charge(
           RowCodec.version(bucket, new ObjectKey(new String(Keys.keyOfVersion(key), UTF_8)), value),
-          true);
+          /* added= */ true);
     } else if (!bucket.system()) {
       totals.add(QuotaScope.of(bucket), current(value));
     }
@@ -192,6 +199,7 @@ final class UsageCounter {
         });
   }
 
+  /// Returns the usage of a key's current version, given the key's row in `objects`, if it has one.
   private static StorageUse current(byte @Nullable [] row) {
     return row == null ? StorageUse.NONE : StorageUse.ofCurrent(ListingRow.read(row).sizeBytes());
   }
@@ -201,6 +209,7 @@ final class UsageCounter {
         && (cursor.length == 0 || Arrays.compareUnsigned(position(table, key), cursor) <= 0);
   }
 
+  /// Encodes a row's position in the same format as the cursor.
   private static byte[] position(Table table, byte[] key) {
     return Keys.join(new byte[] {(byte) TABLES.indexOf(table)}, key);
   }

@@ -18,7 +18,8 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// File operations for the catalog, and the mapping from I/O errors to error codes.
+/// File operations for the catalog (the metadata database), and the mapping from I/O errors to
+/// error codes.
 final class CatalogFiles {
   private CatalogFiles() {}
 
@@ -135,7 +136,8 @@ final class CatalogFiles {
     syncFolder(Objects.requireNonNull(file.toAbsolutePath().getParent()));
   }
 
-  /// Deletes a folder atomically: after a crash, it is either complete or gone.
+  /// Deletes a folder atomically: after a crash, it is either complete or gone. It is first renamed
+  /// to `discarded`, and anything that a crash leaves under that name is deleted by the next call.
   static void deleteAtomically(Path folder) throws IOException {
     Path discarded = folder.resolveSibling("discarded");
     deleteTree(discarded);

@@ -53,7 +53,10 @@ final class CatalogStateMachine extends BaseStateMachine {
   private static final Logger LOG = LoggerFactory.getLogger(CatalogStateMachine.class);
 
   private final ClientId client;
+
+  /// The folder that holds the tables.
   private final Path database;
+
   private final CheckpointFolder checkpoints;
   private final Consumer<PendingEntry> onDurable;
 
@@ -63,7 +66,10 @@ final class CatalogStateMachine extends BaseStateMachine {
 
   private final Consumer<Throwable> onFailure;
   private final CompletableFuture<Void> leaderReady = new CompletableFuture<>();
+
+  /// The entries that this process is appending, by Raft call id.
   private final ConcurrentMap<Long, PendingEntry> pending = new ConcurrentHashMap<>();
+
   private final AtomicLong bytesSinceCheckpoint = new AtomicLong();
 
   /// Ratis' log writer threads that have the same name as this server's, but belong to other
@@ -80,6 +86,8 @@ final class CatalogStateMachine extends BaseStateMachine {
   private volatile @Nullable Throwable failure;
   private volatile RocksTables tables;
   private CatalogCore core;
+
+  /// The index of the last log entry in the latest checkpoint, or -1 if there is no checkpoint.
   private volatile long checkpointIndex = -1;
 
   /// The index that was last passed to [#retainLogAfter]. `Long.MAX_VALUE` retains no entries.
@@ -210,10 +218,11 @@ final class CatalogStateMachine extends BaseStateMachine {
   /// Called by Ratis before it replaces the checkpoints with one that it has received from the
   /// leader.
   ///
-  /// Ratis may call this while the state machine is still paused, because it is loading the
-  /// previous checkpoint. If the replacement went ahead, Ratis would replay the log from the newer
-  /// checkpoint onto the older tables. In that case this method therefore throws, which fails the
-  /// transfer, and the leader repeats it.
+  /// A second checkpoint can arrive while the state machine is still paused to load the first. If
+  /// Ratis accepted it, Ratis would replay the log from the second checkpoint onto the tables of
+  /// the first, and skip the entries in between. So if the state machine isn't running, and a
+  /// received checkpoint hasn't been loaded yet, this method throws. That fails the transfer, and
+  /// the leader repeats it.
   @Override
   public void pause() {
     long loadedIndex = checkpointIndex;
@@ -257,14 +266,16 @@ final class CatalogStateMachine extends BaseStateMachine {
   @Override
   public TransactionContext startTransaction(RaftClientRequest request) throws IOException {
     TransactionContext transaction = super.startTransaction(request);
-    // Call ids are unique only within one client.
+    // Attach the pending entry, so that `applyTransaction` can give its callers their results. Call
+    // ids are unique only within one client, so check the client first.
     if (request.getClientId().equals(client)) {
       transaction.setStateMachineContext(pending.get(request.getCallId()));
     }
     return transaction;
   }
 
-  /// Rejects an entry that was created for an earlier term. The term can't change during this call.
+  /// Rejects an entry that was created for an earlier term, unless it is valid in `ANY_TERM`. The
+  /// term can't change during this call.
   @Override
   public TransactionContext preAppendTransaction(TransactionContext transaction)
       throws IOException {
@@ -412,8 +423,8 @@ final class CatalogStateMachine extends BaseStateMachine {
     try {
       Applied at = checkpoints.take(tables);
       bytesSinceCheckpoint.set(0);
-      // Keep the entries that a reader has asked for, unless it is still behind the previous
-      // checkpoint, which `checkpointIndex` holds at this point.
+      // Keep the entries that a reader has asked for with `retainLogAfter`. But if the reader is
+      // still behind the previous checkpoint (`checkpointIndex`), purge up to the new one.
       long retained = retainedAfterIndex;
       long purgeIndex = retained < checkpointIndex ? at.index() : Math.min(retained, at.index());
       checkpointIndex = at.index();

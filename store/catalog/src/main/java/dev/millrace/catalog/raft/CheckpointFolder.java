@@ -40,6 +40,8 @@ final class CheckpointFolder implements StateMachineStorage {
   private final Path incoming;
 
   private final Object exportLock = new Object();
+
+  /// See [#pinAbove]. By default, no older checkpoint is protected.
   private volatile LongSupplier pinnedAbove = () -> Long.MAX_VALUE;
 
   /// A cached description of the latest checkpoint. The leader requests it before each message to a
@@ -61,8 +63,11 @@ final class CheckpointFolder implements StateMachineStorage {
   }
 
   /// A finished checkpoint.
+  ///
+  /// @param at the term and index of the last log entry that it includes
   record Found(Path path, Applied at) {}
 
+  /// Returns the finished checkpoints, oldest first.
   private List<Found> all() throws IOException {
     List<Found> found = new ArrayList<>();
     for (Path path : CatalogFiles.list(folder)) {
@@ -103,9 +108,9 @@ final class CheckpointFolder implements StateMachineStorage {
     return at;
   }
 
-  /// Copies the latest checkpoint into a new folder. Commits wait while a checkpoint is taken, and
-  /// taking one needs this object's lock. The files are therefore only hard-linked under the lock,
-  /// and copied afterwards.
+  /// Copies the latest checkpoint into a new folder. Holding this object's lock for the whole copy
+  /// would block [#take], and with it all commits. The files are therefore only hard-linked into a
+  /// temporary folder under the lock, and copied from there afterwards.
   ///
   /// @return the exported checkpoint, or empty if there is none
   Optional<Found> export(Path target) throws IOException {
@@ -138,6 +143,7 @@ final class CheckpointFolder implements StateMachineStorage {
   /// Replaces the tables with the latest checkpoint, which was received from a leader. The old
   /// tables stay open until the new ones have been verified.
   ///
+  /// @param database the folder of the live tables
   /// @throws MillraceException CORRUPT_CATALOG
   synchronized RocksTables replace(RocksTables old, Path database) throws IOException {
     Path received = latest().orElseThrow().path();
@@ -160,7 +166,8 @@ final class CheckpointFolder implements StateMachineStorage {
     CatalogFiles.deleteAtomically(database);
     Files.move(fresh, database, StandardCopyOption.ATOMIC_MOVE);
     for (Path attempt : CatalogFiles.list(incoming)) {
-      // A newer folder belongs to the next transfer, which has already begun.
+      // Delete the leftovers of attempts that are older than the received checkpoint. A newer
+      // attempt belongs to the next transfer, which has already begun.
       if (attempt.toFile().lastModified() < folder.toFile().lastModified()) {
         CatalogFiles.deleteTree(attempt);
       }
@@ -211,12 +218,15 @@ final class CheckpointFolder implements StateMachineStorage {
   @Override
   public @Nullable SnapshotInfo getLatestSnapshot() {
     SnapshotInfo cached = cachedSnapshotInfo;
-    // Ratis replaces the whole folder when it has received a checkpoint.
+    // Ratis replaces the whole folder when it has received a checkpoint, so the cached description
+    // is valid only while its checkpoint still exists.
     boolean stillThere =
         cached != null && Files.exists(folder.resolve(cached.getTerm() + "_" + cached.getIndex()));
     return stillThere ? cached : describe();
   }
 
+  /// Lists the latest checkpoint's files for Ratis, without digests, and caches the result. Returns
+  /// null if there is no checkpoint.
   private synchronized @Nullable SnapshotInfo describe() {
     try {
       Optional<Found> latest = latest();
@@ -243,6 +253,8 @@ final class CheckpointFolder implements StateMachineStorage {
     if (keep < 1) {
       return;
     }
+    // Keep the newest `keep` checkpoints, and up to `MAX_PINNED` older ones that a follower may
+    // still be receiving (see `pinAbove`).
     List<Found> found = all();
     long pinnedIndex = pinnedAbove.getAsLong();
     int pinned = 0;

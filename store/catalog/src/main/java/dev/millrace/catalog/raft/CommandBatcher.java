@@ -24,11 +24,13 @@ import org.jspecify.annotations.Nullable;
 /// Batches catalog commands into Raft log entries, so that many commands share one disk sync (group
 /// commit). Thread-safe.
 ///
-/// Commands that arrive while one entry is being written wait, and together form the next entry.
-/// That entry is sent as soon as its predecessor is durable, so it is written while the predecessor
-/// is executed. If it were sent any earlier, the first caller to submit another command would get
-/// an entry and a disk sync all to itself. To make batches larger still, an entry may be delayed
-/// briefly to let more commands arrive (see [Linger]).
+/// Each entry is first written and synced to disk, and then executed. While entry 1 is being
+/// synced, new commands wait in a queue. Once entry 1 is durable, they are sent to the log as entry
+/// 2, which is synced while entry 1 is executed. Entry 2 isn't sent any earlier, because it would
+/// then hold only the first new command, and spend a whole disk sync on it.
+///
+/// To make batches larger still, an entry may be delayed briefly to let more commands arrive (see
+/// [Linger]).
 final class CommandBatcher {
   private static final int MAX_ENTRY_COMMANDS = 2048;
 
@@ -65,6 +67,7 @@ final class CommandBatcher {
   @GuardedBy("lock")
   private long waitingBytes;
 
+  /// The number of entries that have been sent to the log, but not yet executed or failed.
   @GuardedBy("lock")
   private int entriesInFlight;
 
@@ -72,6 +75,7 @@ final class CommandBatcher {
   @GuardedBy("lock")
   private @Nullable PendingEntry syncing;
 
+  /// The id of the latest entry. Entries are numbered from 1.
   @GuardedBy("lock")
   private long lastCallId;
 
@@ -79,6 +83,7 @@ final class CommandBatcher {
   @GuardedBy("lock")
   private long sentNanos;
 
+  /// How many commands the next entry waits for, and for how long at most.
   @GuardedBy("lock")
   private Linger linger = Linger.NONE;
 
@@ -131,6 +136,8 @@ final class CommandBatcher {
     }
   }
 
+  /// Rejects a command that needs a newer storage format than the cluster uses. That can only
+  /// happen while `format` is older than `EntryCodec.FORMAT`, the newest that this release knows.
   private void requireFormatSupports(CatalogCommand<?> command) {
     if (format < EntryCodec.FORMAT && format < EntryCodec.requiredFormat(command)) {
       throw new MillraceException(
@@ -169,6 +176,9 @@ final class CommandBatcher {
     send();
   }
 
+  /// Lets the next entry be sent, if `entry` is the one that was being synced. The next entry's
+  /// delay is based on how long this sync took, and on the number of callers that seem active:
+  /// those in this entry, and those that are waiting.
   @GuardedBy("lock")
   private void synced(PendingEntry entry) {
     if (syncing == entry) {
@@ -183,8 +193,9 @@ final class CommandBatcher {
     }
   }
 
-  /// Forms the next entry from the oldest waiting commands, which must all be for the same term.
-  /// Returns null if no command is waiting, or if the next entry may not be sent yet.
+  /// Forms the next entry from the oldest waiting commands. It stops when the entry is full, or at
+  /// the first command that is for a different Raft term. Returns null if no command is waiting, or
+  /// if the next entry may not be sent yet.
   private @Nullable PendingEntry takeNextEntry() {
     synchronized (lock) {
       if (waiting.isEmpty()
@@ -228,6 +239,7 @@ final class CommandBatcher {
     return held;
   }
 
+  /// Runs on the timer thread: sleeps for `after`, and then sends the delayed entry.
   private void endLinger(Duration after) {
     Waits.pause("catalog", after);
     synchronized (lock) {

@@ -20,8 +20,11 @@ import org.slf4j.LoggerFactory;
 /// forgets this on a restart, and would then let a leader overwrite those entries. Thread-safe.
 ///
 /// There is one [Run] for each recent term. It holds the range of indexes committed in that term,
-/// and their *author*, which identifies the leader's process. The file is a ring of 64-byte
-/// big-endian records, one for each run:
+/// and their *author*, which identifies the leader's process. Raft normally has one leader per
+/// term, but there can be two if a master's files were rolled back, so that it voted twice. The
+/// author reveals that. Entries without commands have `NO_AUTHOR`.
+///
+/// The file is a ring of 64-byte big-endian records, one for each run:
 ///
 /// ```
 /// | first index u64 | last index u64 | term u64 | author u64 | zeros | CRC32C u32 |
@@ -43,7 +46,7 @@ final class CommitHistory implements AutoCloseable {
   @GuardedBy("this")
   private final List<Run> runs = new ArrayList<>();
 
-  /// The position of the newest run in the ring.
+  /// The position of the newest run in the ring, or -1 if there is none.
   @GuardedBy("this")
   private int slot = -1;
 
@@ -53,6 +56,7 @@ final class CommitHistory implements AutoCloseable {
   @GuardedBy("this")
   private boolean unsynced;
 
+  /// Whether the last write or sync failed, so that a series of failures is logged only once.
   @GuardedBy("this")
   private boolean failing;
 
@@ -99,6 +103,7 @@ final class CommitHistory implements AutoCloseable {
     if (!runs.isEmpty() && entry.last() <= runs.getLast().last()) {
       return;
     }
+    // Extend the newest run if it is from the same term. Otherwise, start a run in the next slot.
     Run run = entry;
     if (!runs.isEmpty() && runs.getLast().term() == entry.term()) {
       Run begun = runs.removeLast();
@@ -151,14 +156,16 @@ final class CommitHistory implements AutoCloseable {
   synchronized boolean contradicts(Run other) {
     for (Run committedRun : runs.reversed()) {
       if (committedRun.term() < other.term()) {
-        return committedRun.last() >= other.first(); // Older runs end earlier.
+        // A run from an earlier term must end before `other` begins. The remaining runs end even
+        // earlier, so they need no check.
+        return committedRun.last() >= other.first();
       }
       boolean twoAuthors =
           committedRun.author() != other.author()
               && committedRun.author() != Run.NO_AUTHOR
               && other.author() != Run.NO_AUTHOR;
-      // In the same term, the authors must agree. If the committed run is from a later term,
-      // `other` must end before it begins.
+      // In the same term, the authors must agree. If the committed run is from a later term, it
+      // must begin after `other` ends.
       if (committedRun.term() == other.term() ? twoAuthors : other.last() >= committedRun.first()) {
         return true;
       }

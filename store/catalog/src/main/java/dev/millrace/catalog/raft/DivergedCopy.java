@@ -25,14 +25,16 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A saved copy of the catalog that contains committed entries which the cluster has lost, because
-/// a master was rolled back to an earlier state. The files that only this copy knows are stored
-/// again in a bucket named `recovered-…`. The copy is in the folder `diverged-NUMBER`, and is
-/// reported as a problem until an operator deletes it. Only one thread may call [#recover]; the
-/// other methods are thread-safe.
+/// Recovers files from a saved copy of the catalog (the metadata store that the masters replicate).
+/// If a master is rolled back to an earlier state, the cluster can lose changes that it had already
+/// committed. A master that still has those changes then saves its catalog in the folder
+/// `diverged-NUMBER`.
 ///
-/// In that folder, the file `lost` lists the versions that must be stored again, and `recovered`
-/// lists those that have been.
+/// The file versions that only this copy knows are stored again in a bucket named `recovered-…`. In
+/// the folder, the file `lost` lists these versions, and `recovered` lists those that have been
+/// stored so far. The copy is reported as a problem until an operator deletes the folder.
+///
+/// Only one thread may call [#recover]; the other methods are thread-safe.
 final class DivergedCopy {
   private static final Logger LOG = LoggerFactory.getLogger(DivergedCopy.class);
 
@@ -70,7 +72,7 @@ final class DivergedCopy {
         "the cluster has lost acknowledged changes, because a master was rolled back to an earlier state; master %s has saved its own copy of the catalog, and %s"
             .formatted(node.brief(), progress),
         remedy,
-        false);
+        /* reminder= */ false);
   }
 
   /// Stores the lost versions that haven't been recovered yet.
@@ -92,6 +94,8 @@ final class DivergedCopy {
               ? "no file was among them"
               : stored + " of " + lost.size() + " lost files are in the bucket " + bucket;
       String copyAdvice = "copy them back with 'millrace cp -r " + bucket + "/BUCKET/ BUCKET/'; ";
+      // The advice has up to three parts: how to get the failed files retried, how to copy the
+      // recovered files back, and how to clean up.
       remedy =
           (failures.isEmpty()
                   ? ""
@@ -133,8 +137,9 @@ final class DivergedCopy {
     return new RocksTables(database);
   }
 
-  /// Returns the lost versions. The list is fixed on first use, so that later deletions in the
-  /// cluster don't make older versions appear lost.
+  /// Returns the versions that the copy has but the current catalog lacks. The first call writes
+  /// them to the file `lost`, and later calls return only versions that are listed there. Otherwise
+  /// a version that a user has deleted since then would appear to be lost too.
   private List<ObjectRef> lost(RocksTables tables, RaftCatalog currentCatalog) throws IOException {
     List<ObjectRef> lost = currentCatalog.read(view -> LostVersions.of(tables, view));
     Path list = folder.resolve("lost");

@@ -19,9 +19,13 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.zip.CRC32C;
 
-/// The contents of a catalog folder's `identity` file, which records whose catalog it is. It allows
-/// a missing Raft log to be detected, which matters because a master that votes after forgetting
-/// its log can lose acknowledged changes.
+/// The contents of the `identity` file in the folder of a catalog (the metadata database). The file
+/// records which cluster and node the catalog belongs to, and whether its Raft log should exist.
+///
+/// A missing log can therefore be detected. That matters for a *master*, a node that holds a copy
+/// of a cluster's catalog: if it votes after losing its log, acknowledged changes can be lost.
+///
+/// The file has these lines:
 ///
 /// ```
 /// millrace-catalog 2          format
@@ -58,7 +62,13 @@ record FolderIdentity(
 
   /// The identity of a new folder.
   static FolderIdentity fresh(IdSource ids, NodeId node, State state, long life) {
-    return new FolderIdentity(ids.timeOrdered(), ids.timeOrdered(), node, state, life, 0);
+    return new FolderIdentity(
+        /* cluster= */ ids.timeOrdered(),
+        /* group= */ ids.timeOrdered(),
+        node,
+        state,
+        life,
+        /* incarnation= */ 0);
   }
 
   FolderIdentity withState(State other) {
@@ -92,6 +102,7 @@ record FolderIdentity(
     return lines + "crc32c " + crc(lines) + "\n";
   }
 
+  /// Returns the checksum as 8 hexadecimal digits, the last half of the 16 that `Text.hex` gives.
   private static String crc(String lines) {
     CRC32C crc = new CRC32C();
     crc.update(lines.getBytes(UTF_8));
@@ -118,6 +129,7 @@ record FolderIdentity(
       throw CatalogFiles.failure(file, e);
     }
     String[] lines = text.split("\n", -1);
+    // The last line must be the checksum of everything before it.
     int end = text.lastIndexOf("crc32c ");
     if (end < 0 || !text.substring(end).equals("crc32c " + crc(text.substring(0, end)) + "\n")) {
       throw corrupt(file);
@@ -131,6 +143,7 @@ record FolderIdentity(
               .formatted(file, Text.printable(lines[0])));
     }
     // Format 1 splits into 7 elements: six lines, and the empty string after the last newline.
+    // Format 2 adds the line `life`, and format 3 also adds `incarnation`.
     if (lines.length != 7 + (withLife ? 1 : 0) + (ofMaster ? 1 : 0)) {
       throw corrupt(file);
     }

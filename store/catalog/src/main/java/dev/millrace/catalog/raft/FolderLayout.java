@@ -12,10 +12,16 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.UUID;
 
-/// Checks and prepares the catalog's folder before Ratis, the Raft library, starts. The folder
-/// holds an identity file, the Raft log, the RocksDB tables and checkpoints (copies) of those
-/// tables. They must be consistent with each other, so any loss of acknowledged data is detected
-/// here.
+/// Checks and prepares the folder of the catalog (the metadata database) before Ratis, the Raft
+/// library, starts. The folder holds:
+///
+/// - An identity file, which says which node owns the folder and how far its creation got.
+/// - The Raft log, whose numbered entries are the catalog's commands.
+/// - The RocksDB tables, to which the entries are *applied* in order.
+/// - Checkpoints, which are copies of the tables as of some entry.
+///
+/// This class checks that they are consistent with each other, which detects the loss of data that
+/// was already acknowledged to clients. An entry index of -1 means "before the first entry".
 final class FolderLayout {
   private final CatalogConfig config;
   private final CheckpointFolder checkpoints;
@@ -55,27 +61,28 @@ final class FolderLayout {
   Prepared prepare() {
     try {
       FolderIdentity identity = identity();
-      // The identity file records how far the folder's creation got. In `MAKING`, nothing has been
-      // acknowledged, so everything is created afresh. In `RESTORED`, the tables come from another
-      // catalog, and only the log is created. In `READY`, both exist and are checked. An
-      // interrupted founding of a cluster (`FOUNDING`) must be completed before this call.
+      // The state says how far the folder's creation got. A node that may have voted must keep its
+      // log, so its folder counts as `READY` regardless.
       return switch (hasVoted(identity) ? FolderIdentity.State.READY : identity.state()) {
         case MAKING -> {
+          // Nothing has been acknowledged yet, so create everything afresh.
           CatalogFiles.deleteTree(raft());
           CatalogFiles.deleteTree(database());
           CatalogFiles.deleteTree(config.folder().resolve("checkpoints"));
           Files.createDirectories(raft());
-          yield new Prepared(identity, false, new RocksTables(database()));
+          yield new Prepared(identity, /* logExists= */ false, new RocksTables(database()));
         }
+        // The interrupted creation of a cluster must be completed before this call.
         case FOUNDING -> throw new IllegalStateException("bug: the founding was not finished");
         case RESTORED -> {
+          // The tables come from another catalog, so only the log is created.
           CatalogFiles.deleteTree(raft());
           Files.createDirectories(raft());
-          yield new Prepared(identity, false, tables(Optional.empty()));
+          yield new Prepared(identity, /* logExists= */ false, tables(Optional.empty()));
         }
         case READY -> {
           LogExaminer.Finding log = examine(identity);
-          yield new Prepared(identity, true, tables(Optional.of(log)));
+          yield new Prepared(identity, /* logExists= */ true, tables(Optional.of(log)));
         }
       };
     } catch (IOException e) {
@@ -98,6 +105,9 @@ final class FolderLayout {
     }
   }
 
+  /// Reads the identity file, or writes one if the folder is new. Fails if the folder belongs to
+  /// another node, if a standalone (`EMBEDDED`) node opens a cluster's catalog, or if there is data
+  /// without an identity file.
   private FolderIdentity identity() throws IOException {
     Optional<FolderIdentity> found = FolderIdentity.read(config.folder());
     if (found.isPresent()) {
@@ -181,8 +191,8 @@ final class FolderLayout {
       if (log.isPresent()) {
         checkAgainst(log.get(), tables.applied(), checkpoint.map(CheckpointFolder.Found::at));
         if (log.get().firstIndex() > checkpoint.map(found -> found.at().index()).orElse(-1L) + 1) {
-          // Ratis replays from the checkpoint, but the log starts later. The tables cover the gap,
-          // so checkpoint them.
+          // Ratis replays the log from the entry after the checkpoint, but the log starts later
+          // than that. The tables already contain the missing entries, so checkpoint them.
           checkpoints.take(tables);
         }
       }

@@ -22,16 +22,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Rejects catalog commands before the disk is full, because after a failed write the Raft log
-/// stays unusable until it is reopened. Ordinary commands must leave a reserve of free space, which
-/// only deletes and a few other essential commands may use. Thread-safe.
+/// stays unusable until it is reopened. Thread-safe. There are two safeguards:
 ///
-/// Other programs may fill the disk completely, so a placeholder file ([ReserveFile]) holds the
-/// space needed to open the catalog and delete something. The file is released when less than that
-/// amount is free. It is allocated again when there is plenty of space, and at shutdown from
-/// whatever space is left.
-///
-/// The *reserve* (`reserveBytes`) is thus an amount of free space, whereas the *reserve file*
-/// (`reserveFile`) occupies space. By default, on a large disk, they are 256 MiB and 32 MiB.
+/// - The *reserve* (`reserveBytes`) is an amount of free space, by default 256 MiB on a large disk.
+///   Ordinary commands must leave it free. Only deletes and a few other essential commands may use
+///   it.
+/// - The *reserve file* ([ReserveFile]) is a placeholder that occupies up to 32 MiB, in case other
+///   programs fill the disk completely. It is released when its space is needed to open the catalog
+///   or to delete something. It is allocated again when there is plenty of space, and at shutdown
+///   from whatever space is left.
 ///
 /// Two other parts of the catalog need space. The *tables* hold its current state in RocksDB, and
 /// are written when they are flushed. The *log* is the Raft log, to which each command is appended.
@@ -49,7 +48,8 @@ final class FreeSpace {
   /// The space for the log's next preallocation and some small files.
   private static final long MAINTENANCE_BYTES = 5 * ByteUnits.MIB;
 
-  /// The space left for the volumes at shutdown, for the index files that speed up the next start.
+  /// The space left at shutdown for the volumes, which store file data. They then write index files
+  /// that speed up the next start.
   private static final long VOLUMES_BYTES = ByteUnits.MIB / 2;
 
   private static final long LARGEST_RESERVE_BYTES = 256 * ByteUnits.MIB;
@@ -58,6 +58,7 @@ final class FreeSpace {
   /// When space is short, the tables are flushed once they hold more unflushed data than this.
   private static final long SHORTAGE_UNFLUSHED_BYTES = 4 * ByteUnits.MIB;
 
+  /// The largest change to key-value records that may use the reserve.
   private static final long SMALL_RECORDS_BYTES = 64 * ByteUnits.KIB;
 
   private final Path folder;
@@ -95,10 +96,9 @@ final class FreeSpace {
     }
   }
 
-  /// Returns the default reserve for a disk of this size: an eighth of it, up to 256 MiB. On a
-  /// small disk, that is half of the space that writes of file data must leave free. File data is
-  /// therefore refused before catalog commands are, and the reserve still leaves most of the disk
-  /// usable.
+  /// Returns the default reserve for a disk of this size: an eighth of it, up to 256 MiB. That
+  /// leaves most of a small disk usable. On such a disk, writes of file data must leave twice as
+  /// much free, so they are refused before catalog commands are.
   static long reserveOf(long capacityBytes) {
     return Math.min(LARGEST_RESERVE_BYTES, capacityBytes / LARGEST_RESERVE_FRACTION);
   }
@@ -159,9 +159,11 @@ final class FreeSpace {
     }
   }
 
-  /// Returns the free space needed by a command that frees space: enough to extend the log, and to
-  /// flush the tables when their write buffers are full. Both amounts are capped, at 3/8 of the
-  /// reserve file and a quarter of the reserve, so that they scale down with a small reserve.
+  /// Returns the free space that a delete or another essential command needs. It is the sum of two
+  /// amounts, each capped so that it scales down with a small reserve:
+  ///
+  /// - The space to extend the log, at most 3/8 of the reserve file's full size.
+  /// - The space to flush the tables, at most a quarter of the reserve.
   private long neededToFree() {
     return Math.min(MAINTENANCE_BYTES, reserveFile.wantedBytes() / 8 * 3)
         + Math.min(unflushedBytes.getAsLong(), reserveBytes / 4);
@@ -192,6 +194,8 @@ final class FreeSpace {
     return freeBytes.get() >= neededForCheckpoint(bytes);
   }
 
+  /// Estimates a checkpoint's need as a quarter of the reserve, plus the size of the new entries up
+  /// to another half of the reserve.
   private long neededForCheckpoint(long bytes) {
     return reserveBytes / 4 + Math.min(bytes, reserveBytes / 2);
   }
@@ -237,10 +241,10 @@ final class FreeSpace {
     }
   }
 
-  /// Whether this process runs as root, and this much space is available to root. File systems
-  /// reserve some blocks for root (5% on ext4). If root's programs have filled those blocks too,
-  /// then releasing the reserve file only refills them. The space is then usable by root, but is
-  /// not reported as free.
+  /// Whether this process runs as root, and this much space is available to root. File systems set
+  /// some blocks aside for root (5% on ext4), and don't report them as free. If root's programs
+  /// have used up those blocks too, the space released from the reserve file goes to root's share.
+  /// The disk then still looks full, although root can write.
   private boolean rootHas(long bytes) {
     try {
       return ProcessUser.isRoot() && Files.getFileStore(folder).getUnallocatedSpace() >= bytes;
@@ -287,6 +291,7 @@ final class FreeSpace {
       case CatalogCommand.SetRegistry c -> true; // otherwise no node could start
       case CatalogCommand.EndJob c -> true;
       case CatalogCommand.SetLease c -> true;
+      // These three only add a precondition, so the command that they wrap decides.
       case CatalogCommand.Fenced<?> c -> mayUseReserve(c.command());
       case IfReplaceable<?> c -> mayUseReserve(c.command());
       case CatalogCommand.IfCurrent<?> c -> mayUseReserve(c.command());
@@ -301,6 +306,7 @@ final class FreeSpace {
       case ObjectCommand.Put _, ObjectCommand.Move _ -> false;
       case ObjectCommand.Import<?> c -> false;
       case ObjectCommand.MakeBucket c -> false;
+      // Any amendment except tagging is allowed, such as removing a lock that prevents a delete.
       case ObjectCommand.Amend c -> !(c.amendment() instanceof Amendment.Tags);
       case ObjectCommand.Delete _, ObjectCommand.Configure _ -> true;
       case CatalogCommand.RetryJob c -> false;
@@ -318,6 +324,7 @@ final class FreeSpace {
       case CatalogCommand.ReuseResult c -> false;
       case CatalogCommand.PublishFiles c -> false;
       case PublishStep c -> false;
+      // Without new files, this command only deletes earlier outputs.
       case CatalogCommand.ReplaceOutputs c -> c.files().isEmpty();
     };
   }

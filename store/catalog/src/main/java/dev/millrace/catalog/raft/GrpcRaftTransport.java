@@ -21,7 +21,10 @@ import org.apache.ratis.util.ExitUtils;
 import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
 
-/// The Raft transport for the masters of a cluster: gRPC with mutual TLS.
+/// Configures Ratis (the Raft library) to connect the masters of a cluster over gRPC with mutual
+/// TLS. A *master* is a node that holds a replica of the catalog. This class also receives the Raft
+/// server's callbacks, and records what Ratis itself doesn't keep safely: which entries are
+/// committed, and who the voters are.
 final class GrpcRaftTransport implements RaftTransport {
   /// Connections are closed at this age, so that renewed certificates are presented and checked.
   private static final Duration CONNECTION_AGE = Duration.ofHours(1);
@@ -32,13 +35,14 @@ final class GrpcRaftTransport implements RaftTransport {
   /// again.
   private static final Duration JOINER_TIMEOUT = Duration.ofSeconds(10);
 
-  /// A joining master becomes a voter once it is fewer than this many entries behind. Commands may
-  /// have to wait for it to receive those entries.
+  /// A joining master becomes a voter once it is fewer than this many entries behind. From then on
+  /// a quorum may depend on it, so new commands may have to wait until it has caught up.
   private static final int JOINER_GAP_ENTRIES = 100;
 
   private static final long MESSAGE_BYTES = 32 * ByteUnits.MIB;
 
-  /// Ratis' timeout for one message of a checkpoint transfer.
+  /// Ratis' timeout for one message when the leader sends a follower a catalog checkpoint (which
+  /// Ratis calls a snapshot).
   private static final Duration CHECKPOINT_PIECE_TIME = Duration.ofSeconds(1);
 
   /// The maximum number of appends in flight to one follower. Each may be as large as the largest
@@ -71,10 +75,20 @@ final class GrpcRaftTransport implements RaftTransport {
 
   private final ReplicationSettings replication;
   private final Master self;
+
+  /// Keeps checksummed copies of Ratis' files with this master's vote and the list of voters.
   private final VoteFiles files;
+
+  /// Records which entries are committed, which Ratis forgets on a restart.
   private final CommitHistory history;
+
+  /// Checks every message that arrives on the Raft port.
   private final RaftInterceptor interceptor;
+
+  /// Called when this master may have gained or lost leadership.
   private final Runnable onRoleChange;
+
+  /// Creates the appenders, each of which sends the leader's log to one follower.
   private final Appenders appenders = new Appenders();
 
   GrpcRaftTransport(
@@ -116,6 +130,8 @@ final class GrpcRaftTransport implements RaftTransport {
     return peer(self);
   }
 
+  /// A restored catalog starts a new Raft group, in which this master is the only voter. In every
+  /// other case, the voters are read from the master's folder or learned from a leader.
   @Override
   public boolean startsAsSoleVoter(FolderIdentity identity) {
     return identity.state() == FolderIdentity.State.RESTORED;
@@ -125,7 +141,8 @@ final class GrpcRaftTransport implements RaftTransport {
   public RaftServer.Builder server(RaftProperties properties, FolderLayout.Prepared folder)
       throws IOException {
     if (!folder.logExists()) {
-      // Mark the new log's folder, so that a later start can tell it from a copy of the folder.
+      // Mark the new log's folder, so that a later start can tell it from a copy of the folder. A
+      // copy may lack entries that this master has acknowledged.
       files.markAsOriginal();
     }
     if (startsAsSoleVoter(folder.identity())) {
@@ -160,8 +177,9 @@ final class GrpcRaftTransport implements RaftTransport {
     RaftServerConfigKeys.Rpc.setTimeoutMax(
         properties, time(replication.electionTimeout().multipliedBy(2)));
     RaftServerConfigKeys.LeaderElection.setPreVote(properties, true);
-    // After a JVM pause, the leader should step down only if it has lost its quorum. This setting
-    // also has an unwanted side effect, which `RatisTimeouts` undoes.
+    // After a JVM pause, the leader should step down only if it has lost its quorum, so allow a
+    // practically unlimited pause. Ratis also uses this value as the time for which a leader that
+    // has lost its quorum stays out of elections. `RatisTimeouts` shortens that time after startup.
     RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(
         properties, RaftSettings.PAUSE_MAX);
     RaftServerConfigKeys.setStagingCatchupGap(properties, JOINER_GAP_ENTRIES);
@@ -194,6 +212,7 @@ final class GrpcRaftTransport implements RaftTransport {
 
   @Override
   public void committed(LogEntryProto entry) {
+    // The history stores ranges of entries, called runs. This one covers a single entry.
     history.add(CommitHistory.runOf(entry));
   }
 

@@ -8,8 +8,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /// The leader's periodic upkeep of its Raft group: it helps lagging followers, hands over
-/// leadership if its own disk is damaged or full, and removes voters that are no longer masters. A
-/// [Ticker] calls [#step] about four times a second. Not thread-safe.
+/// leadership if its own disk is damaged or full, and removes voters that are no longer masters
+/// (nodes whose role is to hold a copy of the catalog). A [Ticker] calls [#step] about four times a
+/// second. Not thread-safe.
 ///
 /// Raft is implemented by the Apache Ratis library, in which the leader has one *appender* for each
 /// follower, which sends it the log. A follower's *match index* is the last entry that it is known
@@ -21,11 +22,11 @@ final class LeaderMaintenance {
   private static final int STEPS_BEFORE_NO_OP = 4;
 
   /// After this many steps without progress, the leader checks its own log for damage. Ratis
-  /// doesn't report it when it can't read a closed segment.
+  /// reports no error when it can't read one of the log's older files (a closed segment).
   private static final int STEPS_BEFORE_LOG_CHECK = 12;
 
   /// A voter that lacks the master role is removed only after this many steps, because the cluster
-  /// map may be from an earlier term.
+  /// map, which lists each node's roles, may be from an earlier term.
   private static final int STEPS_WITHOUT_ROLE = 12;
 
   /// Tracks how long a lagging follower has been stuck at one index.
@@ -68,6 +69,7 @@ final class LeaderMaintenance {
     if (!term.isCurrent()) {
       return;
     }
+    // Let masters that were removed as voters long enough ago become voters again.
     voters.expireRemovals();
     // If a follower has had to start over with an empty catalog twice in this term, the data that
     // this leader sent it may be damaged. Verify the tables, and take a fresh checkpoint to send.
@@ -76,6 +78,8 @@ final class LeaderMaintenance {
       replica.catalog().checkpoint();
     }
     helpLaggards();
+    // `damage()` describes any damage that was found in this leader's own log. Hand over leadership
+    // if there is any, or if this leader is out of disk space while the other masters have some.
     voters.damage().ifPresent(membership::setOperatorNotice);
     if (voters.damage().isPresent()
         || (!replica.catalog().hasFreeSpace() && term.othersHaveRoom())) {
@@ -89,8 +93,8 @@ final class LeaderMaintenance {
     List<Replica.Follower> lagging =
         replica.followers().stream().filter(follower -> follower.matchIndex() < committed).toList();
     for (Replica.Follower follower : lagging) {
-      // Only a higher index counts as progress. Ratis resets the index when it restarts a failed
-      // appender.
+      // Start a new stall only if the match index has risen. A lower index isn't progress, because
+      // Ratis resets the index when it restarts a failed appender.
       help(
           follower,
           stalls.merge(
@@ -104,7 +108,8 @@ final class LeaderMaintenance {
     stall.steps++;
     stall.stepsResponding = follower.responds() ? stall.stepsResponding + 1 : 0;
     // An appender that can't read the log sends no heartbeats either, so its follower looks
-    // unresponsive. Ask the follower directly.
+    // unresponsive. So ask the follower directly for its state. If it responds, the problem may be
+    // on this side, so check this leader's log, at most once per stall.
     if (!stall.logChecked
         && stall.steps % STEPS_BEFORE_LOG_CHECK == 0
         && masterPeers.state(follower.id().node()).join().isPresent()) {

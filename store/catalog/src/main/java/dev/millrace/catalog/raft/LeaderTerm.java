@@ -28,15 +28,16 @@ import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/// One Raft term during which this master is the leader. This class executes commands, and makes
-/// queries linearizable: each query first waits until the replica has applied a *read index*, which
-/// covers every change acknowledged so far. Thread-safe.
+/// One Raft term during which this master (a node with a replica of the catalog) is the leader.
+/// This class executes commands, and makes queries linearizable: each query first waits until the
+/// replica has applied a *read index*, which covers every change acknowledged so far. Thread-safe.
 ///
-/// Ratis' own linearizable reads can be stale during a network partition, so this class finds the
-/// read index itself. The leader notes its commit index, and then asks the other voters for their
-/// terms. A voter raises its term before its vote counts. If a quorum is still in this term, no
-/// other leader can have committed anything by the time the index was noted (Ongaro, "Consensus:
-/// Bridging Theory and Practice", section 6.4).
+/// The Raft library (Ratis) has linearizable reads of its own, but they can be stale during a
+/// network partition. This class therefore finds the read index itself. The leader notes its commit
+/// index, and then asks the other voters for their terms. Electing another leader would have moved
+/// a quorum to a higher term. So if a quorum is still in this term, no other leader can have
+/// committed anything by the time the index was noted (Ongaro, "Consensus: Bridging Theory and
+/// Practice", section 6.4).
 final class LeaderTerm implements LeadershipTerm, CatalogMaster {
   /// How long a query waits for the voters that were fastest last time, before it asks all the
   /// others.
@@ -61,6 +62,7 @@ final class LeaderTerm implements LeadershipTerm, CatalogMaster {
     return replica;
   }
 
+  /// A counter that increases when the catalog is restored, or recovered from a single master.
   @Override
   public long lineage() {
     return replica.voter().lineage();
@@ -101,6 +103,7 @@ final class LeaderTerm implements LeadershipTerm, CatalogMaster {
     return new Catalog() {
       @Override
       public <R> R execute(CatalogCommand<R> command) {
+        // If a background task is the caller, note that it is making progress and isn't stuck.
         DutyRun.progressed();
         return sender.execute(command);
       }
@@ -126,6 +129,8 @@ final class LeaderTerm implements LeadershipTerm, CatalogMaster {
     try {
       return replica.catalog().execute(id, command, atMost, number);
     } catch (MillraceException e) {
+      // A full disk or corrupt data may affect only this master. In that case report NOT_LEADER, so
+      // that the caller tries another master.
       boolean anotherMasterMaySucceed =
           e.code() == ErrorCode.DISK_FULL
               ? othersHaveRoom()
@@ -172,7 +177,8 @@ final class LeaderTerm implements LeadershipTerm, CatalogMaster {
     return announceCommit(voter, confirmed ? index : readIndex());
   }
 
-  /// Returns the read index for a follower, which will wait until it has applied that entry.
+  /// Returns the read index for a follower that hasn't reported its state, so the voters are always
+  /// polled. The follower will wait until it has applied that entry.
   long readIndex(MasterId follower) {
     return announceCommit(follower, readIndex());
   }
@@ -225,8 +231,8 @@ final class LeaderTerm implements LeadershipTerm, CatalogMaster {
   }
 
   /// Polls the voters that match `counted`, and returns those whose state meets `condition`. This
-  /// master is assumed to meet the condition, and isn't polled. The poll ends as soon as the
-  /// agreeing voters form a quorum.
+  /// master, if it is counted, is assumed to meet the condition without being polled. The poll ends
+  /// as soon as the agreeing voters form a quorum.
   private Set<MasterId> poll(
       VoterSet voters, Predicate<MasterId> counted, BiPredicate<MasterId, State> condition) {
     return polls.run(

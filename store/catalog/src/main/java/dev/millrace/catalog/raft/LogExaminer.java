@@ -22,9 +22,11 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Checks the Raft log before Ratis opens it, to tell a torn final write from corruption. On its
-/// own, Ratis either refuses to start at any bad checksum, or discards everything from the first
-/// bad entry on, including acknowledged entries.
+/// Checks the Raft log before Ratis (the Raft library) opens it, to tell a torn final write from
+/// corruption. On its own, Ratis either refuses to start at any bad checksum, or discards
+/// everything from the first bad entry on, including acknowledged entries.
+///
+/// The log consists of files called *segments*. Ratis appends only to the last, *open* segment.
 ///
 /// For example, the open segment has entries 10 to 12. If a power failure left entry 12 half
 /// written and nothing intact follows, that entry was never acknowledged and is removed. If entry
@@ -40,8 +42,13 @@ final class LogExaminer {
   private static final Pattern OPEN_SEGMENT = Pattern.compile("log_inprogress_(\\d{1,19})");
 
   private final Path folder;
+
+  /// The index of the first entry examined, or -1 before any.
   private long firstIndex = -1;
+
+  /// The index of the last entry examined so far, or -1 before any.
   private long lastIndex = -1;
+
   private long lastTerm = 0;
 
   /// Creates an examiner for one log.
@@ -61,11 +68,16 @@ final class LogExaminer {
     }
   }
 
+  /// A segment, as its file name describes it.
+  ///
+  /// @param start the index of its first entry
+  /// @param end the index of its last entry, or `Long.MAX_VALUE` if the segment is open
   private record Segment(Path path, long start, long end, boolean open) {}
 
   /// Checks all segments and the vote file, and removes a torn final write.
   ///
-  /// @throws MillraceException CORRUPT_LOG, HOME_VERSION, IO_ERROR, DISK_FULL
+  /// @throws MillraceException CORRUPT_LOG, IO_ERROR, DISK_FULL, or HOME_VERSION if a newer release
+  ///   wrote the log
   Finding examine() {
     try {
       List<Segment> segments = segments();
@@ -111,9 +123,13 @@ final class LogExaminer {
       if (closed.matches()) {
         segments.add(
             new Segment(
-                path, Long.parseLong(closed.group(1)), Long.parseLong(closed.group(2)), false));
+                path,
+                Long.parseLong(closed.group(1)),
+                Long.parseLong(closed.group(2)),
+                /* open= */ false));
       } else if (open.matches()) {
-        segments.add(new Segment(path, Long.parseLong(open.group(1)), Long.MAX_VALUE, true));
+        segments.add(
+            new Segment(path, Long.parseLong(open.group(1)), Long.MAX_VALUE, /* open= */ true));
       }
     }
     segments.sort(Comparator.comparingLong(Segment::start));
@@ -123,6 +139,7 @@ final class LogExaminer {
   private void examine(Segment segment) throws IOException {
     SegmentFile file = new SegmentFile(segment.path());
     if (!file.headerIntact()) {
+      // An open segment whose header was never completed holds no entries, so it can be deleted.
       if (segment.open() && file.neverWritten()) {
         Files.delete(segment.path());
         CatalogFiles.syncFolder(folder);
@@ -132,7 +149,9 @@ final class LogExaminer {
     }
     int offset = file.headerLength();
     long next = segment.start();
+    // Where the last entry with catalog commands begins. Other entries are Raft's own bookkeeping.
     int lastCommandOffset = -1;
+    // Advance over the intact entries. `entryAt` returns null where there is no intact one.
     while (offset < file.length()) {
       SegmentFile.Entry entry = file.entryAt(offset);
       if (entry == null) {
@@ -148,10 +167,12 @@ final class LogExaminer {
     }
     if (lastCommandOffset >= 0) {
       // Check that this release can read the entries. The data format never decreases, so it is
-      // enough to check the last entry.
+      // enough to check the last entry with commands.
       EntryCodec.requireSupportedFormat(
           file.parseEntry(lastCommandOffset).getStateMachineLogEntry().getLogData().toByteArray());
     }
+    // Only the open segment may end in a torn write. A closed one must hold exactly the entries
+    // that its name promises, followed by nothing but zeros.
     if (segment.open()) {
       finishOpen(file, offset, next);
     } else if (next != segment.end() + 1 || !file.zerosFrom(offset)) {
@@ -201,8 +222,9 @@ final class LogExaminer {
     CatalogFiles.syncFolder(folder);
   }
 
-  /// Checks Ratis' term and vote file against the log. The file has no checksum, so only what the
-  /// log implies can be verified.
+  /// Checks the file in which Ratis stores its current term and its vote. The file has no checksum,
+  /// so this only verifies that both fields exist, and that the term isn't older than the term of
+  /// the log's last entry.
   private void checkVote() throws IOException {
     Path file = folder.resolve("raft-meta");
     if (!Files.exists(file)) {

@@ -16,18 +16,17 @@ import java.nio.file.Path;
 import java.util.List;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 
-/// Operations on a master's catalog folder while no Raft server has it open, such as founding a
-/// cluster or starting a new incarnation. Each step is safe to repeat after a crash. Not
-/// thread-safe.
+/// Prepares a master's catalog folder while no Raft server has it open. The folder holds the
+/// catalog's tables, their checkpoints, the Raft log, and an identity file that says whose catalog
+/// it is. Each step is safe to repeat after a crash. Not thread-safe.
 ///
-/// An *incarnation* is the identity under which a master votes. A master whose files can't be
-/// trusted rejoins with an empty catalog under a new incarnation. The *lineage* is a number that
-/// increases whenever the cluster's catalog is restored or recovered. `FolderIdentity` and
-/// `Lineage` call that number `life()`.
+/// - [#bootstrapGroup] founds a cluster from the folder's contents.
+/// - [#check] verifies that the master can safely vote with these files.
+/// - [#beginNewIncarnation] sets aside files that can't be trusted, so that the master can rejoin
+///   with an empty catalog. It then votes under a new identity, called an *incarnation*.
 ///
-/// The folder's identity file records a state. It is `MAKING` while an empty folder is being
-/// created. Founding a cluster goes through `FOUNDING` (the old Raft log must still be applied and
-/// deleted) and `RESTORED` (there is no new log yet). A folder with a usable log is `READY`.
+/// The *lineage* is a number that increases whenever the cluster's catalog is restored or
+/// recovered. `FolderIdentity` and `Lineage` call that number `life()`.
 final class MasterFolder {
   private static final long FIRST_INCARNATION = 1;
 
@@ -60,6 +59,7 @@ final class MasterFolder {
             .formatted(folder));
   }
 
+  /// The files in which Raft records this master's vote and the list of voters.
   VoteFiles votes(FolderIdentity identity) {
     return new VoteFiles(layout.raft(), layout.currentLogFolder(identity));
   }
@@ -70,13 +70,19 @@ final class MasterFolder {
 
   /// Makes this node the only voter of a new Raft group, whose initial state is everything in the
   /// folder.
+  ///
+  /// The identity file records the progress. Its state is `FOUNDING` until the old Raft log has
+  /// been applied and deleted, and then `RESTORED`. It becomes `READY` once a new log exists.
+  ///
+  /// @param lineage the new group's id (`log()`) and lineage number (`life()`)
   void bootstrapGroup(Lineage lineage) {
     FolderIdentity previous = identity(folder);
     if (previous.state() != FolderIdentity.State.FOUNDING) {
       if (previous.inCluster()) {
         reconcile(previous);
       }
-      // Check for damage before changing anything.
+      // Open the tables to check for damage before changing anything. A negative index means that
+      // no log entry was ever applied, so this master has no copy of the cluster's catalog.
       try (RocksTables tables = layout.prepare().tables()) {
         if (previous.inCluster() && tables.applied().index() < 0) {
           throw noCatalogError(folder);
@@ -103,6 +109,7 @@ final class MasterFolder {
       CatalogFiles.deleteAtomically(layout.raft());
       // Use term 0, so that the new log's first election starts term 1.
       tables.resetAppliedPosition(new Applied(0, Math.max(0, tables.applied().index())));
+      // `format` deletes all existing checkpoints.
       layout.checkpoints().format();
       layout.checkpoints().take(tables);
     } catch (IOException e) {
@@ -145,6 +152,8 @@ final class MasterFolder {
     if (identity.state() == FolderIdentity.State.FOUNDING) {
       finishFounding(identity);
     }
+    // A `READY` folder must still have its original log. With a missing or copied log, the master
+    // could vote after forgetting entries that it has acknowledged.
     if (identity.state() == FolderIdentity.State.READY && !votes(identity).areOriginal()) {
       throw new MillraceException(
           ErrorCode.CORRUPT_LOG,
@@ -154,21 +163,21 @@ final class MasterFolder {
     return identity;
   }
 
-  /// Reconciles Ratis' vote and voter files with the copies that Millrace keeps of them, and
-  /// deletes the leftovers of failed checkpoint transfers.
+  /// Reconciles the vote and voter files of Ratis (the Raft library) with the copies that Millrace
+  /// keeps of them, and deletes the leftovers of failed checkpoint transfers.
   void reconcile(FolderIdentity identity) {
     if (Files.isDirectory(layout.currentLogFolder(identity))) {
       votes(identity).reconcile(identity.voter().master());
     }
     try {
-      layout.checkpoints().deleteFailedTransfers(0);
+      layout.checkpoints().deleteFailedTransfers(/* kept= */ 0);
     } catch (IOException e) {
       throw CatalogFiles.failure(folder, e);
     }
   }
 
-  /// Starts an empty catalog under a new identity. The old contents are kept in `set-aside` until
-  /// the next time this happens.
+  /// Starts an empty catalog under a new identity, in the state `MAKING` (still being created). The
+  /// old contents are kept in the subfolder `set-aside` until the next time this happens.
   ///
   /// @param diverged whether the old contents have committed changes that the cluster lacks, and
   ///   must be kept as a [DivergedCopy] instead

@@ -17,7 +17,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/// A log entry that this process is appending, and whose callers are waiting for its results.
+/// An entry that this process is appending to the Raft log of the catalog (the metadata database).
+///
+/// An entry is a batch of commands from several callers. Each caller blocks in
+/// [PendingCommand#await] until the entry has been executed ([#complete]) or has failed ([#fail]).
 final class PendingEntry {
   /// The value of `term` for commands that may be appended in any Raft term.
   static final long ANY_TERM = 0;
@@ -27,8 +30,9 @@ final class PendingEntry {
   private final int format;
   private final List<PendingCommand> commands;
 
-  /// @param callId an id that is unique within this process
-  /// @param format the catalog's feature format, which selects the rules for executing the commands
+  /// @param callId identifies the entry in its request to Raft; unique within this process
+  /// @param format the version of the catalog's data format, which selects the rules for executing
+  ///   the commands
   PendingEntry(long callId, EntryTime time, int format, List<PendingCommand> commands) {
     this.format = format;
     this.callId = callId;
@@ -44,7 +48,8 @@ final class PendingEntry {
     return callId;
   }
 
-  /// The only term in which the entry may be appended, or [#ANY_TERM].
+  /// The only Raft term in which the entry may be appended, or [#ANY_TERM]. All commands in an
+  /// entry have the same term.
   long term() {
     return commands.getFirst().term;
   }
@@ -68,8 +73,10 @@ final class PendingEntry {
     }
 
     private sealed interface CommandOutcome {
+      /// The catalog's state machine has executed the command, or has refused it.
       record Decided(Outcome outcome) implements CommandOutcome {}
 
+      /// An error prevented the caller from getting the state machine's decision.
       record Failed(ErrorCode code, String message) implements CommandOutcome {}
     }
 
@@ -81,7 +88,8 @@ final class PendingEntry {
       return encoded.length;
     }
 
-    /// Delivers the result to the caller, and returns whether it was the first result.
+    /// Delivers a result to the caller. Only the first result counts: a later call has no effect,
+    /// and returns false.
     private boolean respond(CommandOutcome given) {
       boolean first = commandOutcome.compareAndSet(null, given);
       responded.countDown();
@@ -143,7 +151,7 @@ final class PendingEntry {
     return EntryCodec.entry(time, encoded, format);
   }
 
-  /// Gives each caller its outcome.
+  /// Gives each caller its outcome. The outcomes are in the same order as the commands.
   void complete(List<Outcome> outcomes) {
     for (int i = 0; i < outcomes.size(); i++) {
       commands.get(i).respond(new PendingCommand.CommandOutcome.Decided(outcomes.get(i)));
@@ -152,7 +160,7 @@ final class PendingEntry {
 
   /// Fails the callers that have no result yet.
   ///
-  /// @return whether there were any
+  /// @return whether any caller was still without a result
   boolean fail(ErrorCode code, String message) {
     long failedCount = commands.stream().filter(command -> command.fail(code, message)).count();
     return failedCount > 0;

@@ -36,8 +36,11 @@ import org.rocksdb.Checkpoint;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The catalog of a standalone node: an in-process Raft group with a single member and no port.
-/// Thread-safe.
+/// The catalog (metadata database) of a standalone node: an in-process Raft group with a single
+/// member and no port. Thread-safe.
+///
+/// Commands are batched into *entries*, which are appended to the Raft log and then applied to
+/// RocksDB *tables*. A *checkpoint* writes the tables to disk, so that older entries can be purged.
 ///
 /// ```
 /// open ──► RUNNING ──log failed──► DOWN ──space is back──► RUNNING
@@ -65,6 +68,9 @@ public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup 
   private sealed interface State {
     record Running(RaftDivision division) implements State {}
 
+    /// `isPermanent` is true if reopening can't help: the data is damaged, this release can't read
+    /// its format (HOME_VERSION), or there is a bug.
+    ///
     /// @param failed the failed server, if it still has to be closed
     record Down(@Nullable RaftDivision failed, MillraceException why) implements State {
       boolean isPermanent() {
@@ -87,6 +93,8 @@ public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup 
 
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition changed = lock.newCondition();
+
+  /// The total size of the entries that this instance has appended and executed.
   private final AtomicLong executedBytes = new AtomicLong();
 
   /// Replaced under the lock, but read without it.
@@ -131,7 +139,7 @@ public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup 
     this.space.makeRoomToStart();
     this.batcher = new CommandBatcher(config.clock(), this::append);
     this.sender = new CommandSender(this, config.clock(), config.ids());
-    this.state = new State.Down(null, unavailable("it is starting"));
+    this.state = new State.Down(/* failed= */ null, unavailable("it is starting"));
     this.lastCheckpointNanos = config.clock().nanoTime();
     this.state = start();
     this.housekeeper =
@@ -234,6 +242,7 @@ public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup 
     return space.hasRoom();
   }
 
+  /// Whether this is a master's replica in a cluster, whose voters are recorded in its folder.
   private boolean inCluster() {
     return config.voters() == CatalogConfig.Voters.RECORDED;
   }
@@ -263,8 +272,8 @@ public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup 
             .append(entry)
             .whenComplete((done, failure) -> {
               if (failure != null && division.machine().unregisterPending(entry)) {
-                // Log only if a caller was still waiting. One that has its result may have closed
-                // the catalog already.
+                // `failUndecided` returns true if a caller was still waiting. Otherwise the failure
+                // isn't logged: the caller has its result, and may simply have closed the catalog.
                 if (failUndecided(entry)) {
                   LOG.warn("event=catalog-entry-unanswered reason=\"{}\"", failure.toString());
                 }
@@ -280,6 +289,7 @@ public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup 
         "catalog: its log failed or its leader changed while the change was in progress: check whether it was made, then try again");
   }
 
+  /// Called when an entry has been executed and has its response.
   private void onEntryResponded(PendingEntry entry) {
     if (state instanceof State.Running running
         && running.division().machine().unregisterPending(entry)) {
@@ -346,6 +356,7 @@ public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup 
           space.makeRoomToStart();
           flushWhenDue(running.division().machine().tables());
         }
+        // A standalone catalog that has only been read doesn't allocate the reserve file here.
         if (executedBytes.get() > 0 || inCluster()) {
           space.restoreReserve();
         }
@@ -363,6 +374,8 @@ public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup 
     }
   }
 
+  /// Takes a checkpoint if enough has been written, if space is running short, or if the interval
+  /// has passed. It is skipped if there are no new entries, or no space for it.
   private void checkpointWhenDue(RaftDivision division) {
     long now = config.clock().nanoTime();
     long entries = division.entriesSinceCheckpoint();
@@ -395,7 +408,7 @@ public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup 
           batcher.entryEnded(entry);
         }
       }
-      replace(down, new State.Down(null, down.why()));
+      replace(down, new State.Down(/* failed= */ null, down.why()));
     } else if (!down.isPermanent() && !inCluster() && space.enoughToStart()) {
       State started = start();
       LOG.info("event=catalog-up folder={}", config.folder());
@@ -539,7 +552,7 @@ public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup 
   }
 
   /// Whether the reserve file, which holds disk space for emergencies, must be allocated on
-  /// closing. This is unnecessary if the catalog was only read, unless opening it used the reserve.
+  /// closing. It must if the catalog has executed a command, or has released some of the file.
   private boolean reserveIsDue() {
     return executedBytes.get() > 0 || space.reserveReleased();
   }

@@ -48,6 +48,10 @@ import org.slf4j.LoggerFactory;
 /// One running server of Apache Ratis, the Raft library, together with the catalog tables that it
 /// updates. (*Division* is Ratis' term for a server's membership of one Raft group.) [RaftCatalog]
 /// replaces it with a new instance after the log has failed.
+///
+/// A change to the catalog is appended to the Raft log as an *entry*. Once it is committed, the
+/// state machine applies it to the tables. A *checkpoint*, which Ratis calls a snapshot, saves the
+/// tables so that older entries can be purged from the log.
 final class RaftDivision implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RaftDivision.class);
 
@@ -55,16 +59,22 @@ final class RaftDivision implements AutoCloseable {
 
   private final CheckpointFolder checkpoints;
   private final CatalogStateMachine machine;
+
+  /// Identifies this log's history. Restoring or rebuilding the catalog starts a new one.
   private final Lineage lineage;
+
   private final RaftGroupId group;
   private final RaftPeerId peer;
   private final ClientId client = ClientId.randomId();
   private final RaftServer server;
   private final RaftServer.Division division;
+
+  /// Receives new entries. It is the division itself if that accepts requests, or else the server.
   private final RaftClientAsynchronousProtocol submitter;
 
-  /// The call id of the last completed entry. It is sent with each new entry, so that Ratis evicts
-  /// the completed call from its retry cache.
+  /// Every request to Ratis has a *call id*, under which Ratis caches the reply in case of a retry.
+  /// This is the call id of the last completed entry. It is sent with each new entry, so that Ratis
+  /// can evict that reply from its cache.
   private final AtomicLong lastAnsweredCallId = new AtomicLong();
 
   /// The call ids of checkpoint requests. They are negative, whereas those of entries are positive.
@@ -128,6 +138,8 @@ final class RaftDivision implements AutoCloseable {
     RaftPeer self = transport.self(prepared.identity());
     peer = self.getId();
     boolean isSoleVoter = transport.startsAsSoleVoter(prepared.identity());
+    // A sole voter starts in a group that contains only itself. Any other server starts with an
+    // empty group, and learns the voters from its folder or from a leader.
     RaftServer built = null;
     boolean started = false;
     try {
@@ -166,6 +178,10 @@ final class RaftDivision implements AutoCloseable {
     }
   }
 
+  /// Translates a runtime exception from Ratis' startup into an error that tells the user what to
+  /// do. An exception that isn't recognized is taken to mean that the log is corrupt.
+  ///
+  /// @param raft the folder of the Raft log
   private static MillraceException startupError(Path raft, RuntimeException why) {
     Throwable first = why;
     while (first instanceof CompletionException && first.getCause() != null) {
@@ -197,6 +213,8 @@ final class RaftDivision implements AutoCloseable {
         why);
   }
 
+  /// Waits until this server is the leader. Replaying the log after a crash can take arbitrarily
+  /// long, so `wait` counts only the time during which there are no entries left to replay.
   private void awaitLeadership(Path raft, StartWait wait) {
     while (!leadsWithin(StartWait.STEP, raft)) {
       if (!wait.shouldKeepWaiting(
@@ -341,8 +359,8 @@ final class RaftDivision implements AutoCloseable {
   }
 
   /// Returns the applied log entries after `index`, for a backup, until their size reaches
-  /// `limitBytes`. Ratis' own entries are skipped. The result is `Gone` if an entry has already
-  /// been purged. Otherwise, the next checkpoint is asked to keep the entries not yet returned.
+  /// `limitBytes`. Ratis' own entries are skipped. The result is `Gone` if one of the entries has
+  /// already been purged from the log.
   CatalogBackup.Since entriesSince(long index, long limitBytes) {
     RaftLog log = division.getRaftLog();
     long last = lastApplied();
@@ -366,6 +384,7 @@ final class RaftDivision implements AutoCloseable {
     } catch (IOException e) {
       throw CatalogFiles.failure(Path.of("raft"), e);
     }
+    // Ask the next checkpoint not to purge the entries that the backup has yet to read.
     machine.retainLogAfter(next - 1);
     return new CatalogBackup.Since.Entries(entries, next - 1);
   }

@@ -22,8 +22,9 @@ import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 
-/// A gRPC interceptor that checks every message that arrives on the Raft port. Thread-safe. Without
-/// it, Ratis (the Raft library) would:
+/// A gRPC interceptor that checks every message that arrives on the Raft port of a *master*, which
+/// is a node that holds a replica of the catalog. Thread-safe. Without it, Ratis (the Raft library)
+/// would:
 ///
 /// - serve its admin and client protocols on that port;
 /// - trust any sender's name;
@@ -36,6 +37,7 @@ final class RaftInterceptor implements ServerInterceptor {
   private final Predicate<Identity> admitted;
   private final DivergenceDetector divergence;
 
+  /// This master's membership in the Raft group, or null until Ratis has started.
   private volatile RaftServer.@Nullable Division raft;
 
   /// The id of the most recently started checkpoint transfer. Only that transfer can complete,
@@ -109,11 +111,12 @@ final class RaftInterceptor implements ServerInterceptor {
   /// piece, and writes it to a file without locking. Pieces are therefore delivered one at a time.
   ///
   /// A piece of an abandoned transfer may still arrive during or after the next transfer, and would
-  /// install an old list. The list is therefore removed from any outdated piece: one from an
-  /// earlier term, or one whose checkpoint ends at an entry that is already committed here.
+  /// install an old list of voters. So this method strips the list from a piece that is from an
+  /// earlier term, or whose checkpoint ends at an entry that is already committed here.
   private synchronized boolean deliverPiece(
       RaftProtos.InstallSnapshotRequestProto piece,
       Consumer<RaftProtos.InstallSnapshotRequestProto> ratis) {
+    // Piece 0 begins a new transfer.
     if (piece.getSnapshotChunk().getRequestIndex() == 0) {
       currentTransferId = piece.getSnapshotChunk().getRequestId();
     }
@@ -152,19 +155,24 @@ final class RaftInterceptor implements ServerInterceptor {
           case RaftProtos.StartLeaderElectionRequestProto handOver -> handOver.getServerRequest();
           default -> RaftProtos.RaftRpcRequestProto.getDefaultInstance();
         };
+    // A voter id has the form `NODE-NUMBER`. A message of any other type than those above has an
+    // empty header, and so is refused.
     return header.getReplyId().toStringUtf8().equals(self)
         && header.getRequestorId().toStringUtf8().startsWith(caller.node() + "-")
         && admitted.test(caller)
         && keepsCommitted(MasterId.parse(header.getRequestorId().toStringUtf8()), message);
   }
 
-  /// Whether a message can be accepted without overwriting any committed entry.
+  /// Whether a message can be accepted without overwriting any committed entry. It can if the check
+  /// could be made, and neither it nor an earlier check found the sender's log in conflict with the
+  /// entries committed here. Such a sender is called *diverged*.
   private boolean keepsCommitted(MasterId sender, Object message) {
     boolean checked =
         switch (message) {
           case RaftProtos.AppendEntriesRequestProto append -> checkAppend(sender, append);
           // A checkpoint doesn't show which entries it includes. When the first piece of a transfer
-          // arrives, ask the sender for its commit history and compare it with this master's.
+          // arrives, ask the sender for its commit history and compare it with this master's. The
+          // result is empty if the sender doesn't respond. A conflict marks it as diverged.
           case RaftProtos.InstallSnapshotRequestProto piece ->
               piece.getSnapshotChunk().getRequestIndex() > 0
                   || divergence.compare(sender).isPresent();
@@ -174,9 +182,9 @@ final class RaftInterceptor implements ServerInterceptor {
   }
 
   /// Checks an append against this master's history of committed entries. If they conflict, the
-  /// leader is recorded as *diverged*, and its messages are refused.
+  /// leader is recorded as diverged, and its messages are refused.
   ///
-  /// @return false if Ratis hasn't started, so the check can't be made yet
+  /// @return whether the check was made, whatever its result. It can't be made before Ratis starts
   private boolean checkAppend(MasterId leader, RaftProtos.AppendEntriesRequestProto append) {
     RaftServer.Division started = raft;
     if (started == null) {
@@ -184,6 +192,8 @@ final class RaftInterceptor implements ServerInterceptor {
     }
     RaftProtos.TermIndexProto before = append.getPreviousLog();
     CommitHistory history = divergence.history();
+    // Check the new entries, and the entry that the leader says precedes them. A `Run` is a range
+    // of entries from one term, here of length 1.
     boolean contradicts =
         (append.hasPreviousLog()
                 && history.contradicts(

@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
 /// an empty log must not vote under its old id, so it first gets a new incarnation
 /// (`newIncarnation`), and then asks to become a voter (`addVoter`). A `VoterIdentity` is a voter's
 /// id together with its Raft group and its *lineage*, a number that increases whenever the catalog
-/// is restored.
+/// is restored. Raft itself is implemented by the library Ratis.
 ///
 /// Before a change, `term.confirm()` checks with a quorum of the voters that this master is still
 /// the leader. `term.confirmBy` does the same, but counts only the given voters.
@@ -51,8 +51,8 @@ final class RaftVoters implements Voters {
 
   private static final Logger LOG = LoggerFactory.getLogger(RaftVoters.class);
 
-  /// A removed master can't become a voter again for this long, unless it has lost its master role
-  /// in the meantime.
+  /// A removed master can't become a voter again for this long. The ban ends early once the cluster
+  /// no longer lists the node as a master.
   private static final Duration REJOIN_DELAY = Duration.ofSeconds(30);
 
   /// How long a removal waits for another change of voters to finish. If that isn't long enough,
@@ -70,12 +70,22 @@ final class RaftVoters implements Voters {
   private final Set<MasterId> leaving = ConcurrentHashMap.newKeySet();
 
   private final Set<NodeId> givenNewIncarnation = ConcurrentHashMap.newKeySet();
+
+  /// Whether a node has been given a second new incarnation; see [#pollRepeatedIncarnation].
   private final AtomicBoolean renewedTwice = new AtomicBoolean();
+
   private volatile @Nullable String damage;
+
+  /// Whether a change of voters that this object began is still in progress.
   private final AtomicBoolean changing = new AtomicBoolean();
+
+  /// Completes with true when the latest change of voters has ended, even if it failed.
   private volatile CompletableFuture<Boolean> lastChangeEnded =
       CompletableFuture.completedFuture(true);
+
   private final JoiningMasters joiningMasters = new JoiningMasters();
+
+  /// When each recently removed master was removed. It can't rejoin while it is listed here.
   private final Map<NodeId, Long> removedNanos = new ConcurrentHashMap<>();
 
   RaftVoters(LeaderTerm term, MasterPeers masterPeers) {
@@ -87,7 +97,9 @@ final class RaftVoters implements Voters {
 
   /// Grants a node an incarnation number that it has never had, derived from the index of a new log
   /// entry. The other voters must form a quorum without that node. If the node is this leader
-  /// itself, it hands over leadership and fails with `NOT_LEADER`.
+  /// itself, this method hands over leadership and fails with `NOT_LEADER`.
+  ///
+  /// @param raft the address of the node's Raft port
   synchronized VoterIdentity newIncarnation(NodeId node, Endpoint raft) {
     requireExpectedMaster(node, raft);
     term.confirmBy(
@@ -113,8 +125,10 @@ final class RaftVoters implements Voters {
   /// Makes a master a voter, replacing its earlier incarnation if there is one.
   ///
   /// @return false if the master needs a new incarnation first. That is the case if its identity
-  ///   belongs to another Raft group or lineage, if it was a voter under this id but no longer is,
-  ///   or if a newer incarnation of it is already a voter
+  ///   belongs to another Raft group or an older lineage, if it was a voter under this id but no
+  ///   longer is, or if a newer incarnation of it is already a voter
+  /// @throws MillraceException NOT_LEADER if the request is for another node's id, or is from a
+  ///   newer lineage than this leader's
   boolean addVoter(NodeId node, VoterRequest request) {
     MasterId id = request.voter().master();
     Member member = requireExpectedMaster(node, request.raft());
@@ -137,7 +151,8 @@ final class RaftVoters implements Voters {
       return false;
     }
     requireNoChange(changing.get());
-    // Check the log first. If it is unreadable, Ratis would add the voter but never catch it up.
+    // Check this leader's log first. If an entry is unreadable, Ratis would add the voter, but
+    // could never bring it up to date.
     repairLogAfter(replica.catalog().division().machine().checkpointIndex());
     List<Master> next = new ArrayList<>(voters.without(node));
     next.add(new Master(id, request.raft(), member.addresses().data()));
@@ -204,6 +219,7 @@ final class RaftVoters implements Voters {
       throw refused(node, "it is the last one", "add another first, with 'millrace masters add'");
     }
     try {
+      // Check that the cluster would still have a quorum without the node.
       term.confirmBy(new VoterSet(rest, List.of()), voter -> !leaving.contains(voter));
     } catch (MillraceException e) {
       throw e.code() == ErrorCode.UNAVAILABLE
@@ -268,6 +284,7 @@ final class RaftVoters implements Voters {
         list().stream().filter(voter -> voter.answers() && !voter.leads()).toList();
     Map<NodeId, State> states =
         masterPeers.states(candidates.stream().map(RaftVoters::node).toList());
+    // A candidate qualifies only if it reports that it is a voter in this leader's term.
     Function<MasterStatus, Optional<State>> stateOf =
         voter ->
             Optional.ofNullable(states.get(node(voter)))
@@ -292,7 +309,7 @@ final class RaftVoters implements Voters {
 
   @Override
   public List<MasterStatus> list() {
-    return list(1);
+    return list(/* silence= */ 1);
   }
 
   /// Returns the status of each voter.
@@ -310,19 +327,21 @@ final class RaftVoters implements Voters {
           followers.stream()
               .filter(follower -> follower.id().equals(voter.id()))
               .findFirst()
-              .orElse(new Replica.Follower(voter.id(), silence, -1));
+              .orElse(new Replica.Follower(voter.id(), silence, /* matchIndex= */ -1));
       all.add(
           voter.id().node().equals(self)
-              ? new MasterStatus(replica.self(), true, true, 0)
+              ? new MasterStatus(
+                  replica.self(), /* leads= */ true, /* answers= */ true, /* missingEntries= */ 0)
               : new MasterStatus(
                   voter,
-                  false,
-                  progress.silence() < silence,
+                  /* leads= */ false,
+                  /* answers= */ progress.silence() < silence,
                   Math.max(0, committed - progress.matchIndex())));
     }
     return all;
   }
 
+  /// Returns the version of the data format that the cluster may write.
   @Override
   public int format() {
     term.confirm();
@@ -362,13 +381,14 @@ final class RaftVoters implements Voters {
               Optional.ofNullable(states.get(master.id())))
           .ifPresent(problems::add);
     }
+    // `losses` are committed changes that the cluster has lost, and that a master has set aside.
     states.values().forEach(state -> problems.addAll(state.losses()));
     if (voters.size() == 2 && masters.size() <= 2) {
       problems.add(
           new Problem(
               "two masters are less reliable than one: the cluster stops if either fails",
               "add a third with 'millrace masters add NODE', or remove one with 'millrace masters remove NODE' while both are running",
-              false));
+              /* reminder= */ false));
     }
     return problems;
   }
@@ -379,7 +399,8 @@ final class RaftVoters implements Voters {
         && joiningMasters.isJoining(master.id(), master.generation(), clock.nanoTime());
   }
 
-  /// Returns the problem to report for one running master, if it has any.
+  /// Returns the problem to report for one running master, if it has any. A problem that is marked
+  /// as a `reminder` is only advice, and doesn't make the cluster unhealthy.
   ///
   /// @param voter the master's status as a voter, or empty if it isn't one
   /// @param state the state that the master reported, or empty if it didn't respond
@@ -397,13 +418,16 @@ final class RaftVoters implements Voters {
                   + " check its Raft port, or run 'millrace masters remove "
                   + node.brief()
                   + "'",
-              false));
+              /* reminder= */ false));
     }
     if (state.filter(reported -> reported.voter().isPresent() && !reported.hasRoom()).isPresent()) {
       return Optional.of(
-          new Problem("the catalog's disk of " + master + " is full", "free space on it", false));
+          new Problem(
+              "the catalog's disk of " + master + " is full",
+              "free space on it",
+              /* reminder= */ false));
     }
-    return trouble.map(
-        text -> new Problem(master + ": " + text, "check its disk and its log", true));
+    return trouble.map(text ->
+        new Problem(master + ": " + text, "check its disk and its log", /* reminder= */ true));
   }
 }

@@ -39,8 +39,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A master's running replica of the catalog. It wraps the state and controls of the Ratis (Raft)
-/// server in Millrace's own types. Thread-safe.
+/// The running replica of the catalog (the metadata database) on one *master*. The masters of a
+/// cluster keep their replicas in step through Raft. This class wraps the state and controls of the
+/// server from Ratis, the Raft library, in Millrace's own types. Thread-safe.
 final class Replica implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Replica.class);
 
@@ -54,6 +55,7 @@ final class Replica implements AutoCloseable {
     }
   }
 
+  /// A Ratis configuration and the voters that it lists, as cached by [#voterSet].
   private record Parsed(RaftConfiguration configuration, VoterSet voterSet) {}
 
   /// Identifies this object in read barriers. A replica that is reopened gets a new number.
@@ -67,13 +69,21 @@ final class Replica implements AutoCloseable {
   private final CommitHistory history;
   private final Appenders appenders;
   private final RaftCatalog catalog;
+
+  /// The Ratis server together with the state machine, tables and checkpoints that it updates.
+  /// *Division* is Ratis' term for a server's membership of one Raft group.
   private final RaftDivision division;
+
+  /// The Ratis server itself.
   private final RaftServer.Division raft;
+
   private final DivisionInfo info;
   private volatile @Nullable Parsed parsed;
 
   /// Opens the replica, without waiting for a leader.
   ///
+  /// @param divergence detects other masters whose logs contradict this one's committed entries
+  /// @param onRoleChange called when this replica may have gained or lost leadership
   /// @throws MillraceException for the same reasons as [RaftCatalog#open]
   Replica(
       CatalogConfig config,
@@ -105,8 +115,8 @@ final class Replica implements AutoCloseable {
     info = raft.getInfo();
     RatisTimeouts.install(raft, replication.electionTimeout(), clock);
     interceptor.started(raft);
-    // Keep the older checkpoints that are ahead of the slowest responsive follower, because it may
-    // still be receiving one of them.
+    // When old checkpoints are deleted, spare a few whose log index is above that of the slowest
+    // responsive follower, because that follower may still be receiving one of them.
     division
         .checkpoints()
         .pinAbove(() ->
@@ -200,6 +210,7 @@ final class Replica implements AutoCloseable {
     } catch (InterruptedException e) {
       throw MasterPeers.interrupted(e);
     }
+    // If a background task made this query, note its progress, so that it isn't seen as overdue.
     DutyRun.progressed();
     return division.tables().read(view -> new Queries(view).execute(query));
   }
@@ -225,8 +236,8 @@ final class Replica implements AutoCloseable {
   }
 
   /// Returns the followers, or an empty list if this replica isn't the leader. Ratis provides their
-  /// ids and indexes in two separate calls, so during a change they may be missing or mismatched.
-  /// Correctness must not depend on the result.
+  /// ids and indexes in two separate calls. If the followers change in between, the result may be
+  /// empty, or pair an id with the wrong index. Correctness must therefore not depend on it.
   List<Follower> followers() {
     long[] matches = info.getFollowerMatchIndices();
     List<ServerRpcProto> followerInfos =
@@ -260,6 +271,7 @@ final class Replica implements AutoCloseable {
             .setServersInCurrentConf(expected.stream().map(GrpcRaftTransport::peer).toList())
             .setServersInNewConf(peers)
             .build();
+    // The 0 is the request's call id. Every request uses a new client id, so any value will do.
     try {
       return raft.getRaftServer()
           .setConfigurationAsync(
@@ -287,6 +299,8 @@ final class Replica implements AutoCloseable {
     return transfer(null);
   }
 
+  /// Gives up the leadership in favour of `successor`, or just steps down if it is null. As in
+  /// [#changeVoters], the 0 is the request's call id.
   private CompletableFuture<Void> transfer(@Nullable RaftPeerId successor) {
     try {
       return raft.getRaftServer()
@@ -341,7 +355,7 @@ final class Replica implements AutoCloseable {
       RaftStorageMetadata vote = raft.getRaftStorage().getMetadataFile().getMetadata();
       votes.copyVote(new VoteFiles.Vote(vote.getTerm(), vote.getVotedFor().toString()));
       // Keep the newest transfer's folder, because that transfer may still be running.
-      division.checkpoints().deleteFailedTransfers(1);
+      division.checkpoints().deleteFailedTransfers(/* kept= */ 1);
     } catch (IOException e) {
       throw CatalogFiles.failure(Path.of("raft"), e);
     }

@@ -42,9 +42,16 @@ import org.slf4j.LoggerFactory;
 /// master can serve a query, once a quorum has confirmed the leader. While this master is the
 /// leader, it also runs the leader's background tasks (*duties*). Thread-safe.
 ///
-/// The folder must either have been set up by [CatalogFolder#bootstrapCluster] or be empty. A
+/// The catalog's folder must have been set up by [CatalogFolder#bootstrapCluster], or be empty. A
 /// master whose folder is empty or unusable automatically gets a copy from the leader and becomes a
 /// voter.
+///
+/// The background work is done by [Ticker]s, each a thread that repeats one step:
+///
+/// - `membershipTicker` keeps this master's *replica* (its copy of the catalog) open and voting.
+/// - `termTicker` notices when this master gains or loses the leadership.
+/// - `dutyTicker` starts and stops the leader's duties accordingly.
+/// - `slownessTicker` makes this master step down as leader if its disk or network is too slow.
 public final class ReplicatedCatalog implements CatalogMaster, CatalogBackup {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicatedCatalog.class);
 
@@ -55,6 +62,7 @@ public final class ReplicatedCatalog implements CatalogMaster, CatalogBackup {
   /// The state that exists only while this master is the leader.
   ///
   /// @param voters adds and removes voters
+  /// @param maintenance the thread that looks after the Raft group, such as its lagging followers
   private record Leading(LeaderTerm term, RaftVoters voters, Ticker maintenance) {}
 
   private final CatalogConfig config;
@@ -119,6 +127,9 @@ public final class ReplicatedCatalog implements CatalogMaster, CatalogBackup {
         new Ticker(
             "master-slowness",
             new SlowLeaderDetector(membership, masterPeers, replication.latency())::step);
+    // Serve the calls from other masters. A *read index* is the log position that a follower must
+    // reach before it responds to a query. An *incarnation* is a new voter identity, which a master
+    // needs when it replaces its replica.
     registeredProcedures =
         Registration.of(
             procedures.serve(MasterCalls.STATE, (_, _) -> membership.state()),
@@ -161,6 +172,7 @@ public final class ReplicatedCatalog implements CatalogMaster, CatalogBackup {
   }
 
   private void beginTerm(Replica replica, long number) {
+    // Write new log entries in the data format that the catalog records as current.
     replica.catalog().setWriteFormat(replica.catalog().read(CatalogCore::format));
     LeaderTerm term = new LeaderTerm(replica, number, masterPeers, config);
     RaftVoters voters = new RaftVoters(term, masterPeers);
@@ -185,6 +197,7 @@ public final class ReplicatedCatalog implements CatalogMaster, CatalogBackup {
     }
   }
 
+  /// Stops the duties of a term that has ended, and starts new ones if this master now leads.
   private void syncDutiesWithTerm() {
     if (termOfRunningDuties != null && termOfRunningDuties.isCurrent()) {
       return;
@@ -244,6 +257,8 @@ public final class ReplicatedCatalog implements CatalogMaster, CatalogBackup {
       }
       return followerReads.query(query, barrier, timeout);
     } catch (MillraceException e) {
+      // If this replica is corrupt and there are other masters to copy from, have it replaced.
+      // Rethrow any other failure.
       if (e.code() != ErrorCode.CORRUPT_CATALOG || masterPeers.otherMasters().isEmpty()) {
         throw e;
       }
@@ -258,15 +273,17 @@ public final class ReplicatedCatalog implements CatalogMaster, CatalogBackup {
     return leading == null ? followerReads.queryQuickly(query, barrier) : Optional.empty();
   }
 
-  /// Returns the ranges of log entries that this replica knows to be committed. Returns an empty
-  /// list if the request was meant for another voter identity.
+  /// Returns the ranges of log entries that this replica knows to be committed, which the caller
+  /// compares with its own to detect contradictory logs. Returns an empty list if `asked` isn't
+  /// this replica's current voter identity.
   private List<MasterCalls.Run> committed(MasterCalls.VoterIdentity asked) {
     Replica replica = replica();
     return replica.voter().equals(asked) ? replica.committedRuns() : List.of();
   }
 
-  /// Recovers file versions that the cluster has lost, but that this master still has in a catalog
-  /// copy that it set aside (a [DivergedCopy]). Call it periodically, from a single thread.
+  /// Recovers file versions that the cluster has lost. If this master's replica had committed
+  /// changes that another master lacks, it was set aside as a [DivergedCopy], which may still hold
+  /// such versions. Call this periodically, from a single thread.
   ///
   /// @param store reads a version and stores it in the given bucket, which may not exist yet
   public void recoverLostVersions(BiConsumer<StoredVersion, BucketName> store) {
@@ -285,14 +302,17 @@ public final class ReplicatedCatalog implements CatalogMaster, CatalogBackup {
 
   private RaftCatalog caughtUpCatalog() {
     RaftCatalog catalog = replica().catalog();
-    var _ = query(new CatalogQuery.ListLeases()); // waits until this replica catches up
+    // Any query waits until this replica has caught up with the leader. The result isn't needed.
+    var _ = query(new CatalogQuery.ListLeases());
     return catalog;
   }
 
+  /// Returns a log position that includes every write acknowledged so far. Fails with NOT_LEADER
+  /// unless this master leads the Raft group to which the requester belongs.
   private long readIndex(MasterCalls.VoterIdentity requester) {
     LeaderTerm term = requireLeadership().term();
     if (!requester.equals(term.voterOf(requester.master()))) {
-      throw MasterPeers.notLeader(); // not the leader of the requester's group
+      throw MasterPeers.notLeader();
     }
     return term.readIndex(requester.master());
   }

@@ -82,6 +82,7 @@ final class SegmentFile {
   /// An intact entry.
   ///
   /// @param end the offset after it
+  /// @param hasCommands whether it holds catalog commands, rather than Raft's own bookkeeping
   record Entry(long term, long index, int end, boolean hasCommands) {}
 
   /// The entry at an offset, or null when there is no intact one.
@@ -143,6 +144,7 @@ final class SegmentFile {
   OptionalLong findIntactEntryAfter(int offset, long index) {
     for (int at = offset + 1; at < bytes.length - CRC_BYTES; at++) {
       Extent extent = bytes[at] == 0 ? null : extentAt(at);
+      // Check the length and the first tag before the checksum, which is much more expensive.
       if (extent != null
           && extent.end() <= bytes.length
           && extent.body() < bytes.length
@@ -168,6 +170,7 @@ final class SegmentFile {
     if (lengthDamaged(offset, lastWritten)) {
       return false;
     }
+    // The entry's first sector was never written, although a later one may have been.
     if (bytes[offset] == 0) {
       return true;
     }
@@ -180,6 +183,7 @@ final class SegmentFile {
     if (extent.end() > bytes.length) {
       return true;
     }
+    // For each sector that the entry touches, test whether the entry's part of it is all zeros.
     for (long sector = offset / SECTOR_BYTES; sector * SECTOR_BYTES < extent.end(); sector++) {
       int from = (int) Math.max(offset, sector * SECTOR_BYTES);
       int to = (int) Math.min(extent.end(), (sector + 1) * SECTOR_BYTES);
@@ -199,10 +203,13 @@ final class SegmentFile {
     return true;
   }
 
-  /// Whether only the entry's length prefix is damaged, meaning that its checksum (which covers the
-  /// prefix) matches once the actual length is substituted. The actual length isn't known exactly,
-  /// so this tries each possible size of the prefix and each possible end. The entry may end up to
-  /// 4 bytes after `lastWritten`, because the checksum's own last bytes may be zeros.
+  /// Whether the bytes at `offset` are the file's last entry, and only its length prefix is
+  /// damaged. A prefix that is too large would otherwise make a complete entry look torn.
+  ///
+  /// The checksum covers the prefix, so the test is whether it matches once the real length is
+  /// substituted. That length isn't known exactly, so this tries each possible size of the prefix
+  /// and each possible end. The entry may end up to 4 bytes after `lastWritten`, because the
+  /// checksum's own last bytes may be zeros.
   ///
   /// @param lastWritten the offset just after the file's last nonzero byte
   private boolean lengthDamaged(int offset, int lastWritten) {

@@ -20,8 +20,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Protects the two files that Ratis (the Raft library) trusts without a checksum: this master's
-/// vote, and the list of voters. It keeps a copy of each, followed by a CRC32C. It also keeps a
-/// marker that distinguishes the original Raft folder from a copy of it. Thread-safe.
+/// vote, and the list of voters. It keeps a *checked copy* of each, which ends with a CRC32C.
+///
+/// It also keeps a marker file, to detect that the whole Raft folder was copied, for example when
+/// it was restored from a backup. Thread-safe.
 final class VoteFiles {
   private static final Logger LOG = LoggerFactory.getLogger(VoteFiles.class);
 
@@ -55,6 +57,7 @@ final class VoteFiles {
   @GuardedBy("this")
   private @Nullable Vote lastCopiedVote;
 
+  /// @param raft the Raft folder, in which this class keeps its own files
   /// @param current the folder that contains Ratis' own files
   VoteFiles(Path raft, Path current) {
     vote = current.resolve("raft-meta");
@@ -116,10 +119,14 @@ final class VoteFiles {
     return found.map(Vote::term).orElse(0L);
   }
 
-  /// Reconciles Ratis' files with their copies before Ratis starts. If the two votes differ, the
-  /// higher term is kept, with a vote for this master itself, so that it can't vote for a second
-  /// candidate in that term. The voters are restored from the copy; if that is outdated, the log
-  /// still has the newer entry.
+  /// Reconciles Ratis' files with their checked copies before Ratis starts.
+  ///
+  /// If the two votes differ, it is unknown whom this master has voted for, and it must not vote
+  /// twice in one term. Both files therefore get the higher term, with a vote for this master
+  /// itself.
+  ///
+  /// The voters are restored from the checked copy. That is safe even if the copy is outdated,
+  /// because the Raft log still has the newer list.
   synchronized void reconcile(MasterId self) {
     Optional<Vote> ratisVote = read(vote).flatMap(Vote::parse);
     Optional<Vote> copy = readChecked(voteCopy).flatMap(Vote::parse);

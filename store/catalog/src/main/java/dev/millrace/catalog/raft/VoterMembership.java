@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Keeps this master among the Raft voters. It opens the local replica of the catalog, reopens it
-/// after a failure, and asks the leader to make it a voter (to give it a *seat*) until it is one.
-/// See decision 26.
+/// Keeps this master among the Raft voters. Each master node holds a replica of the catalog (the
+/// metadata database) in a local folder. This class opens that replica, reopens it after a failure,
+/// and asks the leader to make it a voter (to give it a *seat*) until it is one. See decision 26.
 ///
 /// A replica that is *unfit* is replaced by an empty one with a new voter identity, called an
 /// *incarnation*, which the leader must grant. A replica is unfit in these cases:
@@ -47,7 +47,11 @@ final class VoterMembership implements AutoCloseable {
   private final ReplicationSettings replication;
   private final MasterPeers masterPeers;
   private final MasterFolder folder;
+
+  /// This master's former replicas that were set aside because they had diverged. They are kept so
+  /// that the files that only they know can be recovered.
   private final DivergedCopies divergedCopies;
+
   private final Runnable onRoleChange;
   private final Clock clock = Clock.system();
 
@@ -59,14 +63,19 @@ final class VoterMembership implements AutoCloseable {
   /// Tracks whether the replica in the folder has diverged. Null until the replica is first opened.
   private volatile @Nullable DivergenceDetector divergence;
 
+  /// The last failure that closed the replica or kept it from opening.
   private volatile String whyClosed = "";
+
   private volatile String notice = "";
 
   /// The last term for which [#compareWithLeader] has finished its comparison.
   private long comparedTerm;
 
   private long highestPeerLineage;
+
+  /// When [#open] was last called. After a failure, the next try is due `backOffNanos` later.
   private long lastTryNanos = clock.nanoTime();
+
   private long backOffNanos;
 
   VoterMembership(
@@ -90,11 +99,19 @@ final class VoterMembership implements AutoCloseable {
     return Optional.ofNullable(replica);
   }
 
+  /// Returns this master's status for the other masters and the operator.
   State state() {
     Replica open = replica;
+    // The latency that this master's disk or network link adds to a small write.
     Duration delay = replication.latency().get().delay();
     return open == null
-        ? new State(Optional.empty(), 0, false, whyClosed, divergedCopies.problems(), delay)
+        ? new State(
+            /* voter= */ Optional.empty(),
+            /* term= */ 0,
+            /* hasRoom= */ false,
+            whyClosed,
+            divergedCopies.problems(),
+            delay)
         : new State(
             Optional.of(open.voter()),
             open.term(),
@@ -151,22 +168,27 @@ final class VoterMembership implements AutoCloseable {
               .voter()
               .ifPresent(
                   voter -> highestPeerLineage = Math.max(highestPeerLineage, voter.lineage())));
+      // `check` returns the voter identity stored in the folder, and throws if it isn't safe to
+      // vote under that identity. It is called again whenever the replica has been replaced.
       FolderIdentity identity = folder.check(lineage());
       DivergenceDetector detector = getOrCreateDetector(identity);
       detector.compare(others);
       if (setAsideIfOutvoted(detector)) {
         identity = folder.check(lineage());
       }
+      // Raft saves its current term in a vote file, of which Millrace keeps a checked copy. A term
+      // that is more than one above the copy's is suspicious. 0 means that it isn't.
       long suspiciousTerm = folder.votes(identity).suspiciousTerm().orElse(0);
       long highestTerm = others.stream().mapToLong(State::term).max().orElse(suspiciousTerm);
-      // The vote file has a term far above the other masters', which suggests damage, so ask for a
-      // new incarnation. If none is granted, keep the term, because a term that is too high only
-      // costs an election.
+      // If that term is also more than one above the other masters', the file is probably damaged,
+      // so ask for a new incarnation. If none is granted, keep the term, because a term that is too
+      // high only costs an election.
       if (suspiciousTerm > highestTerm + 1
           && reincarnate(
               "its vote file names term " + suspiciousTerm + ", the others know " + highestTerm)) {
         identity = folder.check(lineage());
       }
+      // Bring Raft's vote and voter files into agreement with Millrace's copies of them.
       folder.reconcile(identity);
       replica =
           new Replica(
@@ -280,6 +302,7 @@ final class VoterMembership implements AutoCloseable {
     if (why.code().kind() == ErrorCode.Kind.CORRUPT) {
       requestReplacement(reason);
     }
+    // Retry at once after a long run. After a short one, double the backoff, within its limits.
     boolean wasSteady = clock.nanoTime() - lastTryNanos > STABLE_AFTER.toNanos();
     backOffNanos =
         wasSteady
@@ -288,7 +311,8 @@ final class VoterMembership implements AutoCloseable {
     close();
   }
 
-  /// Starts over with an empty folder and a new incarnation, if the leader grants one.
+  /// Starts over with an empty folder and a new incarnation, if the leader grants one. Returns
+  /// whether it did.
   private boolean reincarnate(String reason) {
     return reincarnate(
         reason,
@@ -321,7 +345,7 @@ final class VoterMembership implements AutoCloseable {
 
   /// Whether this replica has diverged from the group that granted the new incarnation: that group
   /// lacks entries that this replica knows to be committed. This is checked even if the replica is
-  /// being replaced for another reason.
+  /// being replaced for another reason, because a diverged replica must be kept for recovery.
   private boolean lacksCommitted(VoterIdentity granted) {
     // If the replica was never opened, there is no detector yet. Create one, provided that the
     // folder has a readable identity from the same Raft group.
@@ -345,9 +369,11 @@ final class VoterMembership implements AutoCloseable {
     VoterSet voters = open.voterSet();
     Optional<Master> recorded =
         voters.findByNode(config.self()).filter(voter -> voter.id().equals(open.self().id()));
+    // `recorded` is this incarnation's entry in the voter list. A sole voter has no one to ask.
     if (recorded.isPresent() && voters.current().size() == 1) {
       return;
     }
+    // `raft()` is the network address at which a master receives Raft messages.
     if (recorded.isPresent() && !recorded.get().raft().equals(open.self().raft())) {
       requestReplacement(
           "its address was " + recorded.get().raft() + " and is " + open.self().raft());

@@ -61,10 +61,10 @@ import org.rocksdb.WriteOptions;
 /// is atomic across all column families and includes the index of the last applied entry. After a
 /// crash, the entries after that index are replayed from the Raft log.
 ///
-/// Opening an existing database creates no column families, and tolerates an unknown one if it is
-/// empty. A missing table reads as empty, and is created by its first write. Releases with
-/// different tables can therefore open the same database, until the cluster is upgraded to a data
-/// format that the older release doesn't know.
+/// A newer release may add tables, and an older release must still be able to open the database
+/// until the cluster is upgraded to a data format that it doesn't know. So opening an existing
+/// database creates no column families, and tolerates an unknown one if it is empty. A missing
+/// table reads as empty, and is created by its first write.
 ///
 /// Only one thread may call [#write] and the other `CatalogTables` methods, but any thread may call
 /// [#read]. Reads verify each block's checksum, so damaged data causes CORRUPT_CATALOG and is never
@@ -74,13 +74,12 @@ public final class RocksTables implements CatalogTables, AutoCloseable {
   private static final long WRITE_BUFFER_BYTES = 64 * ByteUnits.MIB;
 
   /// The number of a table's flushed files that triggers a compaction. On a node that stored small
-  /// objects, compaction used 1% of the CPU with this value and `WRITE_BUFFER_BYTES`, and 13% with
-  /// both halved.
+  /// objects, compaction used 1% of the CPU. With this number and `WRITE_BUFFER_BYTES` both halved,
+  /// it used 13%.
   private static final int COMPACTION_TRIGGER_FILES = 8;
 
-  /// The size of the block cache that all tables share. A page of a delimited listing reads one
-  /// block per entry. With a quarter of this cache, listing a million keys took three times as
-  /// long.
+  /// The size of the block cache that all tables share. Listing a bucket by folders reads one block
+  /// per entry. With a quarter of this cache, listing a million keys took three times as long.
   private static final long BLOCK_CACHE_BYTES = 128 * ByteUnits.MIB;
 
   private static final int BLOOM_BITS_PER_KEY = 10;
@@ -91,13 +90,15 @@ public final class RocksTables implements CatalogTables, AutoCloseable {
   /// full disk.
   private static final long MANIFEST_BYTES = 64 * ByteUnits.KIB;
 
-  /// Rows of at least this size, such as those with inline content, are stored in blob files, so
-  /// that compaction doesn't copy them repeatedly.
+  /// Rows of at least this size, such as those that hold a small file's content, are stored in
+  /// RocksDB's separate blob files, so that compaction doesn't copy them repeatedly.
   private static final long BLOB_BYTES = ByteUnits.KIB;
 
   /// The fraction of the blob files, oldest first, whose rows compaction moves to new files.
   private static final double BLOB_AGE_CUTOFF = 0.05;
 
+  // The default column family holds two rows: the term and index of the last applied log entry, and
+  // a marker for the layout of this database.
   private static final byte[] APPLIED_KEY = "applied".getBytes(UTF_8);
   private static final byte[] FORMAT_KEY = "format".getBytes(UTF_8);
   private static final byte[] FORMAT = {0, 0, 0, 1};
@@ -113,8 +114,13 @@ public final class RocksTables implements CatalogTables, AutoCloseable {
   private final ColumnFamilyHandle defaultFamily;
   private final RocksDB db;
   private final WriteOptions writeOptions;
+
+  /// Reads the latest state, instead of a snapshot.
   private final ReadOptions latestReadOptions;
+
+  /// Threads hold the read lock to keep the database open, and [#close] takes the write lock.
   private final ReentrantReadWriteLock lifetime = new ReentrantReadWriteLock();
+
   private volatile Applied applied;
 
   @GuardedBy("lifetime")
@@ -132,6 +138,7 @@ public final class RocksTables implements CatalogTables, AutoCloseable {
     boolean opened = false;
     try {
       Files.createDirectories(folder);
+      // Every existing RocksDB database has a file called CURRENT.
       boolean fresh = !Files.exists(folder.resolve("CURRENT"));
       refuseMissingCurrentFile(fresh);
       writeOptions = closeLater(new WriteOptions()).setDisableWAL(true);
@@ -209,6 +216,7 @@ public final class RocksTables implements CatalogTables, AutoCloseable {
     }
     try (RocksIterator rows = db.newIterator(family, latestReadOptions)) {
       rows.seekToFirst();
+      // `status` throws if the iterator has hit an error.
       rows.status();
       if (rows.isValid()) {
         throw ValueCodec.newerReleaseError("its table '" + Text.printable(name) + "'");
@@ -279,9 +287,9 @@ public final class RocksTables implements CatalogTables, AutoCloseable {
     }
   }
 
-  /// Checks the marker that identifies the layout of this database, or writes it if the database is
-  /// new or has applied no entry. The marker is separate from the data format of the rows, which
-  /// [StoredFormat] checks.
+  /// Checks the marker that identifies the layout of this database. A missing marker is written if
+  /// the database is new or has applied no entry. The marker is separate from the data format of
+  /// the rows, which [StoredFormat] checks.
   private void checkFormat(boolean fresh) throws RocksDBException {
     byte[] format = db.get(defaultFamily, latestReadOptions, FORMAT_KEY);
     if (format == null && (fresh || applied.equals(Applied.NOTHING))) {

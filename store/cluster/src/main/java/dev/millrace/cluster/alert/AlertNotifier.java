@@ -27,9 +27,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The background task that notifies a channel once when an alert begins, and once when it ends.
-/// The catalog records what was sent, so nothing is repeated after a restart or a leader change. A
-/// notice that fails is retried at the next step. Not thread-safe. See decision 60.
+/// The background task that notifies a channel, such as email or a webhook, once when an alert
+/// begins and once when it ends. Each periodic run is a *step*. The catalog records what was sent,
+/// so nothing is repeated after a restart or a leader change. A notice that fails is retried at the
+/// next step. Not thread-safe. See decision 60.
 public final class AlertNotifier {
   private static final Logger LOG = LoggerFactory.getLogger(AlertNotifier.class);
   private static final String KIND = "alerts";
@@ -51,19 +52,23 @@ public final class AlertNotifier {
   private final Catalog catalog;
   private AlertChannel channel;
   private final UnaryOperator<Map<String, String>> computeActiveAlerts;
+
+  /// For each alert whose beginning or end hasn't been reported yet, the number of consecutive
+  /// steps that have seen that change.
   private final Map<String, Integer> stepsSinceChange = new HashMap<>();
 
   /// The message of each alert that the channel has been told is active, by alert key. Null until
   /// it has been loaded from the catalog.
   private @Nullable Map<String, String> reportedAlerts;
 
+  /// Whether the last send failed. Only the first of several consecutive failures is logged.
   private boolean failing;
 
   /// Whether `reportedAlerts` has changes that the catalog lacks.
   private boolean unsaved;
 
   /// @param computeActiveAlerts computes the active alerts, given the alerts that have already been
-  ///   reported
+  ///   reported. Both are maps from an alert's key to its message
   public AlertNotifier(
       Catalog catalog,
       AlertChannel channel,
@@ -87,6 +92,8 @@ public final class AlertNotifier {
     return duties.startEach(
         Duty.ALERTS,
         () -> {
+          // A notifier is kept from step to step under its channel's name. It is handed the latest
+          // channel object each time, because the channel's settings may have changed.
           List<AlertChannel> current = channels.get();
           Map<String, Runnable> steps = new HashMap<>();
           for (AlertChannel channel : current) {
@@ -121,10 +128,12 @@ public final class AlertNotifier {
     for (String key : changed) {
       String text = active.getOrDefault(key, reported.getOrDefault(key, ""));
       if (stepsSinceChange.merge(key, 1, Integer::sum) < STEPS_BEFORE_NOTICE) {
-        DutyRun.skipped(); // Nothing was sent, so don't report success.
+        // Nothing was sent, so this run must not count as a success and clear an earlier failure.
+        DutyRun.skipped();
       } else if (send(AlertChannel.Notice.ofStore(key, text, active.containsKey(key)))) {
         stepsSinceChange.remove(key);
-        // This removes an alert that has ended, because `active` returns null for it.
+        // This adds an alert that has begun. For one that has ended, `active.get` returns null,
+        // which removes it.
         reported.compute(key, (_, _) -> active.get(key));
         save(reported);
       }
@@ -150,6 +159,7 @@ public final class AlertNotifier {
     return !failing;
   }
 
+  /// Reads the channel's record, which has one line `KEY MESSAGE` for each reported alert.
   private Map<String, String> load() {
     Map<String, String> alerts = new TreeMap<>();
     catalog.query(new CatalogQuery.GetRecord(KIND, channel.name())).stream()

@@ -16,16 +16,17 @@ import java.util.TreeMap;
 
 /// Computes the active alerts, as a map from each alert's key to its message. Has no side effects.
 ///
-/// An active alert ends only when its cause is known to be gone. A new leader that hasn't finished
-/// counting copies, or hasn't heard from a node, therefore doesn't end any.
+/// An active alert ends only when its cause is known to be gone. For example, a newly elected
+/// leader must first count the copies of all files, and hear from each node. Until it has done so,
+/// the earlier alerts about those files and nodes stay active.
 public final class AlertRules {
   private static final String FILES_KEY = "files-endangered";
   private static final String MACHINE_LOST_PREFIX = "machine-lost/";
   private static final String DISK_FULL_PREFIX = "disk-full/";
   private static final String DISK_ABSENT_PREFIX = "disk-absent/";
 
-  /// A disk becomes nearly full when less than `FULL_BELOW` of its usable space is free, and stays
-  /// so until `FULL_UNTIL` is free. The gap keeps the alert from flapping.
+  /// The "nearly full" alert starts when less than 10% of a disk's usable space is free, and ends
+  /// when at least 15% is free. The gap keeps the alert from flapping.
   private static final double FULL_BELOW = 0.10;
 
   private static final double FULL_UNTIL = 0.15;
@@ -77,9 +78,11 @@ public final class AlertRules {
     return alerts;
   }
 
-  /// Adds the alert for lost or endangered files. While the leader is still counting copies, it
-  /// assumes that unchecked copies are good, so any losses that it already reports are real. Files
-  /// that are only at risk raise the alert once the count has finished.
+  /// Adds the alert for files that are lost, or *at risk* (one more failure would lose them).
+  ///
+  /// Lost files raise the alert even while the leader is still counting copies. It assumes that
+  /// unchecked copies are good, so any loss that it already reports is real. Files that are only at
+  /// risk raise the alert once the count has finished.
   private static void addFileAlert(
       Redundancy redundancy, Map<String, String> before, Map<String, String> alerts) {
     if (redundancy.lost() > 0 || (!redundancy.counting() && redundancy.atRisk() > 0)) {
@@ -117,6 +120,7 @@ public final class AlertRules {
       Map<String, String> alerts) {
     for (DiskInfo disk : disks) {
       String key = DISK_FULL_PREFIX + node + "/" + disk.id();
+      // The headroom is reserved space that ordinary writes can't use, so it doesn't count as free.
       long usableBytes = disk.capacityBytes() - disk.headRoomBytes();
       if (disk.freeBytes() - disk.headRoomBytes()
           < usableBytes * (before.containsKey(key) ? FULL_UNTIL : FULL_BELOW)) {

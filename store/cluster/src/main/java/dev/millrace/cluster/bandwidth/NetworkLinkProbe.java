@@ -56,8 +56,8 @@ import org.slf4j.LoggerFactory;
 /// C downloads from both, it measures 2 Mbit/s. The cross-check shows that A and B are slower than
 /// that, so C reports nothing.
 ///
-/// When A uploads, it measures 1 Mbit/s. The cross-check shows that B can download much faster than
-/// that from C, so A reports its own link.
+/// When A uploads to B and C, it measures 1 Mbit/s. In the cross-check, B downloads from C at a
+/// much higher rate. B's link is therefore not the cause, and A reports its own link as slow.
 public final class NetworkLinkProbe {
   /// A link slower than this (20 Mbit/s) is reported.
   private static final long SLOW_BYTES_PER_SECOND = 2_500_000;
@@ -78,6 +78,7 @@ public final class NetworkLinkProbe {
 
   private static final int PEERS_MEASURED = 2;
 
+  /// For how many consecutive steps chunk requests must be in progress before the link is suspect.
   private static final int BUSY_STEPS = 3;
 
   /// Ratios between two measured rates.
@@ -137,10 +138,13 @@ public final class NetworkLinkProbe {
     return slowLinkRate;
   }
 
-  /// Reports a very slow link as if it were a persistently slow disk, because that is the form in
-  /// which the decision whether a leader should step down takes its input.
+  /// Returns the write latency that is used to decide whether a leader should step down. A very
+  /// slow link is reported like a persistently slow disk: as a lasting delay of `MEASUREMENT_TIME`
+  /// (two seconds).
   public WriteLatency latency() {
-    return isVerySlow() ? new WriteLatency(MEASUREMENT_TIME, true) : WriteLatency.NONE;
+    return isVerySlow()
+        ? new WriteLatency(MEASUREMENT_TIME, /* lasting= */ true)
+        : WriteLatency.NONE;
   }
 
   private boolean isVerySlow() {
@@ -199,12 +203,13 @@ public final class NetworkLinkProbe {
         : Math.min(download, ownRate(nodes, Direction.UPLOAD));
   }
 
-  /// Measures this node's link in one direction, in bytes per second. If the result is slow, the
-  /// link is measured a second time and the better result counts, unless the link is already known
-  /// to be very slow. Returns `NOT_SLOW` if the peers' links turn out to be the bottleneck.
+  /// Measures this node's link in one direction, in bytes per second. Returns `NOT_SLOW` if the
+  /// peers' links turn out to be the bottleneck.
   private long ownRate(List<NodeId> nodes, Direction direction) {
     Result result = transfers.measure(nodes, direction);
     long rate = networkRate(result);
+    // Confirm a slow result with a second measurement, and use the better of the two. A link that
+    // is already known to be very slow needs no confirmation.
     if (rate < SLOW_BYTES_PER_SECOND && !isVerySlow()) {
       rate = Math.max(rate, networkRate(transfers.measure(nodes, direction)));
     }
@@ -216,25 +221,26 @@ public final class NetworkLinkProbe {
   }
 
   /// Returns the measured rate in bytes per second if the network was the bottleneck, and otherwise
-  /// `NOT_SLOW`. There are two special cases:
+  /// `NOT_SLOW`. Peers whose own links are known to be very slow don't count as evidence. There are
+  /// two special cases:
   ///
-  /// - While this machine is overloaded, only a very slow rate is believed. `Clock.stretch`
-  ///   lengthens a duration under overload, so an unchanged duration means that there is none.
+  /// - While this machine is overloaded, the result is ignored unless it is very slow.
   /// - If the link was already very slow, and the new rate is very slow too, the previous rate is
   ///   kept even without proof that the network was the bottleneck.
   private long networkRate(Result result) {
     long rate = result.bytesPerSecond();
     List<Timing> all = result.timings().stream().filter(it -> !isCrawling(it.peer())).toList();
-    // The network is the bottleneck if, for every peer, calls with data took much longer than empty
-    // calls (`isLimitedByBandwidth`), or even the fastest call with data took the whole measurement
-    // period (`starved`). The latter counts only with two peers and at least one call's worth of
-    // traffic: a single silent peer may be hung, and a link that carries nothing is down rather
-    // than slow.
+    // The network is the bottleneck if every peer shows one of two symptoms:
+    // - `isLimitedByBandwidth`: calls with data took much longer than empty calls.
+    // - `starved`: even the fastest call with data took the whole measurement period. This symptom
+    //   needs two peers, because a single one may simply be hung. The link must also have carried
+    //   at least one call's data (`PIECE_BYTES`), or else it is down rather than slow.
     boolean starvationCounts = all.size() == PEERS_MEASURED && result.carriedBytes() >= PIECE_BYTES;
     boolean networkIsBottleneck =
         !all.isEmpty()
             && all.stream()
                 .allMatch(it -> it.isLimitedByBandwidth() || (starvationCounts && it.starved()));
+    // `stretch` lengthens a duration only while the machine is overloaded.
     boolean overloaded = !clock.stretch(MEASUREMENT_TIME).equals(MEASUREMENT_TIME);
     if (networkIsBottleneck && (rate < LocalProblems.CRAWL_BYTES_PER_SECOND || !overloaded)) {
       return rate;
@@ -247,6 +253,8 @@ public final class NetworkLinkProbe {
   /// Runs the cross-check, and returns whether the peers' links are to blame for the low `rate`
   /// that this node measured.
   private boolean limitedByPeers(List<NodeId> nodes, Direction direction, long rate) {
+    // Each peer measures the opposite direction, because this node's download is the peer's upload.
+    // One peer that is clearly faster than `rate` shows that the peers aren't to blame.
     long bestPeerRate = 0;
     for (NodeId node : nodes) {
       try {

@@ -19,9 +19,12 @@ import java.util.stream.Gatherers;
 /// Times a few small transfers between this node and its peers, so that [NetworkLinkProbe] can tell
 /// whether the network link is slow. It alternates empty calls with calls that carry a 64 KiB piece
 /// of data, and compares their durations. Thread-safe.
+///
+/// @param traffic supplies the byte counters for the network traffic of this whole machine
 record ProbeTransfers(Peers peers, Supplier<MachineTraffic> traffic, Clock clock) {
   static final int PIECE_BYTES = 64 << 10;
 
+  /// The remote call that downloads one piece. `LINES` is the service that measures network links.
   static final Procedure<Done, Bytes> PIECE =
       new Procedure<>(Service.LINES, "piece", Codec.NOTHING, Codec.BYTES);
 
@@ -51,7 +54,7 @@ record ProbeTransfers(Peers peers, Supplier<MachineTraffic> traffic, Clock clock
 
   /// The durations of the fastest data call and the fastest empty call to one peer. The minimum is
   /// used because a slow link delays every call, while a busy CPU delays only some. Both are
-  /// `Long.MAX_VALUE` if a call failed quickly, which counts as a refusal.
+  /// `Long.MAX_VALUE` if a call failed in less than `MEASUREMENT_TIME`, which counts as a refusal.
   record Timing(NodeId peer, long pieceNanos, long emptyNanos) {
     boolean refused() {
       return pieceNanos == Long.MAX_VALUE;
@@ -89,7 +92,7 @@ record ProbeTransfers(Peers peers, Supplier<MachineTraffic> traffic, Clock clock
     MachineTraffic after = traffic.get();
     // If some peer's pieces took much longer than its empty calls, count only the traffic in the
     // measured direction. Otherwise the empty calls were about as slow as the pieces. The cause may
-    // then be heavy traffic in the other direction, so count that as well.
+    // then be heavy traffic in the other direction, so count whichever direction was busier.
     long carriedBytes =
         all.stream().anyMatch(Timing::isLimitedByBandwidth)
             ? direction.bytes(after) - direction.bytes(before)
@@ -112,6 +115,7 @@ record ProbeTransfers(Peers peers, Supplier<MachineTraffic> traffic, Clock clock
     long startNanos = clock.nanoTime();
     try {
       do {
+        // `stretch` lengthens the timeout while this machine is overloaded.
         Duration timeout = clock.stretch(CALL_TIMEOUT);
         startNanos = clock.nanoTime();
         var _ = peers.call(peer, BandwidthMeter.DISCARD, Bytes.EMPTY, timeout);

@@ -28,7 +28,10 @@ import java.util.stream.Stream;
 /// 3. All network cards, if the node's interface is unknown.
 /// 4. Whichever interface was busiest since the last reading.
 public final class TrafficCounter {
+  /// The column of `/proc/net/dev` with the bytes sent. Column 0 is the interface's name, and
+  /// column 1 has the bytes received.
   private static final int SENT_FIELD = 9;
+
   private static final String LOWER = "lower_";
 
   /// An address can move to another interface, so the selection is repeated now and then.
@@ -37,6 +40,7 @@ public final class TrafficCounter {
   private final Path root;
   private final Supplier<Optional<String>> ownInterface;
 
+  /// Each interface's byte counters at the previous reading.
   @GuardedBy("this")
   private Map<String, MachineTraffic> previous = Map.of();
 
@@ -50,7 +54,7 @@ public final class TrafficCounter {
   private long readings;
 
   /// @param root the folder that contains `proc` and `sys`
-  /// @param ownInterface the interface to follow, or empty to count the whole machine
+  /// @param ownInterface returns the interface that has the node's address, or empty if unknown
   public TrafficCounter(Path root, Supplier<Optional<String>> ownInterface) {
     this.root = root;
     this.ownInterface = ownInterface;
@@ -64,7 +68,8 @@ public final class TrafficCounter {
   private static Optional<String> interfaceOf(String host) {
     try {
       var found = NetworkInterface.getByInetAddress(InetAddress.getByName(host));
-      // A VPN tunnel shares a network card with other traffic, but doesn't reveal which one.
+      // Treat a point-to-point interface (a VPN tunnel) as unknown. It shares a network card with
+      // other traffic, but doesn't reveal which card. An alias such as `eth0:1` becomes `eth0`.
       return found == null || found.isPointToPoint()
           ? Optional.empty()
           : Optional.of(found.getName().replaceFirst(":.*", ""));
@@ -100,7 +105,9 @@ public final class TrafficCounter {
 
   private Map<String, MachineTraffic> interfaces() {
     Map<String, MachineTraffic> all = new HashMap<>();
-    for (List<String> row : ProcTable.read(root.resolve("proc/net/dev"), 2, Integer.MAX_VALUE)) {
+    for (List<String> row :
+        ProcTable.read(
+            root.resolve("proc/net/dev"), /* headerLines= */ 2, /* maxRows= */ Integer.MAX_VALUE)) {
       all.put(
           row.getFirst(),
           new MachineTraffic(ProcTable.number(row, 1), ProcTable.number(row, SENT_FIELD)));
@@ -113,10 +120,12 @@ public final class TrafficCounter {
   private Set<String> select(Set<String> names) {
     Optional<String> nodeInterface = ownInterface.get().filter(names::contains);
     Set<String> cards = new HashSet<>();
+    // Collect the cards under the node's interface (rule 1), or under all interfaces (rule 3).
     nodeInterface.map(Set::of).orElse(names).stream().flatMap(this::cards).forEach(cards::add);
-    // Some virtual machines and switch chips stack one card on another.
+    // Some virtual machines and switch chips stack one card on another. Count only the upper one.
     cards.removeAll(cards.stream().flatMap(this::underlyingInterfaces).toList());
-    // After nsenter, /sys still describes the previous network namespace.
+    // Drop the cards that `/proc` doesn't list. In a process that has entered another network
+    // namespace (`nsenter`), `/sys` still describes the previous one.
     cards.retainAll(names);
     return cards.isEmpty() ? nodeInterface.map(Set::of).orElse(Set.of()) : cards;
   }

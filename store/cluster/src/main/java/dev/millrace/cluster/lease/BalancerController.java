@@ -31,7 +31,7 @@ import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
 /// Decides which node is the primary balancer (the job scheduler), by granting and renewing a
-/// lease. Each grant has a higher *epoch*, with which the catalog rejects commands from a replaced
+/// lease. Each grant has a higher *epoch*, so that the catalog can reject commands from a replaced
 /// balancer. A response with epoch 0 tells the caller that it doesn't hold the lease. This class
 /// runs on the Raft leader for one term. Thread-safe. See decision 36.
 ///
@@ -57,17 +57,17 @@ public final class BalancerController implements Registration {
       new Problem(
           "jobs wait until the upgrade is finished",
           "upgrade all nodes, then run 'millrace upgrade finish'",
-          true);
+          /* reminder= */ true);
   private static final Problem NO_BALANCER =
       new Problem(
           "no balancer (job scheduler) is responding, so jobs can't run",
           "start a node with the balancer role; 'millrace nodes' lists them",
-          true);
+          /* reminder= */ true);
   private static final Problem NO_WORKER =
       new Problem(
           "no worker is responding, so jobs can't run",
           "start a node with the worker role, or join one with 'millrace token --roles worker'",
-          true);
+          /* reminder= */ true);
 
   /// The holder's details, which are stored in the lease so that the next leader knows them too.
   ///
@@ -91,7 +91,11 @@ public final class BalancerController implements Registration {
   private final IntSupplier format;
   private final ClusterView view;
   private final Clock clock;
+
+  /// The start of this lineage's range of epochs. Every epoch granted in it is higher.
   private final long epochFloor;
+
+  /// The registration of this class's request handlers. Closing it stops serving them.
   private final Registration served;
 
   @GuardedBy("this")
@@ -108,7 +112,8 @@ public final class BalancerController implements Registration {
 
   /// Reads the lease from the catalog, and starts serving requests.
   ///
-  /// @param format supplies the feature format in force
+  /// @param format supplies the version of the cluster's storage format
+  /// @param partitions supplies what is known about which nodes can't reach each other
   public BalancerController(
       LeadershipTerm term,
       IntSupplier format,
@@ -151,18 +156,18 @@ public final class BalancerController implements Registration {
                   && candidates.outranks(bestCandidate.get(), caller, view.map())))) {
         // Tell the holder to give way. Its next request carries a new nonce, which frees the lease
         // for the auxiliary.
-        return new LeaseResponse(0, false);
+        return new LeaseResponse(/* epoch= */ 0, /* auxiliary= */ false);
       }
-      return new LeaseResponse(leases.renew(Lease.BALANCER).epoch(), false);
+      return new LeaseResponse(leases.renew(Lease.BALANCER).epoch(), /* auxiliary= */ false);
     }
     boolean auxiliary = bestCandidate.isPresent() && bestCandidate.get().id().equals(caller);
     if (auxiliary && primary().isEmpty() && canFence()) {
       Holder holder = new Holder(caller, request.nonce(), request.pid(), clock.currentMillis());
       Lease granted =
           leases.assign(Lease.BALANCER, Optional.of(holder.text()), LEASE_LENGTH, epochFloor);
-      return new LeaseResponse(granted.epoch(), false);
+      return new LeaseResponse(granted.epoch(), /* auxiliary= */ false);
     }
-    return new LeaseResponse(0, auxiliary);
+    return new LeaseResponse(/* epoch= */ 0, auxiliary);
   }
 
   /// Whether the cluster's storage format supports rejecting commands from an old epoch (fencing).
@@ -196,6 +201,7 @@ public final class BalancerController implements Registration {
   }
 
   private synchronized boolean isStillValid(Holder holder) {
+    // `OPEN` means that the node's session is open, so it is still sending heartbeats.
     boolean heartbeats =
         view.map()
             .member(holder.node())
@@ -210,6 +216,7 @@ public final class BalancerController implements Registration {
     return !gaveUp && leases.inForce(Lease.BALANCER, heartbeats ? GRACE : Duration.ZERO);
   }
 
+  /// Returns the current auxiliary. If it has changed, this also records the time, for `status`.
   private synchronized Optional<Member> auxiliary() {
     Optional<Member> bestCandidate =
         candidates.bestOtherCandidate(view.map(), this::hasLease, clock.paced().nanoTime());
@@ -246,6 +253,9 @@ public final class BalancerController implements Registration {
     return status(term.catalog().query(new CatalogQuery.CountStaleCommands()));
   }
 
+  /// Describes the primary and the auxiliary, each as a `Post`.
+  ///
+  /// @param refusedCommands the number of commands from former primaries that the catalog rejected
   private synchronized BalancerStatus status(long refusedCommands) {
     long epoch = epoch();
     Optional<Holder> primary = primary();
@@ -276,8 +286,8 @@ public final class BalancerController implements Registration {
         .orElse(List.of());
   }
 
-  /// Returns problems about workers that keep losing tasks, and reminders that explain why no job
-  /// can run.
+  /// Returns the primary's reports of workers that keep losing tasks. If no job can run, it adds
+  /// the reason as a *reminder*, which is advice that doesn't make the cluster unhealthy.
   public List<Problem> problems() {
     List<Problem> problems = new ArrayList<>(workerProblems());
     if (!canFence()) {

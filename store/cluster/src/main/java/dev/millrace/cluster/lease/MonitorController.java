@@ -30,7 +30,8 @@ import java.util.TreeMap;
 /// one stops reporting, another machine's monitor may restart it. This class runs on the Raft
 /// leader for one term. Thread-safe.
 ///
-/// Each machine has one lease, which represents the state of its monitor:
+/// Each machine has one lease, which is a lock that lapses unless it is renewed. The lease's
+/// *epoch* increases whenever it is granted anew. The lease represents the monitor's state:
 ///
 /// ```
 /// running     the monitor holds the lease, and renews it with each report
@@ -47,11 +48,14 @@ public final class MonitorController implements Registration {
 
   private final LeadershipTerm term;
   private final ClusterView view;
+
+  /// The request handlers, which are unregistered on `close`.
   private final Registration served;
 
   @GuardedBy("this")
   private final Leases leases;
 
+  /// The node processes that each monitor last reported, keyed by machine name.
   @GuardedBy("this")
   private final Map<String, ProcessTable> tables = new HashMap<>();
 
@@ -85,6 +89,8 @@ public final class MonitorController implements Registration {
                 "node " + caller.brief() + ": it was removed: see 'millrace nodes'"));
   }
 
+  /// Handles a monitor's periodic report by renewing its lease. Returns the status of its siblings,
+  /// so that it can restart any that are silent.
   private synchronized List<MonitorStatus> report(String machine, MonitorCalls.Report report) {
     String name = leaseName(machine);
     long startEpoch = report.startedUnder();
@@ -101,7 +107,8 @@ public final class MonitorController implements Registration {
           "monitor of %s: it was started under lease %s, which has been replaced: see 'millrace monitors'"
               .formatted(machine, startEpoch));
     }
-    // If a sibling holds the lease in order to restart this monitor, take the lease back.
+    // `acquire` returns empty if a sibling holds the lease in order to restart this monitor. In
+    // that case, take the lease back.
     if (leases.acquire(name, machine, REPORT_TIMEOUT).isEmpty()) {
       leases.assign(name, Optional.of(machine), REPORT_TIMEOUT);
     }
@@ -110,7 +117,8 @@ public final class MonitorController implements Registration {
   }
 
   /// Gives `sibling` the lease of a machine whose monitor is silent, which entitles it to restart
-  /// that monitor. A monitor that was stopped on purpose has no holder, and is never restarted.
+  /// that monitor. If a monitor was stopped on purpose, its lease has no holder, and it is never
+  /// restarted.
   private synchronized Lease restart(String sibling, String machine) {
     String name = leaseName(machine);
     return leases
@@ -124,8 +132,9 @@ public final class MonitorController implements Registration {
                     .formatted(Text.printable(machine))));
   }
 
+  /// Releases the lease of a monitor that is stopping on purpose.
   private synchronized Done leave(String machine) {
-    leases.assign(leaseName(machine), Optional.empty(), Duration.ZERO);
+    leases.assign(leaseName(machine), /* holder= */ Optional.empty(), Duration.ZERO);
     tables.remove(machine);
     return Done.DONE;
   }
@@ -161,7 +170,7 @@ public final class MonitorController implements Registration {
   }
 
   /// Reports nodes in a crash loop, and monitors that have stopped reporting. A missing monitor
-  /// puts no file at risk, so it is only a reminder.
+  /// puts no file at risk, so it is only a *reminder*, which doesn't make the cluster unhealthy.
   public List<Problem> problems() {
     List<Problem> problems = new ArrayList<>();
     for (MonitorStatus monitor : monitors()) {
@@ -171,7 +180,7 @@ public final class MonitorController implements Registration {
                 new Problem(
                     "the monitor on " + monitor.machine() + " is not responding",
                     "run 'millrace monitor' on " + monitor.host(),
-                    true));
+                    /* reminder= */ true));
         case RUNNING ->
             monitor.table().processes().stream()
                 .filter(node -> node.state() == ProcessTable.State.LOOPING)
@@ -180,7 +189,7 @@ public final class MonitorController implements Registration {
                         new Problem(
                             "node " + node.home() + " on " + monitor.machine() + ": " + node.note(),
                             "read logs/output.log in that home",
-                            false)));
+                            /* reminder= */ false)));
         case STOPPED -> {}
       }
     }

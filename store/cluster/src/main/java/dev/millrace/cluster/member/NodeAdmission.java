@@ -32,7 +32,8 @@ import java.util.regex.Pattern;
 /// Decides whether the leader admits a node to the cluster, given the HELLO message that the node
 /// sends when it connects. A new node joins with a token. A member that restarts gets a higher
 /// *generation* number, which exposes a node that is started from an old copy of its data directory
-/// (its *home*). This class has no side effects: a refusal is thrown as an exception.
+/// (its *home*). This class has no side effects: it returns an updated *registry* (the catalog's
+/// list of members and join tokens), or throws the refusal as an exception.
 ///
 /// @param from the node's identity, whose key has been verified
 /// @param running the members that conflict with this node (see [#conflictingMembers]) and have
@@ -55,8 +56,9 @@ record NodeAdmission(Identity from, Hello hello, Set<NodeId> running, long nowMi
         : List.of();
   }
 
-  /// Whether the HELLO comes from a process that is joining or starting. It is false for a running
-  /// member that merely reconnects, whose start the cluster has already granted.
+  /// Whether the HELLO comes from a process that is joining or starting. The cluster must approve
+  /// (*grant*) each start of a member's process. This is false for a running member that merely
+  /// reconnects, whose start has already been granted.
   private static boolean isStarting(Hello hello) {
     return !(hello.claim() instanceof Hello.Rejoin member && member.start().granted());
   }
@@ -80,6 +82,7 @@ record NodeAdmission(Identity from, Hello hello, Set<NodeId> running, long nowMi
       throw new MillraceException(
           ErrorCode.NOT_LEADER, "master: the cluster was recovered without it: ask another one");
     }
+    // `curveKey` is the public key that identifies the node on its connections.
     if (registry.removedKeys().contains(from.curveKey())) {
       throw refusal(
           ErrorCode.ACCESS_DENIED,
@@ -119,12 +122,13 @@ record NodeAdmission(Identity from, Hello hello, Set<NodeId> running, long nowMi
             roles,
             hello.labels(),
             hello.addresses(),
-            0,
+            /* generation= */ 0,
             Standing.SERVING,
             Liveness.JOINING,
             hello.tlsKey());
     return register(
-        TokenRules.consumeOneUse(registry, token), new Row(member, Bytes.EMPTY, nowMillis));
+        TokenRules.consumeOneUse(registry, token),
+        new Row(member, /* nonce= */ Bytes.EMPTY, nowMillis));
   }
 
   /// Approves the start of an existing member, and decides its generation. Each start has a random
@@ -134,8 +138,9 @@ record NodeAdmission(Identity from, Hello hello, Set<NodeId> running, long nowMi
   /// - A request with another nonce must have a higher generation. Otherwise the node's data
   ///   directory is an old copy, and the start is refused.
   /// - After a join or a restore, the registry has no nonce, and the rules are more lenient. A
-  ///   start that hasn't been granted yet is accepted, with a generation above the registered one.
-  ///   A start that was already granted may have the same generation as the registered one.
+  ///   start that hasn't been granted yet is always accepted, and its generation is raised above
+  ///   the registered one if necessary. A start that was already granted is accepted if its
+  ///   generation is at least the registered one.
   private Registry approveStart(Registry registry, Row row, NodeStart start) {
     Member registeredMember = row.member();
     String lastStartDescription =
@@ -202,7 +207,7 @@ record NodeAdmission(Identity from, Hello hello, Set<NodeId> running, long nowMi
   }
 
   /// Checks the clock of a new node, while an operator is present to fix it. Existing members
-  /// aren't checked, because a wrong clock is outvoted.
+  /// aren't checked, because the other nodes' clocks outvote a wrong one.
   private void checkClock() {
     Duration ahead = Duration.ofMillis(hello.clockMillis()).minusMillis(nowMillis);
     if (ahead.abs().compareTo(Clock.TOLERANCE) > 0) {
@@ -222,6 +227,7 @@ record NodeAdmission(Identity from, Hello hello, Set<NodeId> running, long nowMi
                 .formatted(member.id().brief(), member.addresses().control()));
       }
     }
+    // A loopback address is allowed only if a master has one too, as in a cluster on one machine.
     if (isLoopback(hello.addresses())
         && members.stream()
             .noneMatch(member -> member.has(Role.MASTER) && isLoopback(member.addresses()))) {

@@ -75,7 +75,11 @@ public final class NodeController
   private final NodeId self;
   private final Clock clock;
   private final NodeWatch watch;
+
+  /// Wakes the task that runs `resolveUncertainWrite`.
   private final Wakeup writeStarted = new Wakeup();
+
+  /// The handlers and background tasks that `close` stops.
   private final Registration parts;
 
   /// The registry that the published map reflects. Written under this object's lock.
@@ -90,8 +94,10 @@ public final class NodeController
 
   /// Publishes the term's first cluster map, and starts the background tasks.
   ///
-  /// @param format supplies the feature format in force
-  /// @param membership must already have been started
+  /// @param format supplies the cluster's current data format version
+  /// @param membership this node's own membership, which must already have been started
+  /// @param lostAfter how long a node can be unresponsive before it is considered lost
+  /// @param duties runs the background tasks
   /// @throws MillraceException if a catalog call fails
   public NodeController(
       LeadershipTerm term,
@@ -130,11 +136,13 @@ public final class NodeController
     SignedMap.Notice published = sessionListener.notice();
     StoredRegistry stored = term.catalog().query(new CatalogQuery.GetRegistry());
     Registry old = decode(stored);
+    // Revision 0 means that no registry has been stored yet.
     if (stored.revision() > 0 && old.lineage() == term.lineage()) {
       return stored;
     }
-    // If the secrets differ, the stored registry is from a cluster that this catalog belonged to
-    // earlier, so the map counts as newer.
+    // The registry also holds the cluster's encrypted secrets. If they differ from this node's, the
+    // stored registry is from a cluster that this catalog belonged to earlier. The map then counts
+    // as newer, whatever the revisions are.
     boolean mapIsNewer =
         published.revision() > stored.revision()
             || !old.secrets().equals(sessionListener.secrets());
@@ -164,8 +172,8 @@ public final class NodeController
   private synchronized Registry change(UnaryOperator<Registry> rule) {
     publishIfChanged(callCatalog(() -> term.catalog().query(new CatalogQuery.GetRegistry())));
     Registry changed = rule.apply(registry);
-    // Write even an unchanged registry if the last write's outcome is unknown: the new revision
-    // stops that write from being executed later.
+    // A write that failed with an unknown outcome could still be executed later. In that case,
+    // write even an unchanged registry. This raises the revision, so the old write no longer fits.
     if (lastWriteUncertain || !changed.equals(registry)) {
       CatalogCommand.SetRegistry command =
           new CatalogCommand.SetRegistry(revision, encode(changed, revision + 1));
@@ -178,8 +186,8 @@ public final class NodeController
     return registry;
   }
 
-  /// Calls the catalog, and converts its refusals to UNAVAILABLE, so that a node doesn't mistake
-  /// them for a refusal to admit it.
+  /// Calls the catalog, and converts any error of kind `USER`, such as a revision mismatch, to
+  /// UNAVAILABLE. A joining node would otherwise take the error to mean that it has been rejected.
   private static <R> R callCatalog(Supplier<R> catalog) {
     try {
       return catalog.get();
@@ -284,6 +292,7 @@ public final class NodeController
     change(old -> TokenRules.add(old, info, secret, now));
     LOG.info("event=token-made id={} uses={}", info.id(), uses);
     ClusterMap map = watch.map();
+    // The token lists all masters, with this one (the leader) first.
     List<JoinToken.MasterAddress> masters =
         map.with(Role.MASTER).stream()
             .sorted(Comparator.comparing(master -> !master.id().equals(self)))
@@ -305,6 +314,8 @@ public final class NodeController
     LOG.info("event=token-revoked id={}", id);
   }
 
+  /// Creates a key pair with which a ZeroMQ client can connect (CURVE authentication). Only the
+  /// public key is stored. The result also lists each gateway's address and public key.
   @Override
   public IssuedKey issueClientKey(String name, Set<ClientRight> rights) {
     CurveKeyPair pair = CurveKeyPair.create();
@@ -370,6 +381,8 @@ public final class NodeController
     public Member admit(Identity node, Hello hello) {
       long now = clock.currentMillis();
       Registry before = registry;
+      // A member conflicts if it has the same node id or uses one of the same ports. That prevents
+      // admission only if the member is still running.
       Set<NodeId> running =
           NodeAdmission.conflictingMembers(before.members(), node, hello).stream()
               .filter(watch::isRunning)

@@ -17,21 +17,25 @@ import java.util.TreeMap;
 /// Builds the warnings that `millrace health` shows about cluster members: nodes that are lost,
 /// slow or unreachable.
 ///
-/// The last argument of a `Problem` is true if it is only a reminder, which doesn't make the
-/// cluster unhealthy. The liveness `OPEN` means that a node is alive and connected, and a *pulse*
-/// is a UDP heartbeat.
+/// A `Problem` says what is wrong and what to do. One that is only a `reminder` doesn't make the
+/// cluster unhealthy. The liveness `OPEN` means that a node is alive and connected.
 final class NodeProblems {
   static final Problem NETWORK_FAULT =
       new Problem(
           "more than half of the storage nodes stopped responding at the same time, so repairs are on hold",
           "check the network and the power; remove nodes that are permanently lost with 'millrace remove NODE --lost'",
-          false);
+          /* reminder= */ false);
 
   /// The time allowed between a node's joining and its first start.
   private static final Duration JOIN_GRACE_PERIOD = Duration.ofMinutes(1);
 
   private NodeProblems() {}
 
+  /// Returns the problems of one node.
+  ///
+  /// @param local what the node reports about itself: slow disks, a slow network link (`slowLine`),
+  ///   and why it couldn't mount a FUSE file system for tasks (`fuseRefusal`)
+  /// @param all all members of the cluster
   static List<Problem> of(NodeStatus status, LocalProblems local, List<Member> all) {
     Member member = status.member();
     String node = describe(member);
@@ -48,26 +52,30 @@ final class NodeProblems {
                       + (member.has(Role.STORAGE)
                           ? "; after the cluster.repair-after delay, other machines rebuild its copies if they can"
                           : ""),
-                  false));
+                  /* reminder= */ false));
       case SUSPECT ->
           problems.add(
               new Problem(
                   node + " is not responding",
                   "wait a few seconds, then see 'millrace nodes'",
-                  false));
+                  /* reminder= */ false));
       case JOINING -> {
         if (status.contact().age().compareTo(JOIN_GRACE_PERIOD) > 0) {
           problems.add(
-              new Problem(node + " has joined, but has never started", startOrRemove, false));
+              new Problem(
+                  node + " has joined, but has never started",
+                  startOrRemove,
+                  /* reminder= */ false));
         }
       }
       case OPEN -> {
+        // The node is connected, but its *pulses* (UDP heartbeats) aren't getting through.
         if (!status.contact().byPulse()) {
           problems.add(
               new Problem(
                   "heartbeats from " + node + " are not arriving",
                   "allow UDP traffic between the nodes",
-                  true));
+                  /* reminder= */ true));
         }
         new TreeMap<>(local.slowDisks())
             .forEach((path, delay) -> problems.add(slowDisk(node, path, delay)));
@@ -100,7 +108,7 @@ final class NodeProblems {
         "disk %s of %s takes %s s or more for a single read or write"
             .formatted(path, node, delay.toSeconds()),
         "check that disk, its cable and the kernel's log; to replace the machine, see 'Adding and retiring PCs' in docs/cluster.md",
-        delay.compareTo(DiskProbe.HUNG_AFTER) < 0);
+        /* reminder= */ delay.compareTo(DiskProbe.HUNG_AFTER) < 0);
   }
 
   private static Problem slowLink(String node, long bytesPerSecond, boolean avoidedByWrites) {
@@ -111,7 +119,7 @@ final class NodeProblems {
             + (avoidedByWrites
                 ? "writes avoid it where possible, and its copies are added later"
                 : "it slows down every write that involves it"),
-        !avoidedByWrites);
+        /* reminder= */ !avoidedByWrites);
   }
 
   /// Returns one problem for each node that no other node can reach, and one for each remaining
@@ -129,13 +137,14 @@ final class NodeProblems {
                 describe(member)
                     + " sends heartbeats, but its network link accepts no data from the others",
                 "check that machine's cable or Wi-Fi, its MTU and its firewall; until then, writes skip it and files may get fewer copies",
-                false));
+                /* reminder= */ false));
       } else {
         members.add(member);
       }
     }
     for (Member from : members) {
       for (Member to : members) {
+        // Whether `to` can't reach `from` either.
         boolean bothWays = partitions.of(to.id()).contains(from.id());
         // If neither node can reach the other, report the pair only once, with the lower id first.
         if (partitions.of(from.id()).contains(to.id())
@@ -146,7 +155,7 @@ final class NodeProblems {
                       ? describe(from) + " and " + describe(to) + " can't reach each other"
                       : describe(from) + " can't reach " + describe(to),
                   "check the network and the firewalls between these two machines; until then, files that are stored through them may get fewer copies",
-                  false));
+                  /* reminder= */ false));
         }
       }
     }

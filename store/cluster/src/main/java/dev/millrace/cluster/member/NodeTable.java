@@ -13,9 +13,10 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
-/// The leader's failure detector, which tracks each node's liveness. `OPEN` means that the node is
-/// alive and connected, and `lost-after` is a setting. This class does no I/O, and the caller
-/// supplies the time. Not thread-safe.
+/// The cluster leader's failure detector, which tracks each node's liveness. `OPEN` means that the
+/// node is alive and has a *session* (a control connection) with the leader. `lost-after` is the
+/// setting for how long a node may stay silent before it counts as lost. This class does no I/O,
+/// and the caller supplies the time. Not thread-safe.
 ///
 /// ```
 ///         response         silent for 1 s            silent for lost-after
@@ -30,8 +31,9 @@ import java.util.stream.IntStream;
 /// [#HEARTBEAT_CREDIT] after its last response, because a node that can't receive requests is of no
 /// use.
 ///
-/// A node that recently returned from a long silence is assumed to be merely busy. It may then be
-/// silent for twice that long, up to half of `lost-after`, before it becomes suspect again.
+/// A node that recently returned from a long silence is assumed to be merely busy, and gets more
+/// time. For example, after a silence of 2 s, it becomes suspect only after 4 s instead of 1 s.
+/// This extended time is limited to half of `lost-after`.
 ///
 /// The table keeps its own time, which advances only in `step`. A leader that was paused therefore
 /// doesn't conclude that the other nodes went silent.
@@ -48,6 +50,7 @@ final class NodeTable {
   /// The time in which two heartbeats have been missed.
   private static final long HEARTBEAT_OVERDUE_NANOS = Duration.ofMillis(500).toNanos();
 
+  /// Roughly how long a past silence counts as recent.
   private static final Duration SILENCE_MEMORY = Duration.ofSeconds(30);
 
   private static final class Entry {
@@ -63,6 +66,7 @@ final class NodeTable {
     /// last restarted or lost.
     boolean hasSession;
 
+    // The values of `time` at the node's last heartbeat, its last response, and its last loss.
     long heartbeatNanos;
     long responseNanos;
     long lostNanos;
@@ -78,7 +82,11 @@ final class NodeTable {
 
   private final long lostAfterNanos;
   private final Map<NodeId, Entry> entries = new HashMap<>();
+
+  /// The caller's time at the last step.
   private long lastStepNanos;
+
+  /// The table's own time in nanoseconds, which leaves out long pauses between steps.
   private long time;
 
   NodeTable(Duration lostAfter, long nowNanos) {
@@ -96,7 +104,7 @@ final class NodeTable {
     entries.keySet().retainAll(nodes);
   }
 
-  /// Records that the node has restarted, and that its new generation has no session yet.
+  /// Records that the node has restarted, and that its new process has no session yet.
   void restarted(NodeId node) {
     change(
         node,
@@ -173,6 +181,7 @@ final class NodeTable {
       entry.silences.add(time, entry.silenceNanos);
     }
     entry.silenceNanos = entry.hasSession ? silence : 0;
+    // Tolerate twice the node's longest recent silence, as the class comment explains.
     long toleratedSilenceNanos = Math.min(2 * entry.silences.nanos(time), lostAfterNanos / 2);
     return entry.hasSession && silence < Math.max(SUSPECT_AFTER.toNanos(), toleratedSilenceNanos)
         ? Liveness.OPEN

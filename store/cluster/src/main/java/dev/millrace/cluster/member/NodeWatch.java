@@ -46,9 +46,10 @@ import org.slf4j.LoggerFactory;
 /// after each change. The map lists the members and their liveness, and its *epoch* is its version
 /// number. Thread-safe. See decision 27.
 ///
-/// A node's *generation* is the number of times that it has started, and the liveness `OPEN` means
-/// that it is alive and connected. The failure detector uses `clock.paced()`, which runs slower
-/// while this machine is overloaded.
+/// A node's *generation* is the number of times that it has started. After each start, it opens an
+/// authenticated *session* with the leader. The liveness `OPEN` means that the node is alive and
+/// connected. The failure detector uses `clock.paced()`, which runs slower while this machine is
+/// overloaded.
 final class NodeWatch implements Registration {
   private static final long PROBE_EVERY_NANOS = Duration.ofSeconds(1).toNanos();
 
@@ -66,7 +67,10 @@ final class NodeWatch implements Registration {
 
     volatile NodeUsage usage = NodeUsage.UNKNOWN;
     volatile Duration roundTrip = Duration.ZERO;
+
+    /// How far the node's clock was ahead of the leader's at the last probe.
     volatile Duration clockAhead = Duration.ZERO;
+
     volatile LocalProblems localProblems = LocalProblems.NONE;
     volatile int activeRequests;
 
@@ -97,8 +101,9 @@ final class NodeWatch implements Registration {
   @GuardedBy("this")
   private final NodeTable table;
 
-  /// The latest cluster map, with the registry revision that it reflects. It is initially the
-  /// previous leader's map. Written under this object's lock.
+  /// The latest cluster map, with the revision of the *registry* (the catalog's list of nodes, join
+  /// tokens and keys) that it reflects. It is initially the previous leader's map. Written under
+  /// this object's lock.
   private volatile SignedMap.Notice notice;
 
   /// The pairs of nodes that can't reach each other, computed once per step. Each probe passes this
@@ -125,7 +130,8 @@ final class NodeWatch implements Registration {
     long first = term.number() << Integer.SIZE;
     ClusterMap last = notice.map();
     // Continue from the last epoch if this term has already published a map. That happens when one
-    // of the term's background tasks fails to start, and they are all recreated.
+    // of the term's background tasks fails to start, and they are all recreated. Terms are
+    // comparable only within one lineage, which changes when the catalog is restored.
     boolean resumed =
         last.lineage() == term.lineage() && last.epoch() >> Integer.SIZE == term.number();
     this.epoch = resumed ? last.epoch() : first;
@@ -145,9 +151,14 @@ final class NodeWatch implements Registration {
     sessionListener.publish(notice);
   }
 
-  /// Starts tracking a member that is new to this leader. It starts as open if it has a session and
-  /// the previous map showed it as open, as joining if it has never started, and otherwise as
-  /// suspect. If a member that is already tracked has no session, it is treated as restarted.
+  /// Updates the failure detector for one member of the registry. A member that is new to this
+  /// leader starts as:
+  ///
+  /// - `OPEN` if it has a session and the previous map showed it as open;
+  /// - `JOINING` if it has never started;
+  /// - `SUSPECT` otherwise.
+  ///
+  /// A member that is already tracked but has no session is treated as restarted.
   private synchronized void track(Member member) {
     Optional<Member> before = notice.map().member(member.id());
     Optional<Ready> session = sessionListener.session(member);
@@ -162,6 +173,10 @@ final class NodeWatch implements Registration {
     }
   }
 
+  /// Replaces `notice` with a map of the next epoch, which shows each member's current liveness.
+  ///
+  /// @param joinUntilMillis until when unknown nodes may connect, because a join token exists
+  /// @param masterKey the number of the current master key
   @GuardedBy("this")
   private void rebuildMap(
       List<Member> members, long revision, long joinUntilMillis, int masterKey) {
@@ -240,7 +255,8 @@ final class NodeWatch implements Registration {
       report = sessionListener.probe(member, map, knownPartitions, PROBE_TIMEOUT);
     } catch (MillraceException e) {
       if (node.ready == null && member.liveness() != Liveness.JOINING) {
-        node.leaderConnects = true; // It hasn't connected in this term.
+        // The node has run before but hasn't connected to this leader, so connect to it instead.
+        node.leaderConnects = true;
       }
       throw e;
     }
@@ -302,6 +318,9 @@ final class NodeWatch implements Registration {
         .toList();
   }
 
+  /// Describes a member for administrators.
+  ///
+  /// @param isolated whether the leader hears from the node, but no other node can send data to it
   private synchronized NodeStatus status(Member member, boolean isolated) {
     LastReport node = lastReportOf(member.id());
     NodeStatus.Contact contact =
@@ -313,7 +332,14 @@ final class NodeWatch implements Registration {
             isolated);
     Ready ready = node.ready;
     return ready == null
-        ? new NodeStatus(member, 0, "", 0, contact, node.usage, Equipment.UNKNOWN)
+        ? new NodeStatus(
+            member,
+            /* pid= */ 0,
+            /* version= */ "",
+            /* format= */ 0,
+            contact,
+            node.usage,
+            Equipment.UNKNOWN)
         : new NodeStatus(
             member,
             ready.pid(),

@@ -20,7 +20,8 @@ import java.util.stream.Collectors;
 
 /// Creates, checks and revokes the join tokens that let new nodes join a cluster. The tokens are
 /// stored in the `Registry`, the catalog's record of the cluster's members. The methods have no
-/// side effects, and return a changed copy of it. Times are in milliseconds since 1970.
+/// side effects: those that change tokens return a new registry. Times are in milliseconds since
+/// 1970.
 final class TokenRules {
   private static final int MAX_TOKENS = 1024;
 
@@ -49,7 +50,7 @@ final class TokenRules {
               + MAX_TOKENS
               + " tokens has been reached: revoke some with 'millrace token revoke'");
     }
-    tokens.add(new StoredToken(info, JoinToken.hash(secret), false));
+    tokens.add(new StoredToken(info, JoinToken.hash(secret), /* revoked= */ false));
     return registry.withTokens(tokens);
   }
 
@@ -75,7 +76,8 @@ final class TokenRules {
     return Optional.empty();
   }
 
-  /// The time until which nodes that are not members may connect to the masters.
+  /// Returns the time until which nodes that are not members may connect to the masters. This is an
+  /// hour after the last token expires, or 0 if there are no tokens.
   static long joinUntilMillis(Registry registry) {
     return registry.tokens().stream()
         .mapToLong(token -> token.info().expiresMillis() + EXPIRED_TOKEN_KEPT_MILLIS)
@@ -90,13 +92,14 @@ final class TokenRules {
                 MillraceException.invalid(
                     "join token '%s': no such token: see 'millrace token ls'"
                         .formatted(Text.printable(id))));
-    return replace(registry, new StoredToken(token.info(), token.secretHash(), true));
+    return replace(
+        registry, new StoredToken(token.info(), token.secretHash(), /* revoked= */ true));
   }
 
   static Registry revokeAll(Registry registry) {
     return registry.withTokens(
         registry.tokens().stream()
-            .map(token -> new StoredToken(token.info(), token.secretHash(), true))
+            .map(token -> new StoredToken(token.info(), token.secretHash(), /* revoked= */ true))
             .toList());
   }
 
@@ -133,13 +136,14 @@ final class TokenRules {
         new StoredToken(
             new TokenInfo(info.id(), info.roles(), info.usesLeft() - 1, info.expiresMillis()),
             token.secretHash(),
-            false));
+            /* revoked= */ false));
   }
 
   private static Optional<StoredToken> find(Registry registry, String id) {
     return registry.tokens().stream().filter(token -> token.info().id().equals(id)).findFirst();
   }
 
+  /// Returns a registry in which `next` replaces the stored token that has the same secret.
   private static Registry replace(Registry registry, StoredToken next) {
     return registry.withTokens(
         registry.tokens().stream()

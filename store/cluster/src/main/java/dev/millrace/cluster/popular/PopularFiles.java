@@ -45,21 +45,24 @@ import java.util.stream.Gatherers;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Counts the downloads of shared files on the leader, and spreads popular files over the storage
-/// nodes, so that many nodes can serve them. It regularly sends each node an order, which is the
-/// list of file parts that the node should cache. Nothing is persisted, so a new leader counts from
-/// zero. Thread-safe, but only one thread may call [#step].
+/// Spreads popular files over the storage nodes' caches, so that many nodes can serve a share link.
+/// It runs on the cluster's leader. Thread-safe, but only one thread may call [#step].
 ///
-/// A file is *popular* from its second download on. A *part* is a few consecutive encrypted frames
-/// of one of its chunks.
+/// 1. Gateways (the nodes that serve clients) report each download, and learn in return where the
+///    file is cached. A file is *popular* from its second download on.
+/// 2. A *placement* divides the popular files into *parts* (short ranges of their encrypted bytes),
+///    and assigns the parts to nodes.
+/// 3. Each node is regularly sent an *order*, which lists the parts that it should cache. It
+///    responds with the parts that it has so far.
+///
+/// Nothing is persisted, so a new leader counts from zero.
 public final class PopularFiles {
   private static final Logger LOG = LoggerFactory.getLogger(PopularFiles.class);
 
   /// A file is forgotten when no download of it has begun for this long.
   public static final Duration IDLE_TIMEOUT = Duration.ofHours(1);
 
-  /// How often the popular versions are looked up again, and each node is sent its list of parts
-  /// again.
+  /// How often the placement is recomputed, and every node is sent its order again.
   public static final Duration RENEWAL = Duration.ofSeconds(5);
 
   private static final Duration ORDER_TIMEOUT = Duration.ofSeconds(2);
@@ -86,8 +89,8 @@ public final class PopularFiles {
   /// Whether a file has become popular since the last placement.
   private final AtomicBoolean changed = new AtomicBoolean();
 
-  /// For each popular file, the parts that each node should cache. A `Located` is a part together
-  /// with nodes that have it.
+  /// The placement: for each popular file, the parts that each node should cache. A `Located` is a
+  /// part together with nodes from which it can be read.
   private volatile Map<ObjectRef, Map<NodeId, List<Located>>> placed = Map.of();
 
   /// The parts that each node last reported as cached. There is an entry for every node that may
@@ -118,7 +121,8 @@ public final class PopularFiles {
         });
   }
 
-  /// Starts serving requests and running the background task, until the term ends.
+  /// Starts serving requests and calling [#step] in the background. Close the result when this node
+  /// stops being the leader.
   public Registration start(Procedures procedures, Duties duties) {
     return Registration.of(serve(procedures), duties.start(Duty.POPULAR_FILES, this::step));
   }
@@ -129,6 +133,7 @@ public final class PopularFiles {
     long requests = count(request);
     List<Located> cached = new ArrayList<>();
     List<NodeId> liveNodes = liveStorageNodes();
+    // Of the parts assigned to each live node, list those that it has reported as cached.
     placed
         .getOrDefault(request.version(), Map.of())
         .forEach((node, parts) -> {
@@ -191,8 +196,8 @@ public final class PopularFiles {
         .forEach(file ->
             file.forEach((node, parts) ->
                 assignedParts.computeIfAbsent(node, _ -> new ArrayList<>()).addAll(parts)));
-    // After a new placement, every node gets its order. In between, only those do that still lack a
-    // part and whose last order didn't fail.
+    // After a new placement, every node gets its order. In between, a node gets it again only if it
+    // still lacks a part, and its last order didn't fail.
     assignedParts.entrySet().stream()
         .filter(order ->
             due
@@ -226,18 +231,21 @@ public final class PopularFiles {
     placed = next;
   }
 
-  /// Places the parts of one file. A deleted file is forgotten, even if the version still exists.
+  /// Assigns the parts of one file version to nodes. The file is forgotten instead if the version
+  /// is gone, or if the file has been deleted and the version survives only as an earlier one.
   private Map<NodeId, List<Located>> placeParts(ObjectRef version, List<NodeId> nodes) {
     try {
       LocatedVersion located = catalog.query(new CatalogQuery.LocateVersion(version));
       ObjectRef current = ObjectRef.current(version.bucket(), version.key());
       if (located.version() instanceof StoredVersion stored
           && catalog.query(new CatalogQuery.GetVersion(current)) instanceof StoredVersion) {
+        // Content that isn't stored in chunks is kept in the catalog, and has no parts to cache.
         return stored.stored().content() instanceof Content.Chunked(Manifest manifest)
             ? PartPlacement.place(manifest.extents(), located.volumes(), nodes)
             : Map.of();
       }
     } catch (MillraceException e) {
+      // A `USER` error, such as "no such version", means that the file is gone.
       if (e.code().kind() != ErrorCode.Kind.USER) {
         throw e;
       }
@@ -246,6 +254,7 @@ public final class PopularFiles {
     return Map.of();
   }
 
+  /// Returns the storage nodes that are responding (`OPEN`) and aren't being drained (`SERVING`).
   private List<NodeId> liveStorageNodes() {
     return view.map().with(Role.STORAGE).stream()
         .filter(
@@ -262,6 +271,7 @@ public final class PopularFiles {
   private Optional<NodeId> sendOrder(NodeId node, List<Located> parts) {
     try {
       List<Located> cachedOnNode = peers.call(node, PartCalls.CACHE, parts, ORDER_TIMEOUT);
+      // After an empty order, the node has no parts left. Returning null removes its entry.
       cachedParts.compute(
           node,
           (_, _) ->

@@ -18,8 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Finds missing and orphaned chunks by comparing what the nodes hold with what the catalog
-/// references. This comparison is called a census, or count, of a volume. A volume is due for one
-/// when it may have changed, or after a day. Thread-safe.
+/// references. The comparison is made for one volume (a group of chunks stored on the same nodes)
+/// at a time, and is called a census, or *count*. A volume is due for one when it may have changed,
+/// or after a day. Thread-safe.
 ///
 /// For example, the catalog references chunks 1, 2 and 3 of a volume. Node A holds 1, 2, 3 and 4,
 /// and node B holds 1 and 3. The count records that B lacks chunk 2, for [RepairPlanner] to act on,
@@ -29,8 +30,9 @@ import org.slf4j.LoggerFactory;
 /// reports a summary of its copy, the `Holding`, and `epoch().open()` there means that the copy
 /// still accepts writes.
 ///
-/// Routine counts of large volumes are throttled: after one that took 200 ms, the next waits for 10
-/// seconds. A count that may reveal a new loss doesn't wait.
+/// A *routine* count is a recount of a large volume that shows no sign of a new loss. Such counts
+/// are throttled: after one that took 200 ms, the next waits for 10 seconds. Other counts don't
+/// wait.
 final class Census {
   private static final Logger LOG = LoggerFactory.getLogger(Census.class);
   private static final Duration MAX_COUNT_AGE = Duration.ofDays(1);
@@ -73,7 +75,7 @@ final class Census {
   void step() {
     countLock.lock();
     try {
-      List<VolumeStatus> volumes = worklist.next(List.of());
+      List<VolumeStatus> volumes = worklist.next(/* extraVolumes= */ List.of());
       StorageHosts hosts = storage.hosts();
       List<VolumeStatus> routine = new ArrayList<>();
       for (VolumeStatus status : volumes) {
@@ -104,10 +106,14 @@ final class Census {
     return !volumeTable.isClaimed(status.id()) && holders.stream().allMatch(StorageHost::ready);
   }
 
-  /// Whether a count of a large volume is due only because of writes, deletes or elapsed time. Such
-  /// a count may find orphans, but isn't expected to find new losses. This requires that the epoch
-  /// is unchanged, and that every holder's copy was verified and can be assumed to lack no further
-  /// chunks.
+  /// Whether a count is routine, which means that it is due only because of writes, deletes or
+  /// elapsed time. It may find orphans, but isn't expected to find new losses. All of these must
+  /// hold:
+  ///
+  /// - The last count found at least `MANY_CHUNKS` referenced chunks.
+  /// - The volume's *epoch*, the change counter of its catalog entry, is the same as it was then.
+  /// - That count is still trustworthy for each holder's copy (`verifiedCopy`), and the copy can be
+  ///   assumed to have lost no further chunks.
   private static boolean isRoutine(VolumeStatus status, List<StorageHost> holders) {
     return status
             .census()
@@ -122,9 +128,12 @@ final class Census {
                     .isPresent());
   }
 
-  /// Whether a copy can be assumed to lack the same chunks as at its last count. This holds if it
-  /// lacked none. It also holds if the copy still accepts writes and its number of damaged chunks
-  /// is unchanged, unless it lacked all chunks, because the count then didn't list them.
+  /// Whether a copy can be assumed to lack the same chunks as at its last count. That is true if it
+  /// lacked none. If it lacked some, all of these must hold:
+  ///
+  /// - The copy still accepts writes.
+  /// - The count listed the missing chunks. It lists none if the copy lacks all of them.
+  /// - The copy's number of damaged chunks is unchanged.
   private static boolean lacksTheSame(CensusResult.Copy copy, Inventory.Holding now) {
     return copy.complete()
         || (now.epoch().open()
@@ -147,8 +156,8 @@ final class Census {
   }
 
   /// Whether a volume has never been counted, was last counted a day ago, or has changed since its
-  /// count. It has changed if its epoch, its holders or one of their copies differs, or if the
-  /// fingerprint shows that versions with chunks in it were added or removed.
+  /// count. It has changed if its epoch, its holders or one of their copies differs. It has also
+  /// changed if its `fingerprint` differs, which is a hash of the file versions that use it.
   private boolean isDue(VolumeStatus status, List<StorageHost> holders) {
     CensusResult count = status.census().orElse(null);
     return count == null

@@ -27,12 +27,12 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Frees a cluster's unreferenced chunks, of which there are two kinds. *Garbage* is a chunk that
-/// has lost its last reference. It is freed after a minute, unless it is still being read. An
-/// *orphan* is a chunk that a node holds although the catalog doesn't know it. It is freed after a
-/// day.
+/// Frees the chunks (pieces of file content) that no file in a cluster refers to. There are two
+/// kinds. *Garbage* is a chunk that has lost its last reference. It is freed after a minute, unless
+/// it is still being read. An *orphan* is a chunk that a node holds although the catalog doesn't
+/// know it, for example because its upload was never committed. It is freed after a day.
 ///
-/// A node that is lost at the time keeps its copies of the freed chunks. When it returns, the
+/// A node that is offline at the time keeps its copies of the freed chunks. When it returns, the
 /// `Census`, which compares each node's chunks with the catalog, finds them as orphans.
 ///
 /// Not thread-safe, except for [#keep].
@@ -41,8 +41,8 @@ final class ClusterGarbageCollector {
   /// destroyed still succeeds.
   static final Duration GRACE = Duty.garbageGrace();
 
-  /// How long an orphan must have been unreferenced before it is deleted. A writer that takes
-  /// longer has its commit refused.
+  /// How long an orphan must have been unreferenced before it is deleted. If a writer takes longer
+  /// than this to commit a chunk, the commit is refused.
   static final Duration ORPHAN_AGE = Duration.ofDays(1);
 
   /// The maximum number of garbage chunks whose grace period is tracked. The grace period of any
@@ -67,8 +67,8 @@ final class ClusterGarbageCollector {
       OrphanAges orphans,
       ChunkReaders readers,
       Clock clock) {
-    // While a backup is reading a snapshot, all chunks count as being read, unless a storage node
-    // has run out of space.
+    // While a backup is running, `GarbageHold` reports all chunks as being read, so that none is
+    // freed. The lambda overrides that if any storage node has run out of space.
     this.readers =
         GarbageHold.wrap(
             readers,
@@ -91,6 +91,8 @@ final class ClusterGarbageCollector {
   /// Makes one pass: frees the garbage whose grace period is over, and then the old orphans.
   void step() {
     volumeTable.load();
+    // Page through the catalog's list of garbage. A chunk's grace period starts in the first pass
+    // that sees it there.
     Optional<ChunkId> after = Optional.empty();
     do {
       List<ChunkId> page = catalog.query(new CatalogQuery.ListGarbage(after, Limits.PAGE_ENTRIES));
@@ -132,7 +134,8 @@ final class ClusterGarbageCollector {
     }
   }
 
-  /// Frees chunks on the volume's members, except those that are lost or whose copy is read-only.
+  /// Frees chunks on the nodes that store their volume (its *members*). It skips nodes that are
+  /// offline or removed, and nodes whose copy of the volume has become read-only.
   ///
   /// @return false if it should be retried later, because a member isn't ready, a call failed, or
   ///   another operation has reserved (claimed) the volume

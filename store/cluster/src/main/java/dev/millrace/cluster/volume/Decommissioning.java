@@ -18,14 +18,12 @@ import java.util.stream.Stream;
 /// a node's data to other nodes) is safe, and marks drains as finished. Thread-safe.
 ///
 /// Data is stored in *volumes*, which are groups of chunks. The nodes that should store a volume
-/// are its *members*. A node's *standing* says whether it is serving, draining or drained, and its
-/// *inventory* is its own report of its disks and volumes. A volume is *claimed* while background
-/// work runs on it, and its `demand().lost()` is true if a user's file is missing one of its
-/// chunks.
+/// are its *members*. A node's *standing* says whether it is serving, draining or drained. A node
+/// is `lostOrGone()` once it has stopped responding altogether, whether or not it is expected back.
 ///
 /// The [Census] finds out which chunks each node holds. From that, the [Ledger] counts the files
-/// that are lost or lack copies. A node is `lostOrGone()` once it has stopped responding
-/// altogether, whether or not it is expected back.
+/// that are lost or lack copies. A volume's `demand().lost()` is true if a user's file is missing a
+/// chunk of that volume.
 final class Decommissioning {
   private final MemberRegistry memberRegistry;
   private final VolumeTable volumeTable;
@@ -52,7 +50,9 @@ final class Decommissioning {
   /// Checks and starts a drain. It is synchronized so that two drains can't each count on the
   /// other's node.
   synchronized void drain(NodeId node) {
-    ledger.read(); // A policy may have been lowered a moment ago, to make this drain possible.
+    // Refresh the ledger, because a bucket's storage policy may have just been changed to fewer
+    // copies in order to make this drain possible.
+    ledger.read();
     volumeTable.load();
     StorageHosts hosts = storage.hosts();
     Optional<StorageHost> host = hosts.host(node);
@@ -121,7 +121,8 @@ final class Decommissioning {
     return Optional.empty();
   }
 
-  /// Returns a node's volumes, excluding lost volumes that have no referenced chunks.
+  /// Returns the volumes of which a node is a member, except those that are both lost and unused
+  /// (no file references their chunks).
   private Stream<VolumeStatus> volumesNeeding(NodeId node) {
     return volumeTable
         .volumesOn(node)
@@ -147,6 +148,7 @@ final class Decommissioning {
           "it still holds copies: run 'millrace drain %s' first, or add --lost if it will not come back"
               .formatted(node.brief()));
     }
+    // Check that the node is really lost, by asking for its inventory (its list of volumes).
     storage.requestInventory(node);
     if (storage.hosts().host(node).flatMap(StorageHost::inventory).isPresent()) {
       throw refusal(
@@ -179,6 +181,7 @@ final class Decommissioning {
     StorageHosts hosts = storage.hosts();
     boolean ledgerReflectsLoss = host.lostOrGone() && !ledger.read().counting();
     for (VolumeStatus status : volumesNeeding(host.id()).toList()) {
+      // `needed()` is the number of members that it takes to read the volume.
       boolean hasCompleteCopyElsewhere =
           hosts.members(status.volume()).stream()
                   .filter(other ->
@@ -192,8 +195,8 @@ final class Decommissioning {
     return false;
   }
 
-  /// Fails if any erasure-coded volume has lost files. This applies even if the node isn't a member
-  /// of that volume, because it may be a former member that still has the missing shards.
+  /// Fails if any erasure-coded (`striped`) volume has lost files. This applies even if the node
+  /// isn't a member of that volume, because it may be a former member with the missing shards.
   private void refuseLastShards(StorageHost host) {
     if (volumeTable.all().stream()
         .anyMatch(status -> status.volume().striped() && status.demand().lost())) {
@@ -228,7 +231,8 @@ final class Decommissioning {
   }
 
   /// Whether a node still has copies of volumes that it is no longer a member of, and those copies
-  /// are being deleted or may be needed.
+  /// are being deleted or may be needed. A volume is *claimed* while background work, such as that
+  /// deletion, is running on it.
   private boolean keepsCopies(StorageHost host) {
     return volumeTable.all().stream()
         .anyMatch(status ->
@@ -253,7 +257,8 @@ final class Decommissioning {
   }
 
   /// Whether some member of the volume has every chunk that still exists, so that no copy on a
-  /// former member is needed.
+  /// former member is needed. A member qualifies if it lacks no more chunks than are unreadable
+  /// everywhere.
   private boolean membersHaveAllChunks(VolumeStatus status) {
     return storage.hosts().members(status.volume()).stream()
         .anyMatch(member ->
@@ -265,6 +270,7 @@ final class Decommissioning {
     return hosts.where(host -> host.member().standing() == Standing.DRAINING);
   }
 
+  /// Reports the drains that can't finish, for `millrace health`.
   List<Problem> problems() {
     StorageHosts hosts = storage.hosts();
     return draining(hosts).stream()
@@ -274,7 +280,7 @@ final class Decommissioning {
                     new Problem(
                         "node " + host.id().brief() + " can't finish draining: " + why,
                         "start the missing nodes, or add a node or a disk",
-                        false)))
+                        /* reminder= */ false)))
         .toList();
   }
 }

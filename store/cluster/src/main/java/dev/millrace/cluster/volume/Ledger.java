@@ -32,28 +32,30 @@ import org.jspecify.annotations.Nullable;
 /// Maintains the redundancy ledger: the counts of file versions that are below their target number
 /// of copies, at risk or lost. It serves both clusters and standalone nodes. Thread-safe.
 ///
-/// The [Census] determines which chunks are missing from each volume (group of chunks). To find the
-/// affected versions, the ledger pages through all versions, which is called a *count*. A count is
-/// repeated only if the versions or their copies have changed.
+/// File content is stored in chunks, which are grouped into volumes. Each of a volume's member
+/// nodes holds a *copy* of it, and the [Census] determines which chunks each copy lacks. To find
+/// the affected versions, the ledger pages through all versions, which is called a *count*. A count
+/// is repeated only if the versions or their copies have changed.
 ///
 /// A count can take a long time if there are many versions, so the ledger then pauses between
-/// counts. The pause depends on what has changed:
+/// counts. The pause is a multiple of the last count's duration:
 ///
-/// | what has changed | pause, as a multiple of a count's duration |
-/// |---|---|
-/// | a policy, the lost nodes, the volumes that may have lost chunks, or whether any copy is missing | 1 |
-/// | anything else, while copies are missing | [#DEGRADED_PAUSE_FACTOR] |
-/// | only versions, while no copy is missing | [#HEALTHY_PAUSE_FACTOR] |
+/// - 1 after an urgent change, such as a new policy, a lost node, or a volume that may have lost
+///   chunks (see `Basis.urgentParts`);
+/// - [#HEALTHY_PAUSE_FACTOR] after any other change, if the store is large and no copy is missing;
+/// - [#DEGRADED_PAUSE_FACTOR] otherwise.
 final class Ledger {
   private static final int DEGRADED_PAUSE_FACTOR = 30;
   private static final int HEALTHY_PAUSE_FACTOR = 300;
+
+  /// Added to the pause unless the change is urgent.
   private static final Duration MIN_PAUSE = Duration.ofSeconds(3);
 
-  /// With fewer versions than this, any change in the copies triggers a count immediately.
+  /// With fewer versions than this, any change in the copies is treated as urgent.
   private static final int MANY_VERSIONS = 100_000;
 
-  /// If a count takes less time than this, it is repeated whenever a user requests outdated
-  /// figures.
+  /// If a count of a small store takes less time than this, [#read] recounts rather than return
+  /// outdated figures.
   private static final Duration QUICK_COUNT_TIME = Duration.ofSeconds(1);
 
   /// The operations that differ between a cluster and a standalone node.
@@ -61,7 +63,8 @@ final class Ledger {
     /// A number that changes whenever the catalog does.
     long catalogRevision();
 
-    /// Returns the number of failure domains that have a voting master that isn't lost.
+    /// Returns the number of failure domains (groups of nodes that may fail together) in which a
+    /// voting master node exists and isn't lost.
     int masterDomains();
 
     /// Looks up a chunk's volume, which may have been created after the count began.
@@ -98,7 +101,7 @@ final class Ledger {
   ///
   /// @param domains the number of failure domains that have a storage node, even a lost one
   /// @param masterDomains see [Scope#masterDomains]
-  /// @param silent the nodes that aren't lost but haven't reported an inventory
+  /// @param silent the nodes that aren't lost but haven't reported which volumes they hold
   /// @param deficitsByVolume the volumes that aren't known to have all their copies
   private record Basis(
       int domains,
@@ -123,6 +126,7 @@ final class Ledger {
               .toList());
     }
 
+    /// Whether no node is silent and every copy has been verified.
     boolean allStatesKnown() {
       return silent.isEmpty()
           && deficitsByVolume.values().stream()
@@ -140,7 +144,9 @@ final class Ledger {
   private record VolumeDeficit(
       VolumeId volume, Map<NodeId, Optional<Gap>> gaps, boolean settled, boolean endangered) {}
 
-  /// The chunks that a copy lacks. The components are as in [CensusResult.Copy].
+  /// The chunks that are missing or damaged in one copy of a volume.
+  ///
+  /// @param missing those chunks. To save memory, it is empty if the copy lacks all of them
   private record Gap(int missingCount, ChunkSet missing) {
     static final Gap NONE = new Gap(0, ChunkSet.EMPTY);
   }
@@ -166,7 +172,8 @@ final class Ledger {
     }
 
     /// Whether the store is large and healthy, so that adding or removing versions changes only the
-    /// version count.
+    /// version count. In a healthy store, no version is *unconverted* either: replicated where it
+    /// should be erasure-coded, or vice versa.
     boolean isLargeAndHealthy() {
       return hasManyVersions()
           && basis.deficitsByVolume().isEmpty()
@@ -209,8 +216,8 @@ final class Ledger {
     refresh(this::isDue);
   }
 
-  /// Applies the pauses from the table in the class comment. In a small store, every change of the
-  /// basis counts as urgent.
+  /// Whether it is time to recount, given the pauses in the class comment. In a small store, every
+  /// change of the `Basis` is urgent.
   private boolean isDue(LastCount known) {
     Duration sinceLastCount = Duration.ofNanos(clock.nanoTime() - known.endNanos());
     if (sinceLastCount.compareTo(known.took()) < 0) {
@@ -232,8 +239,8 @@ final class Ledger {
   }
 
   private boolean isStale(LastCount known, Basis basis) {
-    // Also recount if the last count met copies in an unknown state and all states are known now. A
-    // state may have been unknown only briefly, in the middle of that count.
+    // The second condition covers a copy that was unverified only briefly, in the middle of the
+    // last count. That made the figures provisional, but left no trace in the basis.
     return known.index() != scope.catalogRevision()
         || (known.figures().unknown() && basis.allStatesKnown())
         || !known.basis().equals(basis);
@@ -262,7 +269,8 @@ final class Ledger {
   Reading lastReading() {
     LastCount known = last;
     if (known == null) {
-      return new Reading(RedundancyCount.Result.NOTHING, true, 0, List.of());
+      return new Reading(
+          RedundancyCount.Result.NOTHING, /* counting= */ true, /* countedMillis= */ 0, List.of());
     }
     List<KeyFingerprint> missingKeys =
         known.figures().masterKeys().keySet().stream()
@@ -283,8 +291,8 @@ final class Ledger {
     return known == null ? versionsAfter(Optional.empty()).last() : known.quick();
   }
 
-  /// Returns a page of all file versions. Nothing is rewrapped: this borrows the query with which
-  /// key rotation lists versions, and `ofAnyKey` makes it match every version.
+  /// Returns a page of all file versions. Despite its name, the query changes nothing. Key rotation
+  /// uses it to list the versions to update, and `ofAnyKey` makes it match every version.
   private Page<StoredVersion> versionsAfter(Optional<ObjectRef> after) {
     return catalog.query(CatalogQuery.VersionsToRewrap.ofAnyKey(after));
   }
@@ -351,6 +359,8 @@ final class Ledger {
         gaps.put(
             host.id(),
             status.verifiedCopy(host).map(copy -> new Gap(copy.missingCount(), copy.missing()))));
+    // The volume must change if its versions need another policy than the one it has. That includes
+    // a conversion between replication and erasure coding, which `demandedPolicy` doesn't reflect.
     StoragePolicy policy = status.demandedPolicy(hosts);
     boolean changing =
         !policy.equals(status.volume().policy()) || status.conversionTarget(hosts).isPresent();
@@ -359,8 +369,8 @@ final class Ledger {
         && gaps.values().stream().allMatch(Optional.of(Gap.NONE)::equals)) {
       return Optional.empty();
     }
-    // A census is *settled* if no writer could still add chunks to the volume. That holds only as
-    // long as the volume's epoch, the version number of its record, hasn't changed.
+    // A census is *settled* if no writer could still add chunks to the volume. That finding is
+    // valid only while the volume's epoch (the revision of its record) is the one the census saw.
     boolean settled =
         status
             .census()

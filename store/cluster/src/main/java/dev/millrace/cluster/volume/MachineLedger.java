@@ -36,7 +36,7 @@ public final class MachineLedger {
       new Problem(
           "this home is on one machine, and keeps one copy of each file",
           "keep another copy elsewhere, or start a cluster with 'millrace up --cluster'",
-          true);
+          /* reminder= */ true);
 
   /// How long a report waits for a count in progress, if the caller accepts outdated figures.
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
@@ -49,10 +49,16 @@ public final class MachineLedger {
   private final VolumeTable volumeTable;
   private final StorageControl storage;
   private final Census census;
+
+  /// The volumes for which this node isn't known to have every chunk.
   private final VolumeView<Boolean> incomplete;
+
   private final Ledger ledger;
   private final ReentrantLock countLock = new ReentrantLock();
+
+  /// The catalog's revision when `volumeTable` was last loaded, or -1 if it never was.
   private volatile long loadedRevision = -1;
+
   private volatile boolean complete;
 
   /// Creates a ledger, without reading anything yet.
@@ -64,6 +70,7 @@ public final class MachineLedger {
     this.catalogRevision = catalogRevision;
     this.volumeTable = new VolumeTable(catalog);
     // Present this node as the only member of a cluster, so that the cluster's code can be reused.
+    // Its keys, address and ports are placeholders, because nothing connects to it.
     var onlyMember =
         new Member(
             node,
@@ -71,7 +78,7 @@ public final class MachineLedger {
             Set.of(Role.STORAGE),
             Map.of(),
             new Addresses("localhost", 0, 0, 0, 0),
-            1,
+            /* generation= */ 1,
             Standing.SERVING,
             Liveness.OPEN,
             Bytes.EMPTY);
@@ -81,9 +88,10 @@ public final class MachineLedger {
             () -> Partitions.NONE,
             volumeTable,
             _ -> volumes,
-            Duration.ZERO,
+            /* repairAfter= */ Duration.ZERO,
             clock);
-    this.census = new Census(catalog, volumeTable, storage, (_, _) -> {}, clock);
+    this.census =
+        new Census(catalog, volumeTable, storage, /* onUnreferenced= */ (_, _) -> {}, clock);
     this.incomplete =
         VolumeView.where(
             volumeTable,
@@ -99,6 +107,7 @@ public final class MachineLedger {
       return catalogRevision.getAsLong();
     }
 
+    /// The catalog exists in one failure domain: this machine.
     @Override
     public int masterDomains() {
       return 1;
@@ -129,6 +138,7 @@ public final class MachineLedger {
   public void step() {
     countLock.lock();
     try {
+      // Refresh the node's inventory (the list of what it stores) if that is due, on this thread.
       storage.step(Runnable::run);
       takeCensus();
       ledger.step();
@@ -155,14 +165,16 @@ public final class MachineLedger {
 
   /// Returns the ledger's figures and problems.
   ///
-  /// @param recountFirst whether to recount first, however long that takes. If false, only a small
-  ///   store is recounted
+  /// @param recountFirst whether to recount first, however long that takes. If false, the store is
+  ///   recounted only if it is small enough for that to be quick. Otherwise the last figures are
+  ///   returned
   public LedgerReport report(boolean recountFirst) {
     Ledger.Reading reading =
         tryLockForCount(recountFirst) ? countAndUnlock() : ledger.lastReading();
     List<Problem> problems =
         new ArrayList<>(StorageProblems.ofStandaloneNode(reading, storage.hosts()));
     problems.add(ONE_COPY);
+    // A standalone node has no repairs in progress, so all figures about them are zero.
     return new LedgerReport(
         reading.redundancy(new Redundancy.Repairing(0, 0, 0, Duration.ZERO)), problems);
   }

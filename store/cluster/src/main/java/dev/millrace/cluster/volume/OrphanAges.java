@@ -28,14 +28,15 @@ import java.util.function.BiConsumer;
 /// saves their ages in the catalog once an hour, as an [OrphanNote]. The next leader continues from
 /// those ages.
 ///
-/// The saved ages are ignored if the catalog has been restored since, which shows as a different
-/// `lineage`. A restore may have lost the commits that referenced the chunks.
+/// A restore of the catalog may lose commits, so that chunks which were in use look like orphans.
+/// The saved ages are therefore ignored after a restore. To detect one, the note records the
+/// catalog's `lineage`, a counter that increases with each restore or recovery.
 ///
 /// [#recordUnreferenced] is thread-safe, but only one thread may call [#step].
 final class OrphanAges {
-  /// The name of the catalog's lease row that stores the [OrphanNote], in its holder field. A lease
-  /// row is used because masters on earlier releases can store one while ignoring it. Its epoch
-  /// also prevents a delayed command from overwriting a newer note.
+  /// The name of the catalog row that stores the [OrphanNote]. The row has the form of a [Lease],
+  /// with the encoded note in place of the holder's name, although nothing is leased. That form is
+  /// used because masters on earlier releases can store such a row without understanding it.
   private static final String ROW = "orphans";
 
   /// How often the ages are saved. A leader change loses at most this much of an age.
@@ -67,7 +68,11 @@ final class OrphanAges {
   private final Map<VolumeId, Inherited> inherited = new HashMap<>();
 
   private boolean loaded;
+
+  /// The epoch (version number) of the lease row. Each save increases it, so that a delayed command
+  /// can't overwrite a newer note.
   private long epoch;
+
   private long lastSavedNanos;
 
   OrphanAges(LeadershipTerm term, Clock clock) {
@@ -77,8 +82,8 @@ final class OrphanAges {
 
   /// Records the unreferenced chunks that a census found. A volume has only one age, so while older
   /// orphans remain in it, newer ones aren't tracked. For example, if one census finds A and B, and
-  /// the next finds B and C, only B is tracked, and it keeps its age. The age of C starts at the
-  /// first census that no longer finds B, or that follows the sweep of B.
+  /// the next finds B and C, only B is tracked, and it keeps its age. C starts to age at the first
+  /// census after B has disappeared, or after [#step] has passed B on for deletion.
   void recordUnreferenced(VolumeId volume, ChunkSet chunks) {
     unreferencedChunks.merge(
         volume,
@@ -89,8 +94,8 @@ final class OrphanAges {
         });
   }
 
-  /// Passes the chunks that have reached `age` to `sweep`, and forgets them. Also saves the note if
-  /// it is due.
+  /// Passes the orphans that have reached `age` to `sweep`, which deletes them, and stops tracking
+  /// them. Also saves the note if it is due.
   void step(Duration age, BiConsumer<VolumeId, ChunkSet> sweep) {
     if (!loaded) {
       load();
@@ -109,6 +114,7 @@ final class OrphanAges {
     }
   }
 
+  /// Fills `inherited` from the saved note. A note entry's `marks` are its fingerprints.
   private void load() {
     Optional<Lease> row =
         term.catalog().query(new CatalogQuery.ListLeases()).stream()
@@ -147,6 +153,7 @@ final class OrphanAges {
   /// Returns the oldest orphans, as many as fit in a note.
   private List<OrphanNote.Entry> oldest() {
     long now = clock.nanoTime();
+    // Sort by the difference from `now`, because raw `nanoTime` values may wrap around.
     List<Map.Entry<VolumeId, UnreferencedChunks>> waiting =
         unreferencedChunks.entrySet().stream()
             .filter(entry -> !entry.getValue().chunks().isEmpty())
@@ -167,8 +174,8 @@ final class OrphanAges {
     return entries;
   }
 
-  /// Saves a note, unless there are no orphans. Leaving the previous note is harmless, because
-  /// chunk ids are never reused.
+  /// Saves a note, unless there are no orphans. In that case the previous note stays, which is
+  /// harmless: chunk ids are never reused, so its ages can't be applied to new chunks.
   private void write(List<OrphanNote.Entry> entries) {
     if (!entries.isEmpty()) {
       String note = new OrphanNote(term.lineage(), entries).encode();

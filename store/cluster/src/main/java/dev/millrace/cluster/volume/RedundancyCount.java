@@ -31,6 +31,10 @@ import java.util.function.Function;
 /// A volume's *members* are the nodes that store it. Its *census* is the last comparison of the
 /// chunks that they hold with those that the catalog references. A member without a census result
 /// is assumed to have every chunk.
+///
+/// Redundancy is counted in *failure domains*: machines, racks or zones whose nodes could fail
+/// together. A bucket's storage policy asks either for full copies, or for erasure coding, which
+/// splits each chunk into data and parity shards.
 final class RedundancyCount {
   /// The maximum number of lost versions that are listed by name.
   private static final int MAX_LISTED_LOSSES = 10;
@@ -41,9 +45,13 @@ final class RedundancyCount {
 
   /// The state of a chunk or a version, from best to worst.
   private enum Grade {
+    /// It has all the redundancy that its policy asks for.
     COMPLETE,
+    /// It has less, but would survive the loss of one failure domain.
     BELOW_TARGET,
+    /// It has less, and could be lost if one more failure domain fails.
     AT_RISK,
+    /// Too few copies or shards remain.
     LOST
   }
 
@@ -54,8 +62,8 @@ final class RedundancyCount {
   ///   vice versa
   /// @param unknown whether any copy was assumed to be good without being verified
   /// @param losses the names of the first lost versions
-  /// @param masterKeys the master keys that users' versions need, each with the name of one such
-  ///   version
+  /// @param masterKeys the master encryption keys that are needed to decrypt users' versions, each
+  ///   with the name of one such version
   record Result(
       long versions,
       long lost,
@@ -66,7 +74,8 @@ final class RedundancyCount {
       boolean unknown,
       List<String> losses,
       Map<KeyFingerprint, String> masterKeys) {
-    static final Result NOTHING = new Result(0, 0, 0, 0, 0, 0, true, List.of(), Map.of());
+    static final Result NOTHING =
+        new Result(0, 0, 0, 0, 0, 0, /* unknown= */ true, List.of(), Map.of());
   }
 
   private final StorageHosts hosts;
@@ -108,10 +117,10 @@ final class RedundancyCount {
     /// Whether a chunk in this volume was graded `LOST`, not counting backups of the catalog.
     private boolean lost;
 
-    /// The storage policies of the user buckets that have chunks in this volume. The next field
-    /// holds the policies of the system buckets.
+    /// The storage policies of the user buckets that have chunks in this volume.
     private final Set<StoragePolicy> userPolicies = new HashSet<>();
 
+    /// The same for Millrace's own system buckets.
     private final Set<StoragePolicy> systemPolicies = new HashSet<>();
 
     /// The policy under which the volume is currently stored.
@@ -150,7 +159,8 @@ final class RedundancyCount {
           : gradeByCopies(policy, holders);
     }
 
-    /// Whether a chunk can be read although it has too few shards to be repaired.
+    /// Whether a chunk can still be read although it was graded `LOST`. That can happen with a
+    /// small erasure-coded chunk, because a reader doesn't need the data shards that are empty.
     boolean isReadable(Extent chunk) {
       List<StorageHost> holders =
           members.stream().filter(host -> has(host, chunk.chunk().local())).toList();
@@ -167,11 +177,12 @@ final class RedundancyCount {
   /// out of the reported counts.
   ///
   /// A version with chunks gets the grade of its worst chunk. An inline version is stored in the
-  /// catalog, so it has one copy per failure domain with a master. Its target is that of its
-  /// policy, but at most `ENOUGH_MASTERS` and at most the number of failure domains.
+  /// catalog, so it has one copy per failure domain with a master. Its target number of copies is
+  /// the lowest of its policy's target, `ENOUGH_MASTERS`, and the number of failure domains.
   void add(StoredVersion version, StoragePolicy policy) {
     boolean reported = !version.bucket().equals(BucketName.CATALOG);
     boolean inSystemBucket = UploadPart.policyBucket(version).system();
+    // Stays true if every chunk is in the form that the policy wants: replicated or erasure-coded.
     boolean converted = true;
     Grade worst = Grade.COMPLETE;
     if (version.stored().content() instanceof Content.Chunked chunked) {
@@ -225,6 +236,8 @@ final class RedundancyCount {
   /// Grades a chunk by comparing the number of failures that it would survive with the number that
   /// its policy promises. For example, a chunk with 4 data and 2 parity shards should survive two.
   /// With shards in 5 failure domains it is below its target, and with 4 it is at risk.
+  ///
+  /// `needed()` is the number of members that a read needs, which is 4 in this example.
   private Grade gradeByTolerance(
       StoragePolicy layout, StoragePolicy policy, List<StorageHost> holders) {
     if (holders.size() < layout.needed()) {
@@ -237,6 +250,8 @@ final class RedundancyCount {
     return spare <= 0 ? Grade.AT_RISK : Grade.BELOW_TARGET;
   }
 
+  /// Grades a replicated chunk. It is complete if it has the target number of copies, and they are
+  /// spread over as many failure domains as the cluster allows.
   private Grade gradeByCopies(StoragePolicy policy, List<StorageHost> holders) {
     if (holders.isEmpty()) {
       return Grade.LOST;
@@ -270,21 +285,22 @@ final class RedundancyCount {
   /// @param inUse the policies of all buckets
   RedundancyDemand demand(VolumeStatus before, Set<StoragePolicy> inUse) {
     // A volume is settled once no writer can commit another chunk to it. If it was settled before
-    // the count began, the count has missed none of its versions. This holds the volume's epoch
-    // (the change counter of its catalog entry) in that case, and is otherwise empty.
+    // the count began, the count has missed none of its versions. In that case `settled` holds the
+    // volume's epoch (the change counter of its catalog entry). Otherwise it is empty.
     OptionalLong settled =
         before.census().stream()
             .filter(CensusResult::settled)
             .mapToLong(CensusResult::epoch)
             .findAny();
     VolumeTally tally = tallies.get(before.id());
+    // Without a tally, no version has a chunk in this volume, so it normally has no requirements.
     if (tally == null) {
       return new RedundancyDemand(
           inUse.contains(before.volume().policy()) ? Set.of() : Set.of(StoragePolicy.AUTO),
-          Set.of(),
-          0,
+          /* userBucketPolicies= */ Set.of(),
+          /* fingerprint= */ 0,
           settled,
-          false);
+          /* lost= */ false);
     }
     return new RedundancyDemand(
         policies(tally), tally.userPolicies, tally.fingerprint, settled, tally.lost);
@@ -304,6 +320,7 @@ final class RedundancyCount {
   /// system buckets in the volume.
   private Set<StoragePolicy> policies(VolumeTally tally) {
     StoragePolicy layout = tally.layout;
+    // Case 1.
     if (isErasureCoded(layout)
         && tally.userPolicies.contains(layout)
         && tally.systemPolicies.stream()
@@ -312,11 +329,14 @@ final class RedundancyCount {
     }
     Set<StoragePolicy> all = new HashSet<>(tally.grades.keySet());
     List<StoragePolicy> stripes = all.stream().filter(RedundancyCount::isErasureCoded).toList();
+    // Case 2. `parity` is the most failures that any striped policy survives, or -1 if none is
+    // striped, in which case the test below fails.
     int parity = stripes.stream().mapToInt(this::toleratedFailures).max().orElse(-1);
     if (tally.userPolicies.stream().allMatch(RedundancyCount::isErasureCoded)
         && all.stream().allMatch(it -> toleratedFailures(it) <= parity)) {
       return Set.copyOf(stripes);
     }
+    // Case 3.
     stripes.forEach(policy -> all.add(equivalentReplication(policy)));
     return all;
   }

@@ -27,10 +27,12 @@ import org.slf4j.LoggerFactory;
 /// store it, its *members*, and deletes surplus copies. It is safe to stop after any step, because
 /// the next plan starts from the volume's actual state.
 ///
-/// 1. The volume is closed to writes and gets a new epoch, through the Raft log.
+/// 1. The volume is closed to writes and gets a new *epoch*, through the Raft log. The epoch is the
+///    version number of the volume's row in the catalog, and every write carries it.
 /// 2. All its copies are *fenced* by calling `seal`, so that no write from an older epoch can be
 ///    acknowledged.
-/// 3. The members pull the chunks that they lack, including uncommitted ones.
+/// 3. The members pull the chunks that they lack. This includes *uncommitted* chunks, which have
+///    been written but that no file refers to yet.
 /// 4. The members list their chunks (a *census*, collected in a `ChunkSurvey`), which verifies that
 ///    they have them.
 /// 5. The member list is replaced, through the Raft log. This fails if the volume's catalog row has
@@ -108,6 +110,7 @@ final class Repair {
           volumeTable.change(
               new Volume(
                   volume, move.policy(), StorageHosts.ids(move.members()), state, row.epoch() + 1));
+      // Record the survey as the volume's latest census.
       volumeTable.recordCensus(
           volume,
           after.toCensusResult(
@@ -115,6 +118,7 @@ final class Repair {
       deleteSurplusCopies(next, after);
       logEnd();
     } finally {
+      // Whatever the outcome, ask the nodes for a fresh list of what they store.
       involved.forEach(host -> storage.requestInventory(host.id()));
     }
   }
@@ -142,11 +146,15 @@ final class Repair {
         () -> storage.serviceOf(part.node()).seal(part.stored(), epoch));
   }
 
-  /// Copies the missing chunks to the members, and returns the survey that verifies the result.
+  /// Copies the missing chunks to the members, and returns the survey that verifies the result
+  /// (steps 3 and 4).
+  ///
+  /// @param row the volume's catalog row, which still lists the old members. `move.members()` lists
+  ///   the members after the move
   private ChunkSurvey copy(Volume row, List<StorageHost> involved) {
     ChunkSurvey before = ChunkSurvey.take(row, involved, catalog, storage);
-    // Every member should get all chunks that any current member has, committed or not, and the
-    // referenced chunks (those that a file version or job uses) that only other nodes still have.
+    // Every member should get all chunks that any old member has, committed or not. It should also
+    // get any *referenced* chunk (one that a file version or job uses) that only non-members have.
     ChunkSet wanted = before.requiredOnMembers(row);
     // Fill the planned receivers, and any other member that can be written to.
     List<StorageHost> toFill =
@@ -181,8 +189,9 @@ final class Repair {
     require(
         after.referenced().minus(after.heldAnywhere()).size() <= move.status().unreadableCount(),
         "more chunks are damaged than was known");
-    // Check that the filled members have all required chunks that still exist anywhere. If copies
-    // are going to be deleted, the other members must have all such referenced chunks too.
+    // Check that the filled members have all wanted and referenced chunks. If copies are going to
+    // be deleted, also check that the other members have all referenced chunks. Chunks that no node
+    // has are exempt, and so are members that aren't ready.
     for (StorageHost host : move.dropped().isEmpty() ? toFill : move.members()) {
       ChunkSet requiredChunks =
           (toFill.contains(host) ? wanted.plus(after.referenced()) : after.referenced())
@@ -194,8 +203,7 @@ final class Repair {
     return after;
   }
 
-  /// Has a member pull these chunks from the sources that hold them, and then fences it again. If
-  /// copies are going to be deleted, fails if the member lists a chunk that couldn't be pulled.
+  /// Has a member pull these chunks from the sources that hold them, and then fences it again.
   private void fill(NodeId member, Volume row, ChunkSet chunks, ChunkSurvey survey) {
     if (chunks.isEmpty() && row.members().contains(member)) {
       return;
@@ -207,11 +215,13 @@ final class Repair {
     sources.remove(member);
     sources.add(member);
     for (NodeId source : sources) {
+      // `pull` returns the chunks that failed, which are left for the next source.
       ChunkSet offered = left.intersection(survey.heldBy(source));
       left = left.minus(offered).plus(pull(member, row, offered, source));
     }
     storage.serviceOf(member).seal(volume, row.epoch());
-    // A disk with intermittent faults may list a chunk that it has just failed to read.
+    // A disk with intermittent faults may list a chunk that it has just failed to read. The survey
+    // would count that chunk as present, so fail here if other copies are about to be deleted.
     if (!left.isEmpty() && !move.dropped().isEmpty()) {
       require(
           left.intersection(storage.serviceOf(member).census(volume, chunks)).isEmpty(),
@@ -248,6 +258,7 @@ final class Repair {
     return missing;
   }
 
+  /// Step 6: condemns the chunks that only the dropped nodes have, and deletes those nodes' copies.
   private void deleteSurplusCopies(Volume row, ChunkSurvey survey) {
     ChunkSet onlyOnDropped = ChunkSet.EMPTY;
     for (StorageHost host : move.dropped()) {

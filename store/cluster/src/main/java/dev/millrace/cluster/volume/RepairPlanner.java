@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 /// A volume's members are chosen in this order, one per failure domain (machine, rack or zone):
 ///
 /// 1. current members that can stay, including lost ones that may still return;
-/// 2. strays, which are not members but already hold most of its chunks;
+/// 2. nodes that aren't members, but already hold some of the volume;
 /// 3. other nodes, drawn at random according to their free space.
 ///
 /// A *lost* node has stopped responding but may return, while a *gone* node isn't expected back. A
@@ -131,9 +131,8 @@ final class RepairPlanner {
     return host.usableBytes() - reservedBytes.getOrDefault(host.id(), 0L);
   }
 
-  /// Whether a volume could still have all its copies if `node` were removed, either as it is or
-  /// after being copied elsewhere. Reserves the space for that copy, so that later calls take it
-  /// into account.
+  /// Whether a volume could keep its number of copies without `node`, if necessary by being copied
+  /// to another node. Reserves the space for such a copy, so that later calls take it into account.
   boolean tryReserveWithout(VolumeStatus status, NodeId node) {
     if (status.volume().striped()) {
       Optional<StorageHost> successor = stripePlanner.successor(status.volume(), node);
@@ -164,13 +163,14 @@ final class RepairPlanner {
   /// Plans the move of a replicated volume. Nothing is planned until every member is either lost,
   /// gone, or ready with a census (a check of which chunks it has).
   ///
-  /// The new member list starts as the [#idealMembers]. Other copies are deleted only if those
-  /// nodes reach the policy's target number of copies and each passes [#isReliable]. A current
-  /// member that isn't ideal stays on the list in three cases:
+  /// The new member list (`next`) starts as the [#idealMembers]. They are `enoughReliableCopies` if
+  /// there are as many as the policy asks for, and each passes [#isReliable]. Only then are copies
+  /// on other nodes deleted (`dropped`). A current member that isn't ideal stays on the list in
+  /// three cases:
   ///
-  /// - the list is still shorter than the target;
+  /// - the list is still shorter than the policy asks for;
   /// - the member may hold the last copy of a chunk;
-  /// - the member is ready, and the ideal members don't yet allow copies to be deleted.
+  /// - the member is ready, and there aren't `enoughReliableCopies` yet.
   private Optional<VolumeMove> planReplicatedMove(VolumeStatus status) {
     List<StorageHost> members = hosts.members(status.volume());
     List<StorageHost> sources = sources(status);
@@ -247,7 +247,7 @@ final class RepairPlanner {
         sources(status),
         dropped,
         bytes,
-        Optional.empty());
+        /* stripes= */ Optional.empty());
   }
 
   /// Returns the nodes that the volume can be copied from, most complete first. Ties go to a node
@@ -274,7 +274,7 @@ final class RepairPlanner {
       return hosts.spreadOverDomains(policy, staying);
     }
     // Seed with the volume's id, so that successive plans make the same choice. The sort then puts
-    // nodes that already hold part of the volume first, and busy nodes after their idle equals.
+    // nodes that already hold part of the volume first. Within each group, busy nodes come last.
     Stream<StorageHost> others =
         hosts.shuffledByFreeSpace(new SplittableRandom(status.id().value())).stream()
             .filter(allowed)

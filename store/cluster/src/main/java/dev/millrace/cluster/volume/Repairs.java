@@ -24,10 +24,14 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Runs the leader's background work on volumes (groups of chunks): the state changes that
-/// [VolumeLifecycle] decides on, such as closing a volume to writes, and the copying between nodes
-/// (*moves*) that [RepairPlanner] plans. To *fence* a node is to make it reject further writes to a
-/// volume. Each piece of work *claims* its volume, so that only one runs on it at a time.
+/// Runs the leader's background work on volumes (groups of chunks that are stored on the same
+/// nodes, the volume's *members*). There are two kinds of work:
+///
+/// - State changes that [VolumeLifecycle] decides on, such as closing a volume to writes. The
+///   members are then *fenced*, which makes them reject further writes to the volume.
+/// - *Moves* that [RepairPlanner] plans, which copy data between nodes.
+///
+/// Each piece of work *claims* its volume, so that only one runs on it at a time.
 ///
 /// Only one thread may call [#step]; the other methods are thread-safe.
 final class Repairs {
@@ -69,7 +73,11 @@ final class Repairs {
   private final Semaphore closings = new Semaphore(MAX_CLOSINGS);
   private final Map<VolumeId, Repair> active = new ConcurrentHashMap<>();
   private final Map<VolumeId, RetryState> retries = new ConcurrentHashMap<>();
+
+  /// Chooses the volumes that each step examines. A deferred volume is examined in a later step.
   private final VolumeWorklist worklist;
+
+  // The waiting list is kept both by volume and in order of urgency.
   private final Map<VolumeId, Waiting> waiting = new HashMap<>();
   private final Set<Waiting> byUrgency =
       new TreeSet<>(Comparator.comparingInt(Waiting::safety).thenComparing(Waiting::volume));
@@ -103,11 +111,12 @@ final class Repairs {
   void step(Executor threads) {
     volumeTable.load();
     if (networkFault != memberRegistry.suspectsNetworkFault()) {
+      // A network fault has begun or ended, so every volume must be examined again.
       networkFault = !networkFault;
       volumeTable.markAllChanged();
     }
-    // Read the hosts after the volumes, so that the snapshot includes the inventories that any
-    // finished work has refreshed.
+    // Take the snapshot of the storage nodes (`hosts`) after choosing the volumes. It then includes
+    // the effects of any work on those volumes that has just finished.
     List<VolumeStatus> idle = takeIdle();
     StorageHosts hosts = storage.hosts();
     List<VolumeStatus> plannable = new ArrayList<>();
@@ -185,10 +194,11 @@ final class Repairs {
   /// Moves a volume to a state that accepts no writes, and fences its members.
   private void closeAndFence(Volume before, Volume.State state, StorageHosts hosts) {
     // The catalog record needs no change if it already has this state, and no node has seen a
-    // higher epoch (the record's version number).
+    // higher epoch (the record's version number). Nodes can be ahead after a catalog restore.
     boolean same = state == before.state() && hosts.highestEpoch(before.id()) <= before.epoch();
     Volume volumeRecord =
         same ? before : volumeTable.advance(before.next(state, before.members()), hosts);
+    // Fence each member by sealing its local copy or shard of the volume.
     for (StorageHost member : VolumeLifecycle.unfencedMembers(volumeRecord, hosts)) {
       storage.serviceOf(member.id()).seal(volumeRecord.storedAs(member.id()), volumeRecord.epoch());
     }
@@ -224,6 +234,8 @@ final class Repairs {
     LOG.warn("event=repair-stopped volume={} failures={} reason=\"{}\"", volume, count, reason);
   }
 
+  /// Returns the number of running moves, and the volumes, bytes and estimated time that remain for
+  /// the running and waiting moves together.
   Redundancy.Repairing progress() {
     List<Repair> running = List.copyOf(active.values());
     Backlog next = backlog;
@@ -242,6 +254,6 @@ final class Repairs {
             new Problem(
                 "a repair has failed " + retry.count() + " times (" + retry.reason() + ")",
                 "check the nodes' disks and logs; the repair will be retried",
-                false));
+                /* reminder= */ false));
   }
 }

@@ -35,8 +35,8 @@ import org.slf4j.LoggerFactory;
 final class StorageControl {
   private static final Logger LOG = LoggerFactory.getLogger(StorageControl.class);
 
-  /// The interval between inventory requests to a node. Each of its volumes adds
-  /// [#POLL_INTERVAL_PER_VOLUME].
+  /// The base interval between inventory requests to a node. Each of the node's volumes adds
+  /// [#POLL_INTERVAL_PER_VOLUME], so a node with 1,000 volumes is asked every four seconds.
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
   private static final Duration POLL_INTERVAL_PER_VOLUME = Duration.ofMillis(3);
@@ -52,11 +52,13 @@ final class StorageControl {
   /// last request failed, has no entry and is due at once.
   private final Map<NodeId, Long> dueNanos = new ConcurrentHashMap<>();
 
+  /// Numbers the inventory requests, so that an outcome that arrives out of order can be ignored.
   private final AtomicLong requestCounter = new AtomicLong();
 
   @GuardedBy("this")
   private final Map<NodeId, Long> latestAnsweredRequest = new HashMap<>();
 
+  /// Each node's latest inventory and recent failures, from which its reliability is judged.
   @GuardedBy("this")
   private final StorageHostTable hostTable;
 
@@ -64,6 +66,9 @@ final class StorageControl {
   @GuardedBy("this")
   private List<Object> lastSummary = List.of();
 
+  /// @param members supplies the cluster's current nodes
+  /// @param partitions supplies the known network partitions
+  /// @param repairAfter how long a lost node is given to return before its copies are rebuilt
   StorageControl(
       Supplier<List<Member>> members,
       Supplier<Partitions> partitions,
@@ -80,8 +85,10 @@ final class StorageControl {
   }
 
   /// Returns a snapshot of the storage nodes. If any node's state has changed since the last
-  /// snapshot, it also marks all volumes as changed. A node that is still joining and has no
-  /// volumes is left out, so that it doesn't raise the target number of copies yet.
+  /// snapshot, it also marks all volumes as changed.
+  ///
+  /// A node that is still joining and has no volumes is left out. The target number of copies
+  /// depends on how many machines store data, and such a node shouldn't raise it yet.
   synchronized StorageHosts hosts() {
     List<Member> storing =
         members.get().stream()
@@ -101,7 +108,7 @@ final class StorageControl {
     return hosts;
   }
 
-  /// Notifies the volume table if any node's state has changed.
+  /// Marks all volumes as changed if any node's state has changed, as a side effect of [#hosts].
   void noteChanges() {
     var _ = hosts();
   }
@@ -177,11 +184,15 @@ final class StorageControl {
         });
   }
 
-  /// Opens a volume on a node. A node that fails to do so is avoided for a while.
+  /// Opens a volume on a node. A node that fails to do so is avoided for a while, unless the
+  /// request was interrupted or its epoch was outdated, which is not the node's fault.
   void open(NodeId node, Volume volume) {
     open(new VolumePart(node, volume.storedAs(node)), volume.epoch());
   }
 
+  /// Like the other `open`, for one node's part of a volume: its copies or erasure-coded shards.
+  ///
+  /// @param epoch the volume's version number, which increases with each change to the volume
   void open(VolumePart part, long epoch) {
     NodeId node = part.node();
     try {

@@ -36,8 +36,10 @@ record StorageHost(Member member, Presence presence, Optional<Inventory> invento
     GONE
   }
 
-  /// Returns a summary that is compared to detect changes that affect all volumes. It leaves out
-  /// the individual volumes that the node holds, and its exact free space.
+  /// Returns the parts of this snapshot that affect all volumes, so that the caller can detect such
+  /// a change by comparing two summaries. It leaves out the individual volumes that the node holds,
+  /// and its exact free space. The inventory's revision changes whenever the node may have lost
+  /// chunks.
   List<Object> summary() {
     return List.of(
         member,
@@ -64,6 +66,8 @@ record StorageHost(Member member, Presence presence, Optional<Inventory> invento
     return member.standing() == Standing.SERVING;
   }
 
+  /// Returns the node's report on its copy of a volume, or empty if the node has no copy or isn't
+  /// responding.
   Optional<Inventory.Holding> holding(VolumeId volume) {
     return inventory.map(reported -> reported.volumes().get(volume));
   }
@@ -74,8 +78,8 @@ record StorageHost(Member member, Presence presence, Optional<Inventory> invento
   }
 
   /// Returns what the node holds of a volume. That is a full copy if the volume is replicated. If
-  /// it is erasure-coded, it is the shards that the volume's member list assigns to this node, so a
-  /// node that isn't a member holds nothing.
+  /// the volume is erasure-coded (`striped`), the node's position in the volume's member list
+  /// determines which shards it stores, so a node that isn't in that list holds nothing.
   Optional<Inventory.Holding> holding(Volume volume) {
     return volume.striped() && !volume.members().contains(id())
         ? Optional.empty()
@@ -86,7 +90,8 @@ record StorageHost(Member member, Presence presence, Optional<Inventory> invento
     return holding(volume).filter(held -> !held.writable()).isPresent();
   }
 
-  /// The disks that have space for another volume.
+  /// The writable disks that have space for another volume. A disk's *headroom* is reserved space,
+  /// which ordinary writes may not use.
   List<DiskInfo> disksWithSpace() {
     return disks().stream()
         .filter(disk ->
@@ -103,6 +108,7 @@ record StorageHost(Member member, Presence presence, Optional<Inventory> invento
     return inventory.map(Inventory::disks).orElse(List.of());
   }
 
+  /// The free bytes beyond the headroom, counting only [#disksWithSpace].
   long usableBytes() {
     return disksWithSpace().stream()
         .mapToLong(disk -> disk.freeBytes() - disk.headRoomBytes())
@@ -110,6 +116,7 @@ record StorageHost(Member member, Presence presence, Optional<Inventory> invento
   }
 
   /// Returns the fraction of the node's disk space that would be in use if `moreBytes` were added.
+  /// Everything except [#usableBytes] counts as in use.
   double usedFraction(long moreBytes) {
     return 1
         - (double) (usableBytes() - moreBytes)
@@ -120,7 +127,8 @@ record StorageHost(Member member, Presence presence, Optional<Inventory> invento
     return ready() && serving() && usableBytes() > 0;
   }
 
-  /// Whether the node accepts writes, or may do so shortly.
+  /// Whether the node accepts writes, or may do so shortly. Without an inventory, its free space is
+  /// unknown and is assumed to be enough.
   boolean mayTakeWrites() {
     return (ready() || presence == Presence.DOUBTFUL)
         && serving()
@@ -131,6 +139,8 @@ record StorageHost(Member member, Presence presence, Optional<Inventory> invento
   String unwritableReason() {
     // `OPEN` is the liveness of a node that is running normally.
     boolean runningAndServing = member.liveness() == Liveness.OPEN && serving();
+    // Give the first reason that applies: the node's state in the cluster (such as lost or
+    // draining), no response to the leader, a missing disk, and otherwise a lack of space.
     return "node "
         + id().brief()
         + (!runningAndServing

@@ -17,8 +17,8 @@ import java.util.stream.Collectors;
 
 /// Decides each storage node's *presence* (how far it can be relied on) from its liveness and its
 /// responses to the leader's requests. A new leader starts with an empty table, so all times count
-/// from the start of its term. A node's *inventory* is its report of its disks and volumes. Not
-/// thread-safe.
+/// from the start of its term. A node's *inventory* is its report of its disks and volumes. Every
+/// `now` is a reading of the monotonic clock, in nanoseconds. Not thread-safe.
 final class StorageHostTable {
   /// How long writers wait for a node before they continue without it.
   static final Duration WRITER_WAIT = Duration.ofSeconds(3);
@@ -32,6 +32,7 @@ final class StorageHostTable {
 
   private static final int MAX_DOUBLINGS = 5;
 
+  /// What the leader knows about one node.
   private static final class Row {
     private Optional<Inventory> inventory = Optional.empty();
 
@@ -41,7 +42,10 @@ final class StorageHostTable {
     /// When the node was last neither LOST nor GONE.
     private long presentNanos;
 
+    /// Until when the node is avoided because a request to it failed.
     private long backOffEndNanos;
+
+    /// The number of consecutive failed requests.
     private int failures;
 
     Row(long now) {
@@ -68,7 +72,9 @@ final class StorageHostTable {
   StorageHosts step(long now, List<Member> members) {
     rows.keySet().retainAll(members.stream().map(Member::id).collect(Collectors.toSet()));
     return new StorageHosts(
-        members.stream().map(member -> host(now, member)).toList(), Partitions.NONE, null);
+        members.stream().map(member -> host(now, member)).toList(),
+        Partitions.NONE,
+        /* unadjusted= */ null);
   }
 
   private StorageHost host(long now, Member member) {
@@ -81,10 +87,12 @@ final class StorageHostTable {
 
   /// Decides a node's presence, and notes when it was last present and last ready.
   ///
-  /// A node is READY if it is running (`Liveness.OPEN`), has reported its inventory, and isn't
-  /// being avoided after a failure. Otherwise it is DOUBTFUL for as long as writers wait, and then
-  /// AWAY. A node that is lost, or has long been unresponsive, is LOST. It becomes GONE after
-  /// `repairAfter`, or at once if it is no longer in service.
+  /// - READY: it is running (`Liveness.OPEN`), has reported its inventory, and isn't being avoided
+  ///   after a failure.
+  /// - DOUBTFUL: it was READY less than `WRITER_WAIT` ago, so writers still wait for it.
+  /// - AWAY: it isn't READY, and writers no longer wait for it.
+  /// - LOST: its heartbeats have stopped, or it has been unresponsive for `UNRESPONSIVE_AFTER`.
+  /// - GONE: it has been LOST for `repairAfter`, or is lost and no longer in service.
   private Presence presence(long now, Member member, Row row) {
     if (member.liveness() == Liveness.LOST
         || (member.liveness() == Liveness.OPEN
@@ -101,8 +109,8 @@ final class StorageHostTable {
       row.readyNanos = now;
       return Presence.READY;
     }
-    // Writers don't wait for a node whose next back-off would outlast their wait, which is the case
-    // after three consecutive failures.
+    // After three consecutive failures, the next back-off is 4 s. That is longer than writers would
+    // wait, so the node is AWAY however recently it was READY.
     boolean brief =
         now - row.readyNanos < scaleForLoad.apply(WRITER_WAIT).toNanos()
             && backOff(row).compareTo(WRITER_WAIT) < 0;

@@ -24,10 +24,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// An immutable snapshot of all storage nodes, with methods that work out what a storage policy
-/// requires of them. Data is stored in *volumes*, which are groups of chunks. A volume's *members*
-/// are the nodes that should store it, and each holds one *part*: a full copy, or one shard of each
-/// erasure-coded stripe. A *failure domain* is a machine, rack or zone whose nodes could fail
-/// together.
+/// requires of them. The cluster's leader uses it to decide where to place and repair data.
+///
+/// Data is stored in *volumes*, which are groups of chunks. A volume's *members* are the nodes that
+/// should store it. Each member holds either a full copy or, with erasure coding, one *shard*
+/// (fragment) of the data. Members are spread over *failure domains*: machines, racks or zones
+/// whose nodes could fail together.
+///
+/// `host.member()` is unrelated to a volume's members. It is the node's entry in the cluster's
+/// membership list, which gives its failure domain and whether it has been drained (emptied).
 final class StorageHosts {
   private final Map<NodeId, StorageHost> hosts = new LinkedHashMap<>();
   private final int domains;
@@ -49,17 +54,22 @@ final class StorageHosts {
         domains(all.stream().filter(host -> host.member().standing() != Standing.DRAINED).toList());
   }
 
+  /// Returns a snapshot of the same nodes with these network and disk problems. If `newPartitions`
+  /// lists no problems, returns this snapshot unchanged.
   StorageHosts with(Partitions newPartitions) {
-    return newPartitions.any() ? new StorageHosts(where(_ -> true), newPartitions, null) : this;
+    return newPartitions.any()
+        ? new StorageHosts(where(_ -> true), newPartitions, /* unadjusted= */ null)
+        : this;
   }
 
   Partitions partitions() {
     return partitions;
   }
 
-  /// Returns the nodes as one writer should see them. Nodes that the writer can't reach are marked
-  /// AWAY. So are nodes with a very slow network link or an unresponsive disk, unless the policy's
-  /// minimum number of copies can't be reached without them.
+  /// Returns the nodes as the node `writer` should see them when it writes data. Nodes that it
+  /// can't reach are marked AWAY, which means that writes continue without them. Nodes with a very
+  /// slow network link or an unresponsive disk are also marked AWAY, but only if the other nodes
+  /// can still store the policy's minimum number of copies.
   StorageHosts seenBy(NodeId writer, StoragePolicy policy) {
     StorageHosts unreachableAway = markedAway(partitions.of(writer)::contains);
     StorageHosts slowAwayToo =
@@ -69,7 +79,8 @@ final class StorageHosts {
         : unreachableAway;
   }
 
-  /// Returns a snapshot in which the matching nodes are marked AWAY, unless they are lost or gone.
+  /// Returns a snapshot in which the matching nodes are marked AWAY. A node that is already in the
+  /// more serious state LOST or GONE keeps that state.
   private StorageHosts markedAway(Predicate<NodeId> away) {
     if (hosts.keySet().stream().noneMatch(away)) {
       return this;
@@ -123,7 +134,8 @@ final class StorageHosts {
     return where(host -> host.holding(volume).isPresent() && !volume.members().contains(host.id()));
   }
 
-  /// Returns the members and strays that have reported an inventory, members first.
+  /// Returns the members and strays that have reported an inventory (a list of their disks and
+  /// volumes), members first. A node has no inventory while it isn't responding.
   List<StorageHost> holders(Volume volume) {
     return Stream.concat(members(volume).stream(), strays(volume).stream())
         .filter(host -> host.inventory().isPresent())
@@ -163,6 +175,9 @@ final class StorageHosts {
     return known.getOrDefault(volume, List.of());
   }
 
+  /// Returns all shards on one node. A node stores a shard under a local volume id
+  /// (`VolumePart.stored`) that encodes both the shard's position and the volume it belongs to.
+  /// `Shard.in` decodes the position, and `Shard.owner` the volume.
   private static Stream<VolumePart> shards(StorageHost host) {
     return host.inventory().stream()
         .flatMap(known -> known.volumes().keySet().stream())
@@ -171,11 +186,13 @@ final class StorageHosts {
         .map(stored -> new VolumePart(host.id(), stored));
   }
 
+  /// Returns what a node has reported about its copy or shard, such as its size and epoch.
   Optional<Inventory.Holding> holding(VolumePart part) {
     return host(part.node()).flatMap(host -> host.holding(part.stored()));
   }
 
-  /// The highest epoch that any node has seen of a volume.
+  /// Returns the highest epoch that any node reports for a volume, or 0 if none has the volume. The
+  /// epoch is a number that increases whenever the volume's members change.
   long highestEpoch(VolumeId volume) {
     return parts(volume).stream()
         .flatMap(part -> holding(part).stream())
@@ -193,9 +210,10 @@ final class StorageHosts {
     return policy.target(domains);
   }
 
-  /// Chooses the members for a policy by taking the first node of each failure domain, up to the
-  /// target number. Two members share a domain only if the policy needs more copies than there are
-  /// domains. The members of an erasure-coded volume never do.
+  /// Chooses a volume's members by taking the first candidate of each failure domain, up to the
+  /// policy's target number of copies. If the policy needs more copies than the cluster has
+  /// domains, the remaining candidates fill the gap. With erasure coding, however, two members
+  /// never share a domain.
   ///
   /// @param preferred the candidates, best first
   List<StorageHost> spreadOverDomains(StoragePolicy policy, List<StorageHost> preferred) {
@@ -237,6 +255,7 @@ final class StorageHosts {
     if (partitions.hung().contains(host.id())) {
       return node + " has an unresponsive disk";
     }
+    // The "crawling" nodes are those with a very slow network link.
     return partitions.crawling().contains(host.id()) && !host.ready()
         ? node + " has a network link that is too slow"
         : host.unwritableReason();

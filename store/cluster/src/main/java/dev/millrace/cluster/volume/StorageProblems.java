@@ -16,12 +16,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Turns the state of the storage nodes and the ledger's figures into `health` problems, each with
-/// advice for the operator. A `Problem` whose last argument is true is only a *reminder*, which
-/// doesn't make the cluster unhealthy.
+/// advice for the operator. Some problems are only *reminders*, which don't make the cluster
+/// unhealthy.
 ///
 /// The ledger ([Ledger]) counts the versions that have too few copies, are at risk or are lost.
-/// While it is `counting`, its figures are provisional. *Inline* versions are small files whose
-/// contents are in the catalog, so their copies are on the masters.
+/// While it is `counting`, its figures are provisional.
 final class StorageProblems {
   private static final int HEAP_REMINDER_PERCENT = 80;
 
@@ -31,7 +30,7 @@ final class StorageProblems {
 
   /// Returns the storage problems of a cluster.
   ///
-  /// @param masters the voters, including any that are lost
+  /// @param masters the voting masters (the nodes that replicate the catalog), including lost ones
   /// @param repairing whether any repair is in progress
   static List<Problem> ofCluster(
       Ledger.Reading reading, StorageHosts hosts, List<Member> masters, boolean repairing) {
@@ -39,9 +38,12 @@ final class StorageProblems {
     List<Problem> problems = new ArrayList<>();
     problems.addAll(missingKeys(reading));
     lostVersions(reading, hosts).ifPresent(problems::add);
+    // Versions with too few copies are reported in two groups. Chunked versions have their copies
+    // on storage nodes. Inline versions are small files whose contents are in the catalog, so their
+    // copies are on the masters.
     long chunkedBelowTarget = figures.belowTarget() - figures.inlineBelowTarget();
-    // A node that is down or unreachable is already reported as a problem, and explains the missing
-    // copies.
+    // A network partition, an absent disk or a lost node is already reported as a problem, and
+    // explains the missing copies.
     boolean explained =
         hosts.partitions().any()
             || hosts.anyDiskAbsent()
@@ -55,7 +57,7 @@ final class StorageProblems {
               hosts.where(StorageHost::lostOrGone).isEmpty()
                   ? "if this persists, free up space, add a node on another machine, or lower the bucket's policy with 'millrace policy'"
                   : "start the lost nodes; otherwise their copies are rebuilt after the cluster.repair-after delay, if other machines have the space",
-              false));
+              /* reminder= */ false));
     }
     if (figures.inlineBelowTarget() > 0 && !hasEnoughMasters(hosts, masters)) {
       problems.add(
@@ -63,8 +65,9 @@ final class StorageProblems {
               "the catalog has too few copies, and it holds the contents of small files (%s)"
                   .formatted(versions(figures.inlineBelowTarget())),
               adviceToAddMasters(hosts, masters),
-              false));
+              /* reminder= */ false));
     }
+    // `OPEN` is the liveness of a node that is running normally.
     for (StorageHost host : hosts.where(host -> host.member().liveness() == Liveness.OPEN)) {
       problems.addAll(absentDisks(host, " of node " + host.id().brief(), " on that node's home"));
       fullHeap(host, "node " + host.id().brief()).ifPresent(problems::add);
@@ -82,7 +85,7 @@ final class StorageProblems {
     lostVersions(reading, hosts).ifPresent(problems::add);
     for (StorageHost host : hosts.where(host -> host.inventory().isPresent())) {
       Inventory inventory = host.inventory().orElseThrow();
-      problems.addAll(absentDisks(host, "", ""));
+      problems.addAll(absentDisks(host, /* diskSuffix= */ "", /* commandSuffix= */ ""));
       fullHeap(host, "this node").ifPresent(problems::add);
       long damaged =
           inventory.volumes().values().stream().mapToLong(Inventory.Holding::damaged).sum();
@@ -91,7 +94,7 @@ final class StorageProblems {
             new Problem(
                 "this node has " + damaged + (damaged == 1 ? " damaged chunk" : " damaged chunks"),
                 remedyForDamage(reading),
-                false));
+                /* reminder= */ false));
       }
       for (DiskInfo disk : inventory.disks()) {
         if (!disk.absent() && (!disk.writable() || disk.freeBytes() <= disk.headRoomBytes())) {
@@ -99,7 +102,7 @@ final class StorageProblems {
               new Problem(
                   "disk " + disk.path() + " is not accepting writes",
                   "check the disk, free up space, or run 'millrace disks add PATH'",
-                  false));
+                  /* reminder= */ false));
         }
       }
     }
@@ -114,7 +117,7 @@ final class StorageProblems {
                 "master key %s is missing or is a different one, so its files can't be decrypted, such as %s"
                     .formatted(key.number(), reading.figures().masterKeys().get(key)),
                 "keep these files: restore the correct key file or fix MILLRACE_MASTER_KEYS, then restart the node if it is running",
-                false))
+                /* reminder= */ false))
         .toList();
   }
 
@@ -131,7 +134,7 @@ final class StorageProblems {
                 + String.join(", ", figures.losses())
                 + (figures.lost() > figures.losses().size() ? ", …" : ""),
             remedyForLosses(reading, hosts),
-            false));
+            /* reminder= */ false));
   }
 
   /// Advises deleting the lost versions only if no known disk could bring them back.
@@ -169,7 +172,7 @@ final class StorageProblems {
                 "disk " + disk.path() + diskSuffix + " is absent",
                 "mount or reconnect it, then restart the node if it is running, even if the folder is already visible; if it is permanently lost, run 'millrace disks remove %s'%s"
                     .formatted(disk.path(), commandSuffix),
-                false))
+                /* reminder= */ false))
         .toList();
   }
 
@@ -184,12 +187,13 @@ final class StorageProblems {
                 "the volumes on %s use %s %% of their heap allowance, and no new volumes can be created at 100 %%"
                     .formatted(node, percent),
                 "restart the node with a larger heap (-Xmx in MILLRACE_JAVA_OPTS)",
-                percent < 100));
+                /* reminder= */ percent < 100));
   }
 
   /// Reports overdue scrubs (integrity checks), which keep the ledger's figures provisional.
   /// Reports nothing unless the ledger is `counting`.
   private static Optional<Problem> overdueScrubs(Ledger.Reading reading, StorageHosts hosts) {
+    // `where` selects all nodes while the ledger is counting, and none otherwise.
     boolean any =
         hosts.where(_ -> reading.counting()).stream()
             .flatMap(host -> host.inventory().stream())
@@ -200,7 +204,7 @@ final class StorageProblems {
             new Problem(
                 "some stored data has not been verified recently, so it may have undetected damage",
                 "run 'millrace scrub', or wait for a running node to verify it automatically",
-                false))
+                /* reminder= */ false))
         : Optional.empty();
   }
 
@@ -219,7 +223,7 @@ final class StorageProblems {
           new Problem(
               what + ", still to be moved out of volumes that other buckets share",
               "they are being rewritten in the background and remain readable; if this persists, start the missing nodes or free up space",
-              true));
+              /* reminder= */ true));
     }
     return Optional.of(
         new Problem(
@@ -228,12 +232,12 @@ final class StorageProblems {
             repairing
                 ? "they are being converted in the background and remain readable, so no action is needed"
                 : "if this persists, start the missing nodes or free space; a policy that survives fewer losses also waits for unfinished uploads, for up to a day",
-            true));
+            /* reminder= */ true));
   }
 
-  /// Warns if there are too few failure domains for three copies. The ledger can't report this: the
-  /// `auto` storage policy lowers its target number of copies when nodes are removed, so no copy
-  /// appears to be missing.
+  /// Warns if there are too few failure domains (machines or racks) for three copies. The ledger
+  /// can't report this: the `auto` storage policy lowers its target number of copies when nodes are
+  /// removed, so no copy appears to be missing.
   private static Optional<Problem> fewDomains(StorageHosts hosts) {
     int copies = hosts.targetCopies(StoragePolicy.AUTO);
     if (copies == StoragePolicy.AUTO.members()) {
@@ -245,7 +249,7 @@ final class StorageProblems {
                 ? "all storage is on one machine, so the auto policy keeps only 1 copy of each file"
                 : "all storage is on two machines, so the auto policy keeps only 2 copies of each file",
             "for 3 copies, join storage nodes until there are three machines: see 'millrace token'",
-            true));
+            /* reminder= */ true));
   }
 
   /// Whether enough failure domains have a node with the master role. A master that is down or not
@@ -257,6 +261,8 @@ final class StorageProblems {
         >= WANTED_MASTERS;
   }
 
+  /// Returns the command that would put masters in three failure domains. It picks one healthy node
+  /// from each domain that has no master. If there are too few domains, it advises adding machines.
   private static String adviceToAddMasters(StorageHosts hosts, List<Member> masters) {
     Set<String> domains =
         masters.stream().map(Member::domain).collect(Collectors.toCollection(HashSet::new));
@@ -284,7 +290,7 @@ final class StorageProblems {
               new Problem(
                   node + " is not reporting its volumes",
                   "check its log, and that the masters can reach its data port",
-                  false));
+                  /* reminder= */ false));
     }
     Inventory inventory = host.inventory().get();
     if (!inventory.disks().stream().allMatch(disk -> disk.writable() || disk.absent())
@@ -293,11 +299,16 @@ final class StorageProblems {
           new Problem(
               node + " has a disk that failed",
               "check the disk mentioned in its log, then restart the node",
-              false));
+              /* reminder= */ false));
     }
+    // Don't call a node full if it is being taken out of service (it isn't `serving`), or if it has
+    // an absent disk, which is reported separately.
     return host.serving() && host.usableBytes() == 0 && host.absentDisks().isEmpty()
         ? Optional.of(
-            new Problem(node + " is full", "free up space, add a disk or add a node", false))
+            new Problem(
+                node + " is full",
+                "free up space, add a disk or add a node",
+                /* reminder= */ false))
         : Optional.empty();
   }
 

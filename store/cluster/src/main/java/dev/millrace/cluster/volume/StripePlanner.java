@@ -25,11 +25,12 @@ import java.util.stream.Stream;
 /// Plans the next repair or conversion (a *move*) for a volume that is erasure-coded (*striped*),
 /// or is being converted to erasure coding. Not thread-safe.
 ///
-/// A volume is a group of chunks. Each of its *member* nodes stores the shards for one position in
-/// the stripe. A *part* is what one node stores of a volume, whether shards or a full copy, and
-/// `stored` is the id under which the node keeps it. To *fill* a part is to give it the chunks that
-/// it lacks. A *census* is a count of the chunks that each node has. A volume's *epoch* increases
-/// whenever its entry in the catalog changes, and `next` is that entry as it will be after a move.
+/// A volume is a group of chunks. With `erasure(2,1)`, each chunk is stored as two data shards and
+/// one parity shard. The volume then has three *member* nodes, one for each position in the stripe.
+///
+/// A *part* is what one node stores of a volume, whether shards or a full copy, and `stored` is the
+/// id under which the node keeps it. To *fill* a part is to give it the chunks that it lacks. A
+/// `Volume` named `next` is the volume's catalog entry as it will be after the move.
 ///
 /// The planner chooses the first of these that is both needed and possible:
 /// 1. Repair. A position in the stripe gets a new member if it has none or its member must leave,
@@ -38,10 +39,14 @@ import java.util.stream.Stream;
 /// 3. Deletion of *strays* (parts that belong to no member), after the members have copied what
 ///    they need from them.
 ///
-/// No two members of a stripe share a failure domain. A member stays until its replacement has its
-/// shards.
+/// No two members of a stripe share a failure domain (a group of nodes that may fail together). A
+/// member stays until its replacement has its shards.
 final class StripePlanner {
+  /// The storage nodes and their states (see [StorageHost.Presence]). A node is `ready` if it is
+  /// responding normally, and `serving` unless it is drained or being drained. A node that has
+  /// stopped responding is `LOST` while it may still return, and `GONE` after that.
   private final StorageHosts hosts;
+
   private final ToLongFunction<StorageHost> availableBytes;
 
   /// @param availableBytes supplies a node's free space, less what other moves have reserved
@@ -56,6 +61,8 @@ final class StripePlanner {
     Volume volume = status.volume();
     Optional<StoragePolicy> conversion =
         status.conversionTarget(hosts).filter(next -> mayConvert(status, next));
+    // A replicated volume concerns this planner only if it is to be converted, or if some node
+    // still holds shards of it.
     if ((!volume.striped() && conversion.isEmpty() && hosts.shards(volume.id()).isEmpty())
         || !hasCurrentChunkCounts(status)) {
       return Optional.empty();
@@ -65,8 +72,9 @@ final class StripePlanner {
         .or(() -> planStrayDeletion(status));
   }
 
-  /// Whether the census is complete enough to plan with. It must be from the volume's current
-  /// epoch, and every member must be either ready and counted, or lost.
+  /// Whether the *census*, which is the count of the chunks that each node has, is complete enough
+  /// to plan with. It must be from the volume's current *epoch* (the revision of its catalog
+  /// entry), and every member must be either ready and counted, or lost.
   private boolean hasCurrentChunkCounts(VolumeStatus status) {
     return status.census().filter(count -> count.epoch() == status.volume().epoch()).isPresent()
         && hosts.members(status.volume()).stream()
@@ -80,6 +88,8 @@ final class StripePlanner {
   /// A conversion to a policy that survives fewer losses must also wait for the uploads in
   /// progress, because they were promised the higher redundancy. It may start once the volume is
   /// *settled* in its current epoch, which means that no writer can still commit a chunk to it.
+  ///
+  /// @param next the policy to convert to
   private boolean mayConvert(VolumeStatus status, StoragePolicy next) {
     StoragePolicy now = status.volume().policy();
     // A policy survives the loss of as many members as it has beyond those that a read needs.
@@ -91,6 +101,7 @@ final class StripePlanner {
             || status.demand().settledEpoch().equals(OptionalLong.of(status.volume().epoch())));
   }
 
+  /// Whether the volume has a lost member that may still return.
   private boolean awaitsMember(Volume volume) {
     return hosts.members(volume).stream()
         .anyMatch(host -> host.presence() == StorageHost.Presence.LOST);
@@ -132,9 +143,12 @@ final class StripePlanner {
         : Optional.of(move(status, volume.next(volume.state(), members), filled));
   }
 
-  /// Whether a member can keep its position in the stripe. It must be in service, and either ready
-  /// or lost but expected back. Its shards must be writable, and it must not share a failure domain
-  /// with an earlier member. If it lacks shards that can be rebuilt, it also needs space for them.
+  /// Whether a member can keep its position in the stripe. All of these must hold:
+  ///
+  /// - It isn't being drained, and is either ready, or lost but worth waiting for.
+  /// - Its shards are writable.
+  /// - It doesn't share a failure domain with a member at an earlier position.
+  /// - If it lacks shards that can be rebuilt, it has space for them.
   private boolean canStay(
       VolumeStatus status, Shard shard, StorageHost member, List<NodeId> members) {
     // Normally, wait for a lost member to return. Don't wait if some chunks are unreadable and
@@ -158,8 +172,9 @@ final class StripePlanner {
         hosts.members(status.volume()).stream()
             .flatMap(host -> status.censusOfCopy(host).stream())
             .toList();
-    // If the member lacks more chunks than are unreadable, at least one of them is readable.
-    // Otherwise, look for a missing chunk of which enough other members have a shard.
+    // If the member lacks 5 chunks and only 3 of the volume's chunks are unreadable, at least 2 can
+    // be rebuilt. If the numbers don't prove that, look for a missing chunk of which enough other
+    // members have a shard. `local` is the chunk's number within the volume.
     return memberCopy.missingCount() > status.unreadableCount()
         || memberCopy
             .missing()
@@ -169,9 +184,9 @@ final class StripePlanner {
                     >= status.volume().policy().needed());
   }
 
-  /// Whether a new member could obtain any shards. It can copy them if a ready node holds this
-  /// position's shards. It can decode them if enough members are ready, unless the volume has
-  /// chunks in use and every one of them is unreadable.
+  /// Whether a new member could obtain any shards for this position. It can copy them if a ready
+  /// node holds them. It can decode them if enough members are ready, and either at least one chunk
+  /// in use is readable or no chunk is in use at all.
   private boolean canSupply(VolumeStatus status, Shard shard) {
     long ready = hosts.members(status.volume()).stream().filter(StorageHost::ready).count();
     return isOnReadyNode(shard)
@@ -180,6 +195,7 @@ final class StripePlanner {
                 || status.unreadableCount() < status.census().orElseThrow().referenced()));
   }
 
+  /// Whether any ready node holds the shards of this position in the stripe.
   private boolean isOnReadyNode(Shard shard) {
     return !hosts.where(host -> host.ready() && host.holding(shard.stored()).isPresent()).isEmpty();
   }
@@ -237,7 +253,8 @@ final class StripePlanner {
     return fullCopyBytes / next.policy().needed();
   }
 
-  /// Plans a conversion, which fills all members for the new policy in a single move.
+  /// Plans a conversion, which fills all members for the new policy in a single move. Returns empty
+  /// if there aren't enough suitable nodes.
   private Optional<VolumeMove> convert(VolumeStatus status, StoragePolicy policy) {
     Volume volume = status.volume();
     Volume empty = new Volume(volume.id(), policy, List.of(), volume.state(), volume.epoch());
@@ -336,7 +353,8 @@ final class StripePlanner {
         .isPresent();
   }
 
-  /// Plans moving one node's shards of a sealed volume to an emptier node.
+  /// Plans moving one node's shards of a sealed volume (one closed to writes) to an emptier node.
+  /// Returns empty if that wouldn't help, or if two members would then share a failure domain.
   Optional<VolumeMove> balance(VolumeStatus status, StorageHost from, StorageHost to) {
     Volume volume = status.volume();
     List<NodeId> members =
@@ -391,6 +409,8 @@ final class StripePlanner {
     List<StorageHost> receivers = hostsOf(filled);
     List<StorageHost> members = hosts.members(volume).stream().filter(StorageHost::ready).toList();
     long bytes = filled.stream().mapToLong(part -> missingBytes(part, next)).sum();
+    // The `StripeMove` defines the work. The lists of hosts only record which nodes are busy with
+    // it. The ready members are listed as its sources, or the receivers if no member is ready.
     return new VolumeMove(
         status,
         next.policy(),

@@ -22,8 +22,8 @@ import java.util.stream.Stream;
 /// and only then deletes anything. An instance is used once, by one thread.
 ///
 /// A *part* (`VolumePart`) is what one node stores of the volume: one shard of each chunk, or a
-/// full copy. To *fill* a part, its node copies the shards that another node still has, and
-/// reconstructs the rest. A chunk is *referenced* if a file version or a job uses it.
+/// full copy. Two parts have the same `stored()` id if they hold the same shards. To *fill* a part,
+/// its node copies the shards that another node still has, and reconstructs the rest.
 final class StripeRepair {
   /// Limits the batch size, because a node decodes one chunk at a time and must complete each batch
   /// within a minute.
@@ -56,16 +56,20 @@ final class StripeRepair {
   }
 
   /// Fills the new parts, checks them, switches the volume to its new members, and deletes the
-  /// parts that are no longer needed.
+  /// parts that are no longer needed. The plan lists the parts to read from (`sources`), to fill
+  /// (`filled`) and to delete (`dropped`), and gives the volume's new policy and members (`next`).
   ///
   /// @param volume the volume's catalog record, already closed to writes in a new epoch. The epoch
   ///   is the record's version number, and nodes reject writes that carry an older one
-  /// @param knownUnreadable how many referenced chunks were already known to have too few shards
+  /// @param knownUnreadable how many *referenced* chunks (those that a file version or a job uses)
+  ///   were already known to have too few shards
   void run(Volume volume, int knownUnreadable) {
+    // Stop writes to the sources, and then take a survey of which part holds which chunks.
     move.sources().forEach(part -> Repair.fence(storage, part, volume.epoch()));
     List<VolumePart> parts =
         Stream.concat(move.sources().stream(), move.filled().stream()).distinct().toList();
     StripeSurvey before = StripeSurvey.take(volume.id(), parts, catalog, storage);
+    // These are the referenced chunks, and any others that a member has, even if uncommitted.
     ChunkSet wanted = before.possiblyNeededChunks(volume);
     Map<VolumePart, ChunkSet> failed = new HashMap<>();
     move.filled().forEach(part -> failed.put(part, fill(part, volume, wanted, before)));
@@ -73,7 +77,8 @@ final class StripeRepair {
     StripeSurvey after = StripeSurvey.take(volume.id(), parts, catalog, storage);
     int unreadable = after.referenced().minus(after.readable()).size();
     boolean converts = !move.next().policy().equals(volume.policy());
-    // A repair tolerates the damage that its plan knew about. A conversion tolerates none.
+    // A repair tolerates the damage that its plan knew about. A conversion to another storage
+    // policy tolerates none.
     require(
         unreadable <= (converts ? 0 : knownUnreadable), "more chunks are damaged than was known");
     failed.forEach((part, failedChunks) -> {
@@ -114,11 +119,14 @@ final class StripeRepair {
             .minus(verify ? ChunkSet.EMPTY : survey.chunksIn(part));
     VolumeService node = storage.serviceOf(part.node());
     List<VolumePart> others = move.sources().stream().filter(it -> !it.equals(part)).toList();
-    storage.open(part, volume.epoch()); // Safe: no writer has a lease for this epoch.
+    // Open the part for the repair's writes. No client can write to it, because none has a lease
+    // for this epoch.
+    storage.open(part, volume.epoch());
     // First copy from the nodes that hold the same shards, which needs no decoding.
     for (VolumePart sameShardSource : others) {
       if (sameShardSource.stored().equals(part.stored())) {
         ChunkSet offered = left.intersection(survey.chunksIn(sameShardSource));
+        // Of the offered chunks, only those that fail to copy are still left afterwards.
         left =
             left.minus(offered)
                 .plus(
@@ -159,8 +167,9 @@ final class StripeRepair {
       List<VolumePart> sourceParts,
       UnaryOperator<ChunkSet> fetchBatch) {
     StorageHosts hosts = storage.hosts();
-    // Estimate the traffic per chunk: `partBytes` from each source (at least 1, because it is used
-    // as a divisor), and `chunkBytes` from all sources together.
+    // Estimate the traffic per chunk. Each source sends `partBytes`: the largest average size per
+    // chunk that any source reports, plus 1 to avoid dividing by zero below. All sources together
+    // send `chunkBytes`.
     long partBytes =
         1
             + sourceParts.stream()
@@ -173,6 +182,7 @@ final class StripeRepair {
     ChunkSet missing = ChunkSet.EMPTY;
     for (ChunkSet batch :
         chunks.parts(Math.clamp(throttle.batchBytes() / chunkBytes, 1, MAX_BATCH_CHUNKS))) {
+      // Reserve bandwidth from each source, and wait for the slowest one.
       Duration pause = Duration.ZERO;
       for (VolumePart source : sourceParts) {
         Duration wait =
@@ -182,10 +192,11 @@ final class StripeRepair {
       Waits.pause("repair", pause);
       long startNanos = clock.nanoTime();
       ChunkSet failed = fetchBatch.apply(batch);
+      // If this batch competed with user requests, delay the nodes' next transfers.
       sourceParts.forEach(
           source -> throttle.yieldToUsers(startNanos, clock.nanoTime(), source.node(), to.node()));
-      // Count what the node stores: all that it received if it only copied, and otherwise its share
-      // of each chunk under the new policy.
+      // Count the bytes that the node stores. After a copy, that is all that it received. After a
+      // reconstruction, it is one shard: a quarter of each chunk if a read needs four members.
       copiedBytes.addAndGet(
           (batch.size() - failed.size())
               * chunkBytes
@@ -195,12 +206,16 @@ final class StripeRepair {
     return missing;
   }
 
-  /// Fails unless a part can safely be deleted. If the part is damaged, its replacements must have
-  /// every referenced chunk. Any chunk that only this part has must be uncommitted. This method
-  /// *condemns* such chunks, which means that the catalog will refuse to commit them later.
+  /// Fails unless a part can safely be deleted. Its *replacements* are the member parts that store
+  /// the same shards, or all member parts if none does. There are two conditions:
+  ///
+  /// - If the part is damaged, its replacements must have every referenced chunk.
+  /// - Any chunk that the part has and its replacements lack must be uncommitted. This method
+  ///   *condemns* such chunks, which means that the catalog will refuse to commit them later.
   private void requireSafeToDelete(
       VolumePart part, Volume next, StripeSurvey before, StripeSurvey after) {
     ChunkSet replaced = after.chunksInAll(StripeMove.replacementsFor(move.next(), part));
+    // The part is damaged if its node reports damage, or if it has lost chunks during this repair.
     boolean damaged =
         storage.hosts().holding(part).filter(held -> held.damaged() > 0).isPresent()
             || !before.chunksIn(part).minus(after.chunksIn(part)).isEmpty();
@@ -214,6 +229,7 @@ final class StripeRepair {
     ChunkSet onlyInThisPart =
         storage.serviceOf(part.node()).census(part.stored(), after.chunksIn(part)).minus(replaced);
     for (ChunkSet page : onlyInThisPart.parts(Limits.PAGE_ENTRIES)) {
+      // The catalog condemns only uncommitted chunks, so a lower count means that some are in use.
       int condemned = catalog.execute(new CatalogCommand.CondemnChunks(page.ids(next.id()))).size();
       require(
           condemned == page.size(),

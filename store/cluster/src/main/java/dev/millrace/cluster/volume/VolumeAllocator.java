@@ -29,12 +29,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Leases volumes to a cluster's writers, opening volumes as they are needed. A volume is a group
-/// of chunks stored on the same nodes (its members), and it is open while it accepts new chunks.
-/// Thread-safe.
+/// of chunks stored on the same nodes (its members), and it is open while it accepts new chunks. A
+/// lease is a writer's permission to add chunks to one. This class runs on the leader. Thread-safe.
 ///
-/// If too few failure domains accept writes, a volume is opened with fewer members than its policy
-/// requires. But if a needed node is only briefly unresponsive, the writer is told to retry
-/// (UNAVAILABLE) instead.
+/// If too few failure domains (groups of nodes that can fail together) accept writes, a volume is
+/// opened with fewer members than its storage policy requires. This is called a *shortfall*. But if
+/// a needed node is only briefly unresponsive, the writer is told to retry (UNAVAILABLE) instead.
 final class VolumeAllocator implements VolumeLeases {
   private static final Logger LOG = LoggerFactory.getLogger(VolumeAllocator.class);
 
@@ -85,7 +85,8 @@ final class VolumeAllocator implements VolumeLeases {
 
   @Override
   public VolumeLease open(StoragePolicy policy, Set<NodeId> avoid) {
-    return open(() -> VolumeRequirement.of(policy, avoid, storage.hosts()), Optional.empty());
+    return open(
+        () -> VolumeRequirement.of(policy, avoid, storage.hosts()), /* writer= */ Optional.empty());
   }
 
   @Override
@@ -96,9 +97,11 @@ final class VolumeAllocator implements VolumeLeases {
   }
 
   /// Leases one of the suitable open volumes, taking them in turn. If there is none, it opens one.
+  /// If there are some but they leave disks idle, it also opens one more for later leases.
   ///
-  /// @param currentRequirement is called again after waiting for the lock, because the nodes may
-  ///   have changed in the meantime
+  /// @param currentRequirement works out how many members the volume needs, and on which nodes they
+  ///   may be. It is called again after waiting for the lock, because the nodes may have changed
+  /// @param writer the node that will write, if known
   private VolumeLease open(
       Supplier<VolumeRequirement> currentRequirement, Optional<NodeId> writer) {
     volumeTable.load();
@@ -122,9 +125,14 @@ final class VolumeAllocator implements VolumeLeases {
     }
     Volume volume = offered.get(Math.floorMod(roundRobinCounter.getAndIncrement(), offered.size()));
     return new VolumeLease(
-        volume, clock.nanoTime() + LEASE.toNanos(), requirement.shortfall(), OptionalLong.empty());
+        volume,
+        clock.nanoTime() + LEASE.toNanos(),
+        requirement.shortfall(),
+        /* logMillis= */ OptionalLong.empty());
   }
 
+  /// Returns the offered volumes that meet the requirement. It first withdraws every offer whose
+  /// volume's record has changed since it was opened.
   private List<Volume> leasableVolumes(VolumeRequirement requirement) {
     offers.values().removeIf(offer -> !volumeTable.isCurrent(offer.volume()));
     return offers.values().stream().map(Offer::volume).filter(requirement::isMetBy).toList();
@@ -147,7 +155,10 @@ final class VolumeAllocator implements VolumeLeases {
     }
   }
 
-  /// Opens a volume on at least one of the idle nodes, reopening an existing volume if possible.
+  /// Opens a volume, reopening an existing one if possible.
+  ///
+  /// @param idle the nodes to prefer: those with idle disks, or all eligible nodes if no suitable
+  ///   volume is open. A volume is reopened only if it has a member among them
   @GuardedBy("openingLock")
   private Volume openAnother(
       VolumeRequirement requirement, List<StorageHost> idle, Optional<NodeId> writer) {
@@ -157,6 +168,8 @@ final class VolumeAllocator implements VolumeLeases {
     for (VolumeStatus status : volumeTable.all()) {
       List<StorageHost> members = VolumeLifecycle.membersForReopening(status, hosts);
       Volume next = status.volume().next(Volume.State.OPEN, StorageHosts.ids(members));
+      // Reopen the first suitable volume that isn't already offered. `claim` fails if another
+      // operation, such as a repair, is working on it.
       if (requirement.isMetBy(next)
           && members.stream().anyMatch(idle::contains)
           && !offers.containsKey(next.id())
@@ -168,13 +181,13 @@ final class VolumeAllocator implements VolumeLeases {
         }
       }
     }
+    // No volume could be reopened, so create one.
     List<StorageHost> members = new ArrayList<>(requirement.chooseMembers(idle, random));
     int writerPosition = writer.map(StorageHosts.ids(members)::indexOf).orElse(-1);
     if (writerPosition >= 0 && requirement.policy() instanceof StoragePolicy.Erasure erasure) {
-      // Give the writer's own node the last data shard, so that this shard needn't cross the
-      // network. It is sent at the same time as the parity. Sending both over the network would
-      // saturate the writer's link, and delay the acknowledgements for the data that the writer is
-      // receiving.
+      // With erasure coding, member N stores shard N. The last data shard is sent at the same time
+      // as the parity shards, so put it on the writer's own node. Sending them all over the network
+      // would saturate the writer's link, and delay its acknowledgements of incoming data.
       Collections.swap(members, writerPosition, erasure.data() - 1);
     }
     return offer(() -> {
@@ -183,13 +196,15 @@ final class VolumeAllocator implements VolumeLeases {
       volumeTable.recordCensus(
           volume.id(),
           new ChunkSurvey(ChunkSet.EMPTY, Map.of())
-              .toCensusResult(volume, members, 0, clock.nanoTime()));
+              .toCensusResult(volume, members, /* fingerprint= */ 0, clock.nanoTime()));
       return volume;
     });
   }
 
   /// Commits a volume's catalog record, opens the volume on its members, and makes it available for
   /// leases.
+  ///
+  /// @param change creates or updates the record, and returns the volume
   private Volume offer(Supplier<Volume> change) {
     Volume volume = null;
     try {
@@ -239,8 +254,8 @@ final class VolumeAllocator implements VolumeLeases {
     if (!close) {
       return;
     }
-    // Hold the lock, or another writer could reopen the volume before its catalog record marks it
-    // as full.
+    // A full volume becomes SEALED, and any other CLOSED. Hold the lock, or another writer could
+    // reopen a full volume before its catalog record is sealed.
     openingLock.lock();
     try {
       if (offers.remove(volume.id(), offer) && volumeTable.isCurrent(volume)) {

@@ -57,16 +57,20 @@ import java.util.random.RandomGenerator;
 /// Information flows in one direction. [StorageControl] polls the nodes, [Census] finds the chunks
 /// that each node lacks, and [Ledger] counts the affected versions. Based on these facts,
 /// [VolumeAllocator] opens volumes, [Repairs] closes and copies them, and [ClusterGarbageCollector]
-/// frees chunks. Only the volumes' catalog records and the [OrphanAges] are stored in the Raft log;
-/// a new leader rediscovers everything else.
+/// frees chunks. Only the volumes' catalog records and the ages of unreferenced chunks
+/// ([OrphanAges]) are stored in the Raft log. A new leader rediscovers everything else.
 public final class VolumeController implements VolumeLeases, RedundancyControl, Registration {
 
+  /// How many times `report` counts while the figures are still provisional.
   private static final int MAX_RECOUNTS = 10;
 
   /// A background task, whose step is run repeatedly by one thread.
   record Loop(Duty duty, Runnable step) {}
 
   /// The interfaces through which the controller reaches other nodes.
+  ///
+  /// @param volumes returns the volume operations of a storage node
+  /// @param readers tells the garbage collector which chunks are still being read
   public record Nodes(Function<NodeId, VolumeService> volumes, ChunkReaders readers) {}
 
   private final MemberRegistry memberRegistry;
@@ -81,16 +85,21 @@ public final class VolumeController implements VolumeLeases, RedundancyControl, 
   private final Decommissioning decommissioning;
   private final LostChunks losses;
 
-  /// The source of [#displacedPolicies].
+  /// Caches the result of [#displacedPolicies], recomputing it only for volumes that have changed.
   private final VolumeView<Set<StoragePolicy>> displaced;
 
   /// The volumes that are due to be converted between replication and erasure coding, each with its
   /// new policy.
   private final VolumeView<StoragePolicy> conversions;
 
+  /// What has been started for this controller. `close` stops it in reverse order.
   private final List<Registration> running = new CopyOnWriteArrayList<>();
 
   /// Creates a controller without starting any threads. The caller runs its [#loops].
+  ///
+  /// @param voters returns the nodes that vote in Raft, which are the masters
+  /// @param settings how long a node must be lost before its copies are replaced (`after`), and how
+  ///   fast they are copied
   VolumeController(
       LeadershipTerm term,
       MemberRegistry memberRegistry,
@@ -146,6 +155,7 @@ public final class VolumeController implements VolumeLeases, RedundancyControl, 
       Procedures procedures,
       RepairSettings settings,
       Duties duties) {
+    // Requests to storage nodes carry this token, so that a replaced leader's requests are refused.
     FencingToken fencingToken = new FencingToken(term.lineage(), term.number());
     VolumeController controller =
         start(
@@ -157,6 +167,7 @@ public final class VolumeController implements VolumeLeases, RedundancyControl, 
                 new RemoteReads(memberRegistry, peers, voters::format)),
             settings,
             duties);
+    // Let storage nodes look up a volume's catalog record, for example to repair a damaged chunk.
     controller.running.add(
         procedures.serve(
             VolumeCalls.ROW,
@@ -177,8 +188,8 @@ public final class VolumeController implements VolumeLeases, RedundancyControl, 
             term, memberRegistry, voters, nodes, settings, new SecureRandom(), duties.clock());
     ExecutorService threads =
         Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("millrace-orders").factory());
-    // Don't wait for requests to nodes that are in progress. They carry the term and the volume's
-    // epoch, so nodes reject them once they are outdated.
+    // On closing, don't wait for the requests that are still in progress. They carry the term and
+    // the volume's epoch (a version number), so the nodes reject them once they are outdated.
     controller.running.add(threads::shutdownNow);
     controller.storage.step(threads);
     controller
@@ -227,6 +238,8 @@ public final class VolumeController implements VolumeLeases, RedundancyControl, 
       return term.appliedIndex();
     }
 
+    /// Counts the failure domains (groups of nodes that may fail together) that have a master that
+    /// isn't lost.
     @Override
     public int masterDomains() {
       return (int)
@@ -278,6 +291,8 @@ public final class VolumeController implements VolumeLeases, RedundancyControl, 
     return allocator.defaultPolicy();
   }
 
+  /// Fails for an erasure code that has more shards (`members()`) than the cluster has failure
+  /// domains in service.
   @Override
   public void requireSupported(StoragePolicy policy) {
     int domains = StorageHosts.domains(storage.hosts().where(StorageHost::serving));
@@ -320,10 +335,11 @@ public final class VolumeController implements VolumeLeases, RedundancyControl, 
   }
 
   /// Returns the volumes whose file versions need conflicting storage policies, each with the
-  /// policies that it can't meet. For example, if one version in a replicated volume requires
-  /// replication and another requires erasure coding, the volume can't be converted. It stays
-  /// replicated, and is mapped to the erasure code. The chunks of buckets with that policy must be
-  /// rewritten into other volumes.
+  /// policies that it can't meet. The chunks of buckets with those policies must be rewritten into
+  /// other volumes.
+  ///
+  /// For example, a replicated volume holds one version that requires replication and another that
+  /// requires erasure coding. The volume stays replicated, so its entry lists the erasure code.
   public Map<VolumeId, Set<StoragePolicy>> displacedPolicies() {
     return displaced.get();
   }

@@ -37,8 +37,8 @@ record VolumeStatus(Volume volume, Optional<CensusResult> census, RedundancyDema
   }
 
   /// Returns the census result for a node's copy. It is empty if the census didn't include the
-  /// node, or if the node's inventory revision has changed since, which means that it may have lost
-  /// chunks.
+  /// node, or if the result is outdated. Each node reports an *inventory* of its volumes, and a new
+  /// revision of that inventory means that the node may have lost chunks since the census.
   Optional<CensusResult.Copy> censusOfCopy(StorageHost host) {
     return census
         .map(result -> result.copies().get(host.id()))
@@ -56,6 +56,7 @@ record VolumeStatus(Volume volume, Optional<CensusResult> census, RedundancyDema
         .filter(copy -> damaged(host.holding(volume)) <= damaged(copy.holding()));
   }
 
+  /// Returns the number of damaged chunks in a *holding*, the inventory's entry for one volume.
   private static long damaged(Optional<Inventory.Holding> holding) {
     return holding.isPresent() ? holding.get().damaged() : 0;
   }
@@ -107,6 +108,8 @@ record VolumeStatus(Volume volume, Optional<CensusResult> census, RedundancyDema
         || !(volume.policy() instanceof StoragePolicy.Erasure policy)) {
       return holders.size() >= volume.policy().needed();
     }
+    // The volume is erasure-coded, and has too few holders for a full-size chunk. Count the shards
+    // that are either held, or empty for this chunk.
     Stripe stripe = new Stripe(policy, chunk.lengthBytes());
     List<NodeId> holding = StorageHosts.ids(holders);
     return IntStream.range(0, volume.members().size())
@@ -148,8 +151,9 @@ record VolumeStatus(Volume volume, Optional<CensusResult> census, RedundancyDema
             .collect(Collectors.toSet());
   }
 
-  /// Returns the most demanding policy among the volume's versions: the one with the most copies
-  /// or, if all are erasure codes, the most parity. A tie goes to the volume's current policy.
+  /// Returns the most demanding policy among the volume's versions. Replication ranks above erasure
+  /// coding. Within each kind, the policy with more spare copies or parity shards wins. A tie goes
+  /// to the volume's current policy, and any remaining tie is decided by name.
   private StoragePolicy strictestPolicy(StorageHosts hosts) {
     return demand.policies().stream()
         .max(
@@ -161,10 +165,12 @@ record VolumeStatus(Volume volume, Optional<CensusResult> census, RedundancyDema
         .orElse(volume.policy());
   }
 
-  /// Returns the policy to apply now. A change that lowers redundancy is delayed while a writer
-  /// could still commit a version that was promised the higher redundancy. That is ruled out once
-  /// the demand's `settledEpoch` equals the volume's current epoch (its record's version number):
-  /// `demand` was then collected at a time when no writer could add anything to the volume.
+  /// Returns the policy to apply now. Raising the redundancy takes effect at once. Lowering it must
+  /// wait, because an upload in progress may have been promised the higher redundancy, and `demand`
+  /// doesn't include that upload yet.
+  ///
+  /// The wait ends when `demand` was collected while no writer could add anything to the volume.
+  /// Its `settledEpoch` then equals the volume's epoch (the version number of its record).
   StoragePolicy policyToApply(StorageHosts hosts) {
     StoragePolicy demanded = demandedPolicy(hosts);
     boolean lower = hosts.targetCopies(demanded) < hosts.targetCopies(volume.policy());
@@ -176,12 +182,16 @@ record VolumeStatus(Volume volume, Optional<CensusResult> census, RedundancyDema
   /// Returns how far the volume falls short of the copies or shards that a policy requires, or
   /// empty if it has them all. As with a write, a member that is temporarily unavailable doesn't
   /// count as a copy. A member does count if it lacks only chunks that are unreadable everywhere.
+  /// If the policy needs a conversion, none of the existing copies count.
   Optional<Shortfall> shortfall(StoragePolicy targetPolicy, StorageHosts hosts) {
     boolean shards = targetPolicy instanceof StoragePolicy.Erasure;
     if (StoragePolicy.needsConversion(volume.policy(), targetPolicy)) {
       return Optional.of(
           new Shortfall(
-              0, hosts.targetCopies(targetPolicy), "it is stored as " + volume.policy(), shards));
+              /* copies= */ 0,
+              hosts.targetCopies(targetPolicy),
+              "it is stored as " + volume.policy(),
+              shards));
     }
     List<StorageHost> goodMembers = new ArrayList<>();
     String reason = "the source has only these copies, and repair will add the rest";

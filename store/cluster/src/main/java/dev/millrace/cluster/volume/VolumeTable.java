@@ -27,9 +27,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The leader's in-memory table of volumes (groups of chunks stored on the same nodes). For each it
-/// holds the catalog record, called its *row*, and the result of the last `Census` of its chunks.
-/// Changes to rows go through the Raft log, and each one increases the row's *epoch* (its version
-/// number). Thread-safe.
+/// holds a [VolumeStatus] with three parts:
+///
+/// - The *row* is the volume's catalog record. Changes to it go through the Raft log, and each one
+///   increases its *epoch* (its version number).
+/// - The *census* is the latest count of the copies of its chunks.
+/// - The *demand* is the redundancy that the files in the volume need.
+///
+/// Thread-safe.
 final class VolumeTable {
   private static final Logger LOG = LoggerFactory.getLogger(VolumeTable.class);
 
@@ -49,9 +54,10 @@ final class VolumeTable {
     this.catalog = catalog;
   }
 
-  /// One watcher's set of changed volumes. A volume counts as changed when its `VolumeStatus`
-  /// changes, its reservation by `claim` ends, a node reports different contents for it, or any
-  /// node's state changes. Initially, all volumes count as changed.
+  /// The volumes that have changed since one caller of `watch` last looked. Initially, and whenever
+  /// any node's state changes, all volumes count as changed. A single volume counts as changed when
+  /// its `VolumeStatus` changes, its reservation by `claim` ends, or a node reports different
+  /// contents for it.
   final class Changes {
     private final Set<VolumeId> ids = new ConcurrentSkipListSet<>();
     private final AtomicBoolean all = new AtomicBoolean(true);
@@ -92,6 +98,7 @@ final class VolumeTable {
     inSyncWithCatalog = true;
   }
 
+  /// Stores a row and updates `byMember`, unless the table already has the same row or a newer one.
   private synchronized void cacheRow(Volume row) {
     VolumeStatus cached = volumes.get(row.id());
     if (cached != null && (cached.volume().epoch() > row.epoch() || cached.volume().equals(row))) {
@@ -124,7 +131,7 @@ final class VolumeTable {
     return lookUp(ids).toList();
   }
 
-  /// The volumes of which a node is a member. The stream is lazy.
+  /// The volumes of which a node is a member, meaning that it stores them. The stream is lazy.
   Stream<VolumeStatus> volumesOn(NodeId node) {
     return lookUp(idsOf(node)).filter(status -> status.volume().members().contains(node));
   }
@@ -170,7 +177,7 @@ final class VolumeTable {
 
   /// Replaces a row, and then keeps increasing its epoch until it is higher than any epoch that a
   /// storage node has seen for the volume. Nodes can be ahead of the catalog if the catalog was
-  /// restored.
+  /// restored from a backup, and they reject writes that carry an older epoch.
   Volume advance(Volume next, StorageHosts hosts) {
     long highestEpochAtNodes = hosts.highestEpoch(next.id());
     Volume row = change(next);

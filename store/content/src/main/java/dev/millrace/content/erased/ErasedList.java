@@ -35,16 +35,17 @@ import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
-/// The list of everything that has been erased. Every restore applies it, so that erased files
-/// don't come back from a backup. Immutable. See decision 91.
+/// The list of everything that has been *erased*: permanently destroyed, together with its history
+/// and the results derived from it. Every restore applies the list, so that erased files don't come
+/// back from a backup. Immutable. See decision 91.
 ///
 /// Each entry, called a *mark*, is a hash ([ErasureHashes]) with the time of its erasure. The hash
 /// can identify a version, a version's stored data, a job or a name. A name's mark covers the
 /// versions stored under that name up to the time of the erasure. Other marks record exemptions,
 /// for versions and names that an erasure *spared* (deliberately left in place).
 ///
-/// In the catalog, each mark is a general record whose value is its time in decimal. The serialized
-/// form has this layout, with big-endian numbers:
+/// In the catalog, each mark is a key-value record, with the hash as its key and the time as its
+/// value. The serialized form has this layout, with sizes in bytes and big-endian numbers:
 ///
 /// ```
 /// | version 1 (1) | count (4) | count times: mark (16), milliseconds since 1970 (8) |
@@ -55,10 +56,11 @@ public final class ErasedList {
   private static final String KIND = "erased";
   private static final int VERSION = 1;
 
-  /// The kind of a flag record, which exists while the catalog has marks that haven't been copied
-  /// to the volumes.
+  /// The kind of a flag record. The list is also kept as a stored file, so that a restore can find
+  /// it without a catalog. The flag exists while the catalog has marks that this file lacks.
   public static final String UNCOPIED = "erased-uncopied";
 
+  /// Maps each mark's hash to the time of its erasure, in milliseconds since 1970.
   private final Map<Id128, Long> marks;
 
   public ErasedList(Map<Id128, Long> marks) {
@@ -69,7 +71,7 @@ public final class ErasedList {
     return of(CatalogQuery.ListRecords.all(catalog::query, KIND, ""));
   }
 
-  /// Builds the list from a catalog's general records, ignoring records of other kinds.
+  /// Builds the list from a catalog's records, ignoring those that aren't marks.
   public static ErasedList of(Stream<StoredRecord> records) {
     return new ErasedList(
         records
@@ -163,10 +165,11 @@ public final class ErasedList {
     return withTimes(time -> time >= millis);
   }
 
-  /// Returns the erasures that also removed mixed results, which were derived from other files as
-  /// well.
+  /// Returns the erasures that also removed *mixed results*. A mixed result is a job output that
+  /// was derived from both erased files and other files.
   public ErasedList onlyThoseRemovingMixedResults() {
-    // An erasure is identified by its time, and such an erasure adds a mark for that time.
+    // All marks of one erasure have the same time. If it removed mixed results, it also added the
+    // mark `withMixed(time)`.
     return withTimes(time -> marks.containsKey(ErasureHashes.withMixed(time)));
   }
 
@@ -182,22 +185,26 @@ public final class ErasedList {
     if (isEmpty() || version.bucket().equals(BucketName.CATALOG) || exempts(version, keys)) {
       return false;
     }
-    // A name's mark doesn't apply to a version that was moved away from that name, or moved there
-    // after the erasure.
+    // A name's mark doesn't apply to a version with a `moved` mark, which says that the version was
+    // moved away from the erased name, or moved there after the erasure.
     return (coversName(KeyScope.of(version.bucket(), version.key()), version.storedMillis())
             && !marks.containsKey(ErasureHashes.moved(version.id())))
         || coversData(version, keys);
   }
 
-  /// Returns whether a version that [#covers] accepts is marked by more than its name: by its id,
-  /// its data or the job that produced it.
+  /// Whether there is a mark for a version's id, its data or the job that produced it. Unlike
+  /// [#covers], this ignores both the marks for names and the exemptions.
   public boolean coversData(StoredVersion version, MasterKeys keys) {
     // The parts of a multipart upload are in the uploads bucket, or under `KEY.parts/` in a catalog
     // that was rebuilt from the chunks.
     boolean isPart =
         version.bucket().equals(BucketName.UPLOADS) || version.key().value().contains(".parts/");
-    // In order, look for a mark for: this version, the job that produced it, the local file of
-    // which it is an uploaded job input, its stored data, and the upload of which it is a part.
+    // In order, look for a mark for:
+    // - this version
+    // - the job that produced it
+    // - its content, if it is a copy of a local file that was uploaded as a job input
+    // - its stored data, which copies of a version share
+    // - its multipart upload, if it is a part of one
     return marks.containsKey(ErasureHashes.version(version.id()))
         || version
             .stored()
@@ -214,7 +221,8 @@ public final class ErasedList {
   }
 
   /// Recognizes an erased job's output by its version id or first chunk, because a rebuilt catalog
-  /// doesn't record which job produced a version.
+  /// doesn't record which job produced a version. The ids of all versions that a job wrote are
+  /// derived from the job's id, and so have the same `family` mark.
   private boolean isRebuiltResult(StoredVersion version) {
     return marks.containsKey(ErasureHashes.family(version.id()))
         || (version.stored().content() instanceof Content.Chunked(Manifest manifest)
@@ -235,9 +243,10 @@ public final class ErasedList {
   /// Whether an erasure explicitly spared this version, by its id or by its name, and no erasure
   /// has destroyed it.
   ///
-  /// An exemption by id no longer counts if the same stored data was erased later. If the version
-  /// had still existed then, the later erasure would have either destroyed it or recorded a new
-  /// exemption.
+  /// An exemption by id no longer counts if the same stored data was erased later. For example, one
+  /// erasure spares a version, the version is then deleted, and a second erasure destroys a copy
+  /// that shares its data. The second erasure never saw the version, so it didn't choose to spare
+  /// it, and a restore must not bring it back.
   public boolean exempts(StoredVersion version, MasterKeys keys) {
     Id128 versionMark = ErasureHashes.version(version.id());
     Long sparedMillis = marks.get(ErasureHashes.exemption(versionMark));

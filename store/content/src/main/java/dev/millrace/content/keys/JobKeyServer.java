@@ -56,9 +56,12 @@ import org.slf4j.LoggerFactory;
 /// neither the master key nor the catalog. It runs on the Raft leader for one term, and keeps no
 /// state that the next leader needs. Thread-safe.
 ///
-/// The primary balancer (job scheduler) asks it to encrypt a task's keys for the worker that will
-/// run the task. The keys come with a [WorkPermit], which the worker later presents to request
-/// anything else that the job needs, such as more inputs or a place for its log.
+/// Each file is encrypted with a *data key*, which the catalog stores *wrapped* (encrypted) with
+/// the master key. A job's `sessionKey` is the data key for its output.
+///
+/// The primary balancer (job scheduler) asks this server to encrypt a task's keys for the worker
+/// that will run the task. The keys come with a [WorkPermit], which the worker later presents to
+/// request anything else that the job needs, such as more inputs or a place for its log.
 public final class JobKeyServer implements Registration {
   private static final Logger LOG = LoggerFactory.getLogger(JobKeyServer.class);
 
@@ -71,7 +74,8 @@ public final class JobKeyServer implements Registration {
 
   /// The secrets that only masters hold.
   ///
-  /// @param sessions looks up the key of this master's session with a node
+  /// @param sessions looks up the cipher of this master's connection with a node, which is
+  ///   unrelated to a job's `sessionKey`
   public record Secrets(
       MasterKeys keys, Function<NodeId, Optional<SessionCipher>> sessions, SecureRandom random) {}
 
@@ -81,7 +85,10 @@ public final class JobKeyServer implements Registration {
   private final Transfers transfers;
   private final IdSource ids;
   private final OpenJobs jobs;
+
+  /// Checks, by their encrypted headers, that the chunks a worker reports were written for its job.
   private final ChunkAudit audit;
+
   private final Registration served;
 
   /// Starts serving the key calls.
@@ -137,7 +144,7 @@ public final class JobKeyServer implements Registration {
   }
 
   /// Returns a task's keys, encrypted so that only the worker `request.host()` can read them. They
-  /// include the data key of each input, and the job's `sessionKey`, which encrypts its output.
+  /// include the data key of each input in the request, and the key for the job's output.
   private Bytes encrypt(KeyCalls.TaskKeysRequest request) {
     NodeId host = request.host();
     SessionCipher session =
@@ -184,6 +191,8 @@ public final class JobKeyServer implements Registration {
     return one.equals(other) || keys.unwrap(one).reveal().equals(keys.unwrap(other).reveal());
   }
 
+  /// Returns what `node` needs to write `version`: a permit, the bucket's settings, the key for its
+  /// chunks' headers, and the given data keys in unwrapped form.
   private TaskKeys grant(
       NodeId node, BucketName bucket, VersionId version, Set<WrappedKey> wrappedKeys) {
     return new TaskKeys(
@@ -266,6 +275,8 @@ public final class JobKeyServer implements Registration {
 
   /// Gives a worker a new data key and a second permit, with which it can write one log file.
   private TaskKeys beginLog(NodeId caller, KeyCalls.Permitted<Done> permitted) {
+    // Check the permit. `requireForLog` also accepts a job that has just been stopped, because its
+    // commands store their logs afterwards.
     jobOf(caller, permitted.permit(), jobs::requireForLog);
     return grant(
         caller, BucketName.LOGS, new VersionId(ids.timeOrdered()), Set.of(keys.newDataKey()));
@@ -284,7 +295,8 @@ public final class JobKeyServer implements Registration {
         || !log.stored().producer().equals(Optional.of(name.job()))) {
       throw ChunkAudit.refusal(what, "it was not begun as a log of this job");
     }
-    keys.unwrap(log.stored().key()); // Validate it: a bad key would block rotation.
+    // Check that the data key can be unwrapped. Otherwise it would block a master key rotation.
+    keys.unwrap(log.stored().key());
     if (log.stored().content() instanceof Content.Chunked(Manifest manifest)) {
       audit.require(what, manifest, log.permit()::covers);
     }

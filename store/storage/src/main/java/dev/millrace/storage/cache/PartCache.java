@@ -31,9 +31,12 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Caches parts of popular files on this node, to spread their downloads over more nodes. A *part*
-/// is a range of a chunk's encrypted frames. The leader regularly sends an *order*, which is the
-/// full list of parts that this node should have.
+/// Caches parts of popular files on this node, to spread their downloads over more nodes. Files are
+/// stored as *chunks*, which consist of encrypted blocks called *frames*. A *part* is a group of up
+/// to `PartCalls.FRAMES` consecutive frames of one chunk.
+///
+/// The cluster's leader regularly sends an *order*, which is the full list of parts that this node
+/// should have. [#step] then fetches those parts from other nodes, and deletes all others.
 ///
 /// Each part is stored in its own file. The index is only in memory, so the cache is empty after a
 /// restart. Thread-safe, but only one thread may call [#step].
@@ -71,7 +74,10 @@ public final class PartCache {
   private final Clock clock;
   private final Map<Key, CachedPart> cachedParts = new ConcurrentHashMap<>();
   private volatile Order order = new Order(Map.of(), 0);
+
+  /// No parts are fetched before this time.
   private volatile long pausedUntilNanos;
+
   private boolean leftoversDeleted;
   private final Wakeup orderArrived = new Wakeup();
 
@@ -83,9 +89,10 @@ public final class PartCache {
     this.pausedUntilNanos = clock.nanoTime();
   }
 
-  /// Replaces the list of parts to cache, and returns those that are already cached. Does not
-  /// block. A `Located` is a part with the nodes from which it can be fetched. The result leaves
-  /// those nodes out.
+  /// Accepts a new order from the leader. Does not block.
+  ///
+  /// @param parts the parts to cache, each with the nodes from which it can be fetched
+  /// @return those of the parts that are already cached, each with an empty list of nodes
   public List<Located> setWantedParts(List<Located> parts) {
     Map<Key, Located> wanted = new LinkedHashMap<>();
     parts.forEach(one -> wanted.put(new Key(one.part()), one));
@@ -144,6 +151,7 @@ public final class PartCache {
       if (cachedParts.containsKey(new Key(one.part()))) {
         continue;
       }
+      // Stop if a new order has arrived, fetching is paused, or the cache is full.
       if (order.sinceNanos() != startingOrder.sinceNanos()
           || clock.nanoTime() - pausedUntilNanos < 0
           || !hasSpace()) {
@@ -164,6 +172,10 @@ public final class PartCache {
         && (cachedParts.size() + 1L) * PART_BYTES <= now.maxBytes();
   }
 
+  /// Fetches a part from the first of its nodes that delivers it.
+  ///
+  /// @param failed the nodes that have failed in this step, which are skipped. A node that fails
+  ///   here is added
   private void fetch(StorageNodes nodes, Located wanted, Set<NodeId> failed) throws IOException {
     Part part = wanted.part();
     for (NodeId source : wanted.nodes()) {
@@ -176,7 +188,7 @@ public final class PartCache {
             nodes
                 .chunks(source)
                 .read(
-                    nodes.context(source, 0, FETCH_TIMEOUT_NANOS),
+                    nodes.context(source, /* epoch= */ 0, FETCH_TIMEOUT_NANOS),
                     part.chunk(),
                     part.firstFrame(),
                     part.frames(),
@@ -223,6 +235,7 @@ public final class PartCache {
   /// Reads frames from a cached part, and returns the number of bytes read. Returns empty unless
   /// one intact part contains all the frames.
   OptionalInt read(ChunkId chunk, int firstFrame, int frameCount, byte[] target) {
+    // Every part begins at a multiple of `PartCalls.FRAMES`.
     Key key = new Key(chunk, firstFrame - firstFrame % PartCalls.FRAMES);
     CachedPart one = cachedParts.get(key);
     if (one == null || firstFrame + frameCount > key.firstFrame() + one.part().frames()) {

@@ -33,18 +33,18 @@ import org.slf4j.LoggerFactory;
 /// the list. If a member can't be reached, the chunk stays on the list. Deletes are idempotent, so
 /// any number of collectors may run.
 ///
-/// A chunk is freed only after a grace period, so that a read that started just before the last
-/// version was destroyed still succeeds. After that, the chunk is kept for as long as a reader
-/// needs it. Not thread-safe.
+/// A chunk is freed only after a grace period, so that a read that started just before the chunk's
+/// last file version was destroyed still succeeds. Even after the grace period, the chunk is kept
+/// while `readers` reports that a read needs it. Not thread-safe.
 public final class GarbageCollector {
-  /// How long a chunk is listed before it is freed.
+  /// How long a chunk stays on the garbage list before it is freed: a minute, except in tests.
   static final Duration GRACE = Duty.garbageGrace();
 
   /// The maximum number of chunks whose grace period is tracked. Any further chunks start their
   /// grace period only when earlier ones have been freed.
   private static final int MAX_TRACKED_CHUNKS = 200_000;
 
-  /// The number of concurrent deletes, which share the disk's syncs.
+  /// The number of deletes that run at once, so that one disk sync can serve several of them.
   private static final int CONCURRENT_DELETES = 32;
 
   private static final Logger LOG = LoggerFactory.getLogger(GarbageCollector.class);
@@ -88,6 +88,7 @@ public final class GarbageCollector {
       after = page.size() < Limits.PAGE_ENTRIES ? Optional.empty() : Optional.of(page.getLast());
       freed += free(readyToFree(page));
     } while (after.isPresent() && !Thread.currentThread().isInterrupted());
+    // Stop tracking the grace periods of chunks that this pass didn't see.
     firstSeen.endPass();
     if (freed > 0) {
       LOG.info("event=garbage-freed chunks={}", freed);
@@ -103,6 +104,8 @@ public final class GarbageCollector {
     return old.stream().filter(chunk -> !inUse.contains(chunk)).toList();
   }
 
+  /// Deletes the chunks in parallel batches. Those that all members have deleted are removed from
+  /// the garbage list, and their number is returned.
   private int free(List<ChunkId> chunks) {
     if (chunks.isEmpty()) {
       return 0;
@@ -148,6 +151,8 @@ public final class GarbageCollector {
     return failure;
   }
 
+  /// Waits for a delete. A failure doesn't stop the pass, but `DutyRun.failed` records it in the
+  /// status of the background task that runs this collector.
   private static boolean succeeded(FutureTask<Optional<MillraceException>> delete) {
     try {
       delete.get().ifPresent(DutyRun::failed);

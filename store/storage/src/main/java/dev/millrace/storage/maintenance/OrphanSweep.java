@@ -31,7 +31,8 @@ import org.slf4j.LoggerFactory;
 /// a refusal must never hit a writer that has legitimately been working for days. A chunk is
 /// therefore condemned only if:
 ///
-/// - every active writer in this process started after the chunk was first seen, and
+/// - every active writer in this process started after the chunk was first seen, so that none of
+///   them can have written it, and
 /// - this has been true for an hour, which is far longer than the delay between the end of a write
 ///   and its commit.
 ///
@@ -56,8 +57,13 @@ public final class OrphanSweep {
   private final Clock clock;
   private final Duration age;
   private final long commitGraceNanos;
+
+  /// When each chunk was first found to be unknown to the catalog.
   private final FirstSeenTimes firstSeen = new FirstSeenTimes(MAX_TRACKED_CHUNKS);
+
+  /// When each chunk first passed [#orphaned], which starts its commit grace period.
   private final FirstSeenTimes firstSeenWithoutWriter = new FirstSeenTimes(MAX_TRACKED_CHUNKS);
+
   private final int chunksPerRound;
 
   /// The round counter, which selects the volumes to sweep. It starts at the number of the current
@@ -124,6 +130,7 @@ public final class OrphanSweep {
     }
     roundCounter++;
     if (--roundsLeft == 0) {
+      // Forget the timers of the chunks that didn't come up in this pass.
       firstSeen.endPass();
       firstSeenWithoutWriter.endPass();
     }
@@ -167,8 +174,8 @@ public final class OrphanSweep {
     long now = clock.nanoTime();
     Optional<Duration> oldest = oldestWriterAge.get();
     Set<ChunkId> inCatalog = catalog.query(new CatalogQuery.KnownChunks(page));
-    // `nanosSince` starts a chunk's timer on the first call. The second timer, for the commit grace
-    // period, therefore starts only once the chunk has passed the two tests before it.
+    // `nanosSince` starts a chunk's timer on the first call. Because `&&` short-circuits, the timer
+    // in `firstSeenWithoutWriter` starts only once the chunk has passed the first two tests.
     List<ChunkId> orphans =
         page.stream()
             .filter(chunk ->
@@ -176,7 +183,8 @@ public final class OrphanSweep {
                     && orphaned(Duration.ofNanos(firstSeen.nanosSince(chunk, now)), oldest, age)
                     && firstSeenWithoutWriter.nanosSince(chunk, now) >= commitGraceNanos)
             .toList();
-    // A workflow step can run for days, and the catalog doesn't know its chunks until it commits.
+    // Delete nothing while a long workflow step is running. It can run for days, and the catalog
+    // doesn't know its chunks until it commits.
     if (orphans.isEmpty() || LongStepProtection.hasLongRunningSteps(catalog, clock)) {
       return 0;
     }
@@ -188,8 +196,10 @@ public final class OrphanSweep {
     return condemned.size();
   }
 
-  /// Whether a chunk that has been unknown for `seen` is old enough, and older than every active
-  /// writer.
+  /// Whether a chunk is old enough to delete, and older than every active writer.
+  ///
+  /// @param seen how long the chunk has been unknown to the catalog
+  /// @param age the minimum for `seen`
   static boolean orphaned(Duration seen, Optional<Duration> oldestWriterAge, Duration age) {
     return seen.compareTo(age) >= 0
         && (oldestWriterAge.isEmpty() || oldestWriterAge.get().compareTo(seen) < 0);

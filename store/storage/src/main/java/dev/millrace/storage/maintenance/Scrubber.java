@@ -27,8 +27,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Periodically reads and verifies (*scrubs*) every chunk on the node, and repairs damaged chunks
-/// from the other nodes that store them. A *round* scrubs the volumes of one disk that are due.
-/// Each disk has its own thread and rate limit. Thread-safe; scrubs may overlap. See decision 80.
+/// from the other nodes that store them. Chunks are scrubbed one volume (group of chunks) at a
+/// time. A *round* scrubs the volumes of one disk that are due. Rounds run as a background task,
+/// and report their progress and failures to [DutyRun]. Each disk has its own thread and rate
+/// limit. Thread-safe; scrubs may overlap. See decision 80.
 public final class Scrubber {
   private static final Logger LOG = LoggerFactory.getLogger(Scrubber.class);
 
@@ -42,6 +44,7 @@ public final class Scrubber {
     /// rate needed to read everything in one period, which leaves a fifth of the period spare for
     /// delays.
     long bytesPerSecondFor(long storedBytes) {
+      // 1250 is 1.25 times the 1000 milliseconds of a second.
       return Math.max(bytesPerSecond, (long) (storedBytes * 1250.0 / every.toMillis()));
     }
   }
@@ -50,11 +53,11 @@ public final class Scrubber {
   /// due. It is also the interval at which scrub times are saved during a round.
   private static final Duration SURVEY_PAUSE = Duration.ofMinutes(10);
 
-  /// A disk's statistics at the last round, and the period during which no new round is needed
-  /// unless they change.
+  /// A disk's statistics at its last round. As long as they don't change, no new round is needed
+  /// between `fromMillis` and `untilMillis`.
   ///
-  /// @param failed whether that round had a failure. Skipped rounds are then reported as skipped,
-  ///   so that they don't clear the background task's failure
+  /// @param failed whether that round had a failure. If so, a later round that does nothing must
+  ///   call `DutyRun.skipped`. It would otherwise count as a success, and clear the failure
   private record Survey(
       long volumes, long damagedChunks, long fromMillis, long untilMillis, boolean failed) {
     boolean isStillValid(StoreUsage usage, long nowMillis) {
@@ -115,6 +118,7 @@ public final class Scrubber {
     int scrubbed = 0;
 
     long lastSavedMillis = startMillis;
+    // How long after this round's start the next one is needed.
     long idleMillis = SURVEY_PAUSE.toMillis();
     for (VolumeId volume : times.sortByLongestWait(ids(disk.volumes()), startMillis)) {
       long leftMillis = schedule.every().toMillis() - times.ageMillis(volume, startMillis);
@@ -149,8 +153,8 @@ public final class Scrubber {
   /// Scrubs one volume at the scheduled rate, and returns whether the scrub completed. If it
   /// didn't, the volume stays due, but doesn't block the others.
   private boolean scrubOnSchedule(DiskStore disk, VolumeId volume) {
-    // The throttle uses the system clock because it actually sleeps. The schedule only compares
-    // times.
+    // The throttle really sleeps, so it uses the system clock. The `clock` field only decides when
+    // volumes are due.
     long bytesPerSecond = schedule.bytesPerSecondFor(disk.usage().liveBytes());
     try {
       scrub(volume, ScrubThrottle.bytesPerSecond(bytesPerSecond, Clock.system()));
@@ -183,6 +187,8 @@ public final class Scrubber {
     }
   }
 
+  /// Saves the scrub times of the volumes that still exist. Damaged volumes are saved as never
+  /// scrubbed: only this process knows of their damage, so the next one must find it again.
   private void saveTimes() {
     List<VolumeUsage> volumes = store.volumes();
     times.retain(ids(volumes));
@@ -232,8 +238,8 @@ public final class Scrubber {
       bytes += report.bytes();
       damagedCount += report.damagedCount();
       repairedCount += report.repairedCount();
-      // The list of damage is limited in size, but must always include the first damage that wasn't
-      // repaired. As long as `damaged.size()` equals `repaired`, every listed entry was repaired.
+      // Even a full list must include some unrepaired damage, if there is any. So add this report
+      // if everything listed so far was repaired, and the report lists a chunk that wasn't.
       boolean isFirstUnrepaired =
           damaged.size() == repaired && report.damaged().size() > report.repaired();
       if (damaged.size() < ScrubReport.MAX_LISTED || isFirstUnrepaired) {
