@@ -32,7 +32,7 @@ public final class AlertsCommand implements Command {
         .value("ADDRESS", "set: the email address", "--email")
         .flag("set: remove the email address", "--no-email")
         .words(
-            "ACTION",
+            "test|show|set|reset",
             1,
             1,
             "'test' sends a test alert, 'show' prints the destinations, 'set' changes them, and 'reset' goes back to those in millrace.toml")
