@@ -105,7 +105,7 @@ final class LocalInputs {
   }
 
   /// Describes a folder's input files in the same way as stored inputs: as a prefix and a filter.
-  /// The prefix is the folder's real path, such as `/home/ann/data/`.
+  /// The prefix is the folder's real path, such as `/data/ann/data/`.
   KeySelection selection(String argument) {
     String root = PathNames.slashed(realPath(session.path(argument)));
     return KeySelection.literal(

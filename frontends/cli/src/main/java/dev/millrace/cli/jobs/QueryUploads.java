@@ -167,7 +167,7 @@ final class QueryUploads {
   }
 
   /// Uploads the files and adds them to `copies`. The labels that `RunInputs` gives them begin with
-  /// `path`, which is replaced by `written`: `/home/ann/d/a.csv` becomes `~/d/a.csv` again.
+  /// `path`, which is replaced by `written`: `/data/ann/d/a.csv` becomes `~/d/a.csv` again.
   private static void upload(Checked files, Map<String, ObjectRef> copies) {
     RunInputs inputs = files.inputs();
     inputs.add(files.path());

@@ -211,7 +211,7 @@ final class EachInputs {
   }
 
   /// Returns the original path of an uploaded local file, or empty for any other input. Uploads are
-  /// stored in the `INPUTS` bucket, under keys such as `ID/home/ann/a.txt` for `/home/ann/a.txt`.
+  /// stored in the `INPUTS` bucket, under keys such as `ID/data/ann/a.txt` for `/data/ann/a.txt`.
   private static Optional<String> localPath(ObjectRef input) {
     return Optional.of(input.key().value())
         .filter(key -> input.bucket().equals(BucketName.INPUTS) && key.contains("/"))
