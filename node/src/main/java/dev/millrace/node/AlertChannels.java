@@ -19,7 +19,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/// Builds the channels (webhook and email) through which a master node sends alerts. Thread-safe.
+/// Builds the channels (webhook and email) through which a master or a standalone node sends
+/// alerts. Thread-safe.
 ///
 /// The destinations can be set in a node's configuration file, or by an administrator through the
 /// API. Each master copies the settings from its file into the catalog (the metadata database),

@@ -54,9 +54,10 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// A cluster node, which starts and stops its roles (such as master, gateway and worker) according
-/// to the cluster map, the leader's list of members and their roles. A single thread opens the
-/// node, calls [#step] whenever the map changes, and closes the node.
+/// A cluster node, which starts its roles (such as master, gateway and worker) according to the
+/// cluster map, the leader's list of members and their roles. Only the master and balancer roles
+/// are stopped again when the map changes. A single thread opens the node, calls [#step] whenever
+/// the map changes, and closes the node.
 ///
 /// Masters replicate the catalog, and one of them is the leader. Gateways serve the API, and
 /// workers run the tasks of jobs. A *duty* is a recurring background task.

@@ -11,8 +11,9 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
 
 /// Wraps the catalog to count this node's changes. The catalog copier, which periodically saves a
 /// copy of the catalog in the store, uses the count to tell whether anything other than its own
-/// commits has changed. At shutdown, `blockChanges` rejects further changes. Closing this wrapper
-/// doesn't close the underlying catalog. Thread-safe.
+/// commits has changed. When a standalone node shuts down, `blockChanges` rejects further changes,
+/// except those that create or seal a volume. Closing this wrapper doesn't close the underlying
+/// catalog. Thread-safe.
 final class CountedCatalog implements Catalog {
   private final Catalog catalog;
   private final AtomicLong changes = new AtomicLong();

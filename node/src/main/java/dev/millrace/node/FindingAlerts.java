@@ -11,9 +11,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// Sends findings to the alert channels. A finding is something abnormal that the analysis of a
-/// vital-sign recording detected. Only analyses that were started by a rule (an automation) are
-/// reported.
+/// Sends findings to the alert channels. A *finding* here is a vital-sign recording that needs
+/// attention, because its analysis found something abnormal, failed, was inconclusive or has an
+/// open question. Messages are sent only for analyses that were started by a rule (an automation)
+/// that asks for them.
 final class FindingAlerts {
   private FindingAlerts() {}
 

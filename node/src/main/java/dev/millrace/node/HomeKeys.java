@@ -12,8 +12,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// Opens the master keys of a home (a node's data directory). They come from the variable
-/// `MILLRACE_MASTER_KEYS` when it is set, and otherwise from the home's own file, which the first
-/// start creates.
+/// `MILLRACE_MASTER_KEYS` when it is set, and otherwise from the home's own file. The first start
+/// of a new store creates that file. A master or gateway that joins a cluster fetches the keys from
+/// the leader instead (see [KeyHolder]).
 public final class HomeKeys {
   /// The environment variable that contains the lines of a key file, separated by commas.
   public static final String VARIABLE = "MILLRACE_MASTER_KEYS";

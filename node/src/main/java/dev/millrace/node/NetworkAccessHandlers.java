@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /// Implements the API operations that read and change whether a standalone node can be reached from
-/// other computers.
+/// other computers. A cluster's gateway serves them too, but refuses any change.
 ///
 /// @param network turns network access on and off
 /// @param api returns the listener once it has started

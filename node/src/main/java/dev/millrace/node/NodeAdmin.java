@@ -23,8 +23,9 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/// Implements the administration API for a standalone node: its disks, integrity checks, key
-/// rotation and sandbox self-test.
+/// Implements the administration API for one node, which is either standalone or a cluster member:
+/// its disks, integrity checks, key rotation and sandbox self-test. In a cluster, key rotation and
+/// the ledger work only on the leader.
 final class NodeAdmin implements Admin {
   /// A standalone node plays every role that a cluster divides among its nodes.
   private static final List<String> ROLES =

@@ -17,8 +17,8 @@ import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
 
-/// Decides which jobs are resumed after a restart. A job is resumed unless one of the following
-/// applies:
+/// Decides which jobs a standalone node resumes after a restart. A job is resumed unless one of the
+/// following applies:
 ///
 /// - The node crashed twice while running it (out of memory, killed, or a power cut), and no task
 ///   finished in between. Such a job might crash the node at every start. A job that makes progress

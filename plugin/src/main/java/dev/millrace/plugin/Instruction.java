@@ -55,8 +55,8 @@ public interface Instruction {
   }
 
   /// Creates a call from the given options. Millrace calls this method when a job is submitted, and
-  /// again when a node resumes the job after a restart. The same options must always produce the
-  /// same call. The method must return within ten seconds.
+  /// may call it again, for example on each node that runs the job's tasks, or after a restart. The
+  /// same options must always produce the same call. The method must return within ten seconds.
   ///
   /// @throws InstructionException if the options contradict each other, or a text value is invalid.
   ///   The user sees the message, followed by the usage

@@ -26,9 +26,9 @@ public interface Piece {
   void log(String line);
 
   /// Returns a cached object that is expensive to create, such as a compression context or a large
-  /// buffer. The first run creates it, and later runs reuse it, including those of other jobs.
-  /// There is one object per type. It still contains whatever the previous run left in it, so the
-  /// result must not depend on its contents. Millrace closes the object when it is no longer
-  /// needed.
+  /// buffer. The first run creates it, and later runs reuse it, including those of other jobs. Each
+  /// task slot of a worker keeps one object per plug-in and type, so concurrent runs don't share
+  /// one. It still contains whatever the previous run left in it, so the result must not depend on
+  /// its contents. Millrace closes the object when it is no longer needed.
   <T extends AutoCloseable> T kept(Class<T> type, Supplier<T> make);
 }

@@ -40,7 +40,8 @@ public final class Limits {
   }
 
   /// How often a worker sweeps its local copies of stored files. It removes a copy that was unused
-  /// for a whole period, so a copy is gone within two periods of its last use.
+  /// for a whole period, so a copy is gone within two periods of its last use. The exception is an
+  /// unpacked software environment, which may stay for a week unless its version is destroyed.
   public static final Duration WORKER_COPIES_PERIOD = Duration.ofMinutes(5);
 
   private Limits() {}

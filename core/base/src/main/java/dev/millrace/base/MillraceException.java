@@ -5,8 +5,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The only exception that Millrace throws for a failure. Its message has the form `what: why: what
-/// to do`, is complete without the cause, and contains no secret.
+/// Millrace's general exception for a failure, with an [ErrorCode]. Some components also have their
+/// own, such as the S3 endpoint's `S3Exception`. The message has the form `what: why: what to do`,
+/// is complete without the cause, and contains no secret.
 public final class MillraceException extends RuntimeException {
   private static final long serialVersionUID = 1;
 

@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.Optional;
 
 /// The differences between operating systems that affect the command line and volunteers (PCs that
-/// lend CPU time to jobs). Nodes run only on Linux and don't need this interface. Thread-safe.
+/// lend CPU time to jobs). Nodes run only on Linux. Thread-safe.
 public sealed interface Platform permits UnixPlatform, WindowsPlatform {
   /// The operating system of this process.
   static Platform current() {

@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 ///   executes a catalog command, calls another process, pauses, or takes a value from a background
 ///   task;
 /// - for all threads ([#expireAll]), when one thread may have learned of a write and could tell the
-///   others. That is the case after it executes a catalog command, clears a cache, or gets a
-///   response from a different replica;
+///   others. That is the case after it executes a catalog command other than an upload's commit,
+///   clears a cache, or gets a response from a different replica;
 /// - after [#MAX_AGE].
 ///
 /// A scope belongs to one thread, and other threads don't inherit it. Outside a scope, every query

@@ -11,8 +11,8 @@ import dev.millrace.model.cluster.LedgerReport;
 import java.util.List;
 import java.util.Optional;
 
-/// Administers a node's disks, keys and integrity checks. It is intended for the owner of the
-/// node's home (its data directory).
+/// Administers a node's disks, keys and integrity checks. It is available to administrators, and to
+/// the owner of the node's home (its data directory).
 public interface Admin {
   /// Describes the node that handles this call. For all nodes of a cluster, use
   /// [ClusterAdmin#status].

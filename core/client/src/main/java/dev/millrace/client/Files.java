@@ -51,7 +51,7 @@ public interface Files {
   List<Bucket> buckets();
 
   /// Returns an S3-style interface to the same buckets and objects. Fails with UNSUPPORTED for a
-  /// remote node, and for an instance that checks a caller's permissions.
+  /// remote node, and for the instance that [Access#as] returns for an ordinary user.
   default ObjectStore objects() {
     throw new MillraceException(
         ErrorCode.UNSUPPORTED, "objects: not offered here: use an S3 client");

@@ -68,7 +68,9 @@ public interface Jobs {
       Orphans orphans) {
     /// Whether a job may reuse earlier results, and whether later jobs may reuse its result.
     public enum Reuse {
-      /// If the same job has run before, its result is returned without recomputing it.
+      /// If the same job has run before, its result is returned without recomputing it. The server
+      /// uses `APART` instead for a workflow step, an unsandboxed job, and a program whose results
+      /// aren't repeatable.
       ALLOWED,
       /// Everything is recomputed, and later jobs reuse the new result.
       FRESH,

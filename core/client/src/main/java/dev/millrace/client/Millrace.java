@@ -79,8 +79,8 @@ public interface Millrace extends AutoCloseable {
         ErrorCode.UNSUPPORTED, "upload: not offered here: use a tus client, or put the file");
   }
 
-  /// The lifecycle rules and tags of buckets, for the S3 endpoint. Fails with UNSUPPORTED
-  /// elsewhere.
+  /// The lifecycle rules and tags of buckets, for the S3 endpoint and for imports. Fails with
+  /// UNSUPPORTED where they aren't offered, as for a remote node.
   default BucketRules bucketRules() {
     throw new MillraceException(
         ErrorCode.UNSUPPORTED, "lifecycle: not offered here: use an S3 client");
@@ -91,8 +91,9 @@ public interface Millrace extends AutoCloseable {
     return false;
   }
 
-  /// Returns the API for direct transfers to and from storage nodes. Fails with UNSUPPORTED outside
-  /// a cluster.
+  /// Returns the API for direct transfers to and from storage nodes. Only a cluster issues such
+  /// plans, and only to administrators. Otherwise this method fails with UNSUPPORTED or, for a
+  /// remote node, the request for a plan does.
   default Plans plans() {
     throw new MillraceException(
         ErrorCode.UNSUPPORTED, "plan: only a cluster makes plans: do without one");

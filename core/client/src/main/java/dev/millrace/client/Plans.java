@@ -25,9 +25,10 @@ import java.util.Set;
 /// key encrypts the data keys. To upload a file, call [#write], then call [#place] for each chunk
 /// and send the chunk to the nodes that it returns. Finish with [#commit] or [#abort].
 ///
-/// [#read] and [#write] fail with UNSUPPORTED if the storage nodes serve only cluster members. A
-/// write plan is known only to the gateway that created it, and using it on another gateway fails
-/// with UNAVAILABLE.
+/// Only administrators get plans. A call fails with UNSUPPORTED if the chunks are erasure-coded or
+/// the storage nodes serve only cluster members, except that [#open] then relays the bytes. A write
+/// plan is known only to the gateway that created it, and using it on another gateway fails with
+/// UNAVAILABLE.
 public interface Plans {
   /// A short-lived authorization to use one storage node. It is valid for five minutes, or five
   /// seconds in a [LinkPlan].

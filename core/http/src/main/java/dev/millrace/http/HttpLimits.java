@@ -10,10 +10,10 @@ import java.time.Duration;
 ///   get 431
 /// @param connections the maximum number of open connections; further ones wait in the backlog
 /// @param concurrentRequests the maximum number of requests in progress; further ones get 503 and
-///   BUSY
+///   BUSY. A client with few running requests may use a reserve of one eighth more
 /// @param idle a connection is closed after this long without traffic
-/// @param bodyIdle the idle timeout while a handler reads a body. It can be longer, because only
-///   authenticated callers send bodies, and a pipe may pause
+/// @param bodyIdle the idle timeout while a handler reads a body. It can be longer, because an
+///   upload from a pipe may pause
 /// @param bodyBytesPerSecond a slower body is rejected with 408. Only the time that the server
 ///   spends waiting for bytes counts, and only after `bodyGrace`
 /// @param bodyGrace how long the server waits for a body before it enforces the minimum rate

@@ -1,7 +1,8 @@
 package dev.millrace.http;
 
-/// Receives metrics about every response. It is called on the request's thread, and must not block
-/// or throw.
+/// Receives metrics about every HTTP response, except to requests that Jetty itself rejects. Calls
+/// on an upgraded connection ([CallHandler]) aren't reported. It is called on the request's thread,
+/// and must not block or throw.
 @FunctionalInterface
 public interface RequestObserver {
   /// Records one response.

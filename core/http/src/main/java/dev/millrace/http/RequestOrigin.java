@@ -14,7 +14,7 @@ import org.eclipse.jetty.server.Request;
 /// @param address the client's IP address, or `local` for the Unix socket
 /// @param secure whether the client used HTTPS
 /// @param confidential whether nobody else can read the request, because it used HTTPS or came from
-///   this machine
+///   this machine without a proxy
 record RequestOrigin(String address, boolean secure, boolean confidential) {
   private static final RequestOrigin LOCAL_SOCKET = new RequestOrigin("local", false, true);
   private static final String FOR = "X-Forwarded-For";

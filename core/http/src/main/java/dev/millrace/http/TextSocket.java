@@ -9,7 +9,8 @@ public interface TextSocket {
   interface Listener {
     void opened(TextSocket socket);
 
-    /// Called with each complete message. A binary message arrives as an empty string.
+    /// Called with each complete message. On the server's side, a binary message arrives as an
+    /// empty string. On the client's side, it is dropped.
     void received(String message);
 
     /// Called when the connection has closed, including after an oversized message. May be called

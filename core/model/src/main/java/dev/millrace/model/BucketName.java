@@ -71,8 +71,8 @@ public record BucketName(String value) implements Comparable<BucketName> {
     return before != '.' && before != '-';
   }
 
-  /// Whether this bucket belongs to Millrace itself. Users can read it, but can't create or remove
-  /// it.
+  /// Whether this bucket belongs to Millrace itself. Users can't create or remove it, and ordinary
+  /// users can access at most their own files in it.
   public boolean system() {
     return value.startsWith(".");
   }

@@ -4,7 +4,7 @@ import java.util.Optional;
 
 /// Options that control how a job runs. They don't affect its result.
 ///
-/// @param limits the resource limits for each task of a shell command
+/// @param limits the resource limits for each task
 /// @param unsandboxed whether a shell command may run without its sandbox
 /// @param priority the job's priority relative to other jobs
 /// @param volunteers whether volunteers (PCs outside the cluster that lend CPU time) may run the

@@ -8,8 +8,8 @@ import java.util.Optional;
 /// @param sizeBytes 0 for a delete marker
 /// @param etag empty for a delete marker
 /// @param file the file attributes, of which a delete marker has none
-/// @param nullVersion whether it was stored while versioning was off, so that S3 reports its
-///   version id as `null`
+/// @param nullVersion whether it was stored while versioning was off or suspended, so that S3
+///   reports its version id as `null`
 /// @param origin where the version came from, if it was imported
 @SuppressWarnings("InlineMeSuggester") // the deprecated constructors stay for good
 public record Listed(

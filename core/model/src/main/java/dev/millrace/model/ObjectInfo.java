@@ -9,14 +9,15 @@ import java.util.Optional;
 ///
 /// @param sequence the version's position in the catalog's order of commits
 /// @param sizeBytes the plaintext length
-/// @param etag the hexadecimal MD5 of the plaintext, or an opaque tag for a job's output
+/// @param etag the hexadecimal MD5 of the plaintext. An S3 multipart upload has a multipart ETag
+///   instead, and a job's output may have an opaque tag
 /// @param metadata user metadata, with lower-case names
 /// @param producer the job that created the version, if any
 /// @param file the attributes of the original file
 /// @param shortfall present if the version was stored with fewer copies than its policy requires
 /// @param details the S3 attributes, such as HTTP headers, tags, lock and ACL
-/// @param nullVersion whether it was stored while versioning was off, so that S3 reports its
-///   version id as `null`
+/// @param nullVersion whether it was stored while versioning was off or suspended, so that S3
+///   reports its version id as `null`
 /// @param origin where the version came from, if it was imported
 @SuppressWarnings("InlineMeSuggester") // the deprecated constructors stay for good
 public record ObjectInfo(

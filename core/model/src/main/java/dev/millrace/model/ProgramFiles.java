@@ -18,7 +18,8 @@ public final class ProgramFiles {
 
   private ProgramFiles() {}
 
-  /// Whether a key in a system bucket is kept permanently. Other keys there expire with age.
+  /// Whether a key is kept permanently. Other keys in the system buckets for job data, such as
+  /// `.programs` and `.results`, expire with age.
   public static boolean isPermanent(BucketName bucket, ObjectKey key) {
     return isRow(bucket, key)
         || (bucket.equals(BucketName.PROGRAMS) && key.value().startsWith(ENVIRONMENTS));

@@ -13,7 +13,8 @@ import java.util.Optional;
 /// everything except the version's name and its position in the commit order.
 ///
 /// @param sizeBytes the plaintext length
-/// @param etag the hexadecimal MD5 of the plaintext, or an opaque tag for a job's output
+/// @param etag the hexadecimal MD5 of the plaintext. An S3 multipart upload has a multipart ETag
+///   instead, and a job's output or an upload's part may have an opaque tag
 /// @param content where the encrypted bytes are stored
 /// @param key the data key that encrypts the content, itself wrapped (encrypted) with a master key
 /// @param metadata user metadata, with lower-case names; at most 2 KiB in total

@@ -4,9 +4,10 @@ import dev.millrace.base.ByteUnits;
 import dev.millrace.base.MillraceException;
 import java.util.concurrent.TimeUnit;
 
-/// The resources that a shell command may use in one task. A task that hits a limit is retried once
-/// with the limits doubled. For instructions (built-in and plug-in programs), only the output limit
-/// applies.
+/// The resources that the processes of one task may use ([Program#startsProcesses]), such as a
+/// shell command or a SQL query. Unless it is a workflow step, a task that hits a limit is retried
+/// once with all limits but the cores doubled. For a built-in or plug-in program that starts no
+/// processes, only the output limit applies.
 ///
 /// @param memoryBytes the total memory of the task's processes, including scratch files that are
 ///   kept in memory

@@ -16,8 +16,9 @@ import java.util.Optional;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
-/// A pool of transfer buffers that all readers and writers in a process share. Buffers come in a
-/// few sizes, and their total size is limited by one memory budget. Thread-safe.
+/// A pool of transfer buffers that readers and writers share. Buffers come in a few sizes, and
+/// their total size is limited by the pool's memory budget. A process can have several pools, such
+/// as one for its own transfers and one for serving chunks to other nodes. Thread-safe.
 ///
 /// A large buffer is lent only if usage stays within 75% of the budget, and a medium one within
 /// 90%. Under load, new streams therefore continue with smaller buffers instead of waiting for the

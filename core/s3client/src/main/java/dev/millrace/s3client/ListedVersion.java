@@ -2,7 +2,8 @@ package dev.millrace.s3client;
 
 /// A version or delete marker in a listing from an external S3 server.
 ///
-/// @param id empty in a bucket that never had versions
+/// @param id empty if the listing is of objects rather than versions, and `"null"` for a version
+///   that was stored without versioning
 /// @param etag without quotes; empty for a delete marker
 public record ListedVersion(
     String key,

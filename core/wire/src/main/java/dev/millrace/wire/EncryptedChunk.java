@@ -5,11 +5,12 @@ import dev.millrace.base.Check;
 import dev.millrace.base.Limits;
 import dev.millrace.model.ChunkId;
 
-/// An encrypted chunk of a file that is being written to a volume. `buffer` is not copied, so the
-/// caller must not change it until the call that takes this chunk has returned.
+/// An encrypted chunk of a file, or one erasure-coded shard of it, that is being written to or has
+/// been read from a volume. `buffer` is not copied, so the caller must not change it until the call
+/// that takes this chunk has returned.
 ///
 /// @param plainBytes the plaintext size, from 1 byte to 8 MiB
-/// @param recovery the header for `catalog rebuild`, encrypted with the master key
+/// @param recovery the encrypted header for `catalog rebuild`. In a shard, a `ShardHeader` wraps it
 /// @param buffer the consecutive encrypted frames. Each has 128 KiB of data (the last may have
 ///   less) and a 16-byte tag
 /// @param encryptedBytes the number of bytes in use at the start of `buffer`

@@ -1,8 +1,9 @@
 package dev.millrace.wire;
 
 /// The feature format, a single version number that determines what a cluster may write. Every
-/// entry in the catalog's log carries one, and the highest so far is the active format. Only
-/// `millrace upgrade finish` raises it.
+/// entry in the catalog's log carries one, and the highest so far is the active format. A running
+/// cluster raises it with `millrace upgrade finish`. A standalone node always writes the newest
+/// format that its release knows.
 ///
 /// A new catalog command, or any new on-disk layout, needs a new number, and may be written only
 /// once that number is active. `FeatureFormatTest` records the layouts of each number.

@@ -23,7 +23,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// The command line. It finds the command, runs it, and reports the result as an exit status. A
-/// failure is one line on standard error.
+/// failure is one line on standard error, followed by any [FailureLog] of a job's program.
 public final class CommandLine {
   /// When this variable is set to anything, failures are printed with their stack traces.
   private static final String DEBUG_VARIABLE = "MILLRACE_DEBUG";

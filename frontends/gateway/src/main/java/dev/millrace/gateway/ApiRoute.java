@@ -9,7 +9,8 @@ import java.util.Optional;
 /// OpenAPI description is built. A route is either generated from an `Operation`, which declares an
 /// API call with request and response records, or has a custom handler.
 public sealed interface ApiRoute {
-  /// Returns the route, which authenticates its caller and checks the permission.
+  /// Returns the route, which authenticates its caller and checks the permission, unless that is
+  /// `ANYONE`.
   Route route();
 
   Permission permission();

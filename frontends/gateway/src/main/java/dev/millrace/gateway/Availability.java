@@ -15,14 +15,15 @@ import java.util.List;
 public enum Availability {
   /// The gateway can't reach the catalog.
   NONE,
-  /// The catalog responds, but files are unreachable because their disks or nodes are missing.
+  /// The catalog responds, but some or all files are unreachable because their disks or nodes are
+  /// missing.
   CATALOG,
   /// Files can be read, but no disk accepts writes.
   READ,
   /// At least one disk accepts writes, and has free space beyond its reserve.
   WRITE,
-  /// All storage nodes and copies are present, and the masters would keep their quorum if one of
-  /// them failed.
+  /// The store is a cluster with several failure domains, all storage nodes and copies are present,
+  /// and the masters would keep their quorum if one of them failed.
   REDUNDANT;
 
   private static final int MIN_MASTERS_TO_SURVIVE_FAILURE = 3;

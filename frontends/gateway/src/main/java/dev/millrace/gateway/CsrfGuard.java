@@ -15,6 +15,8 @@ import java.util.Set;
 /// forgery). Another port on the same host counts as another site. Such requests are recognized by
 /// their origin. DNS rebinding, in which an attacker's host name resolves to this node, is
 /// recognized by a `Host` header that isn't one of the node's names. See decision 46.
+///
+/// If the node accepts only HTTPS, this class also rejects plain HTTP, except on the local socket.
 final class CsrfGuard implements HttpHandler {
   private static final int MISDIRECTED_REQUEST = 421;
   private static final Set<String> READ_METHODS = Set.of("GET", "HEAD", "OPTIONS");

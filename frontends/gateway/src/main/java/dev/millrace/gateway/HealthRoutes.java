@@ -16,7 +16,7 @@ import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
 /// The routes for supervisors and monitoring. The probes need no authentication, and reveal only
-/// whether the node is live or ready.
+/// whether the node is live or ready, and the reason if it isn't ready.
 final class HealthRoutes {
   private static final String PROMETHEUS_TEXT = "text/plain; version=0.0.4; charset=utf-8";
 

@@ -10,9 +10,9 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
-/// Keeps concurrent large requests from exhausting the heap. Their bodies share a memory budget
-/// while they are received, and they are parsed and executed one at a time. Small requests don't
-/// wait. Thread-safe.
+/// Keeps concurrent large job submissions from exhausting the heap. Their bodies share a memory
+/// budget while they are received, and they are parsed and executed one at a time. Small requests
+/// that declare their length don't wait. Thread-safe.
 final class LargeRequests {
   /// The largest body that counts as small.
   static final int SMALL_BYTES = (int) (64 * ByteUnits.KIB);

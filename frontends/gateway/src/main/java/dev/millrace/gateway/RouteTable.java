@@ -24,7 +24,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Collects the API's routes. Each route authenticates its caller, checks the required permission,
-/// and then runs with that caller's permissions.
+/// and then runs with that caller's permissions. A route with the permission `ANYONE` treats every
+/// caller as anonymous.
 final class RouteTable {
   private final RequestAuthenticator authenticator;
   private final Access access;

@@ -36,8 +36,8 @@ import org.slf4j.LoggerFactory;
 
 /// The HTTP handler of the S3 endpoint. It takes each request through the same steps: decode it,
 /// authenticate it, find its operation, remove unsupported headers, check permissions and call the
-/// operation's handler. Health probes, MinIO admin calls and STS calls (requests for temporary
-/// credentials) are dispatched separately. Thread-safe.
+/// operation's handler. Health probes, CORS preflights, MinIO admin calls and STS calls (requests
+/// for temporary credentials) are dispatched separately. Thread-safe.
 final class S3Handler implements HttpHandler {
   private static final Logger LOG = LoggerFactory.getLogger(S3Handler.class);
   private static final String REQUEST_ID = "x-amz-request-id";

@@ -11,7 +11,9 @@ import dev.millrace.s3.events.Notifications;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// The table of all S3 operations. Anything not listed here gets `NotImplemented`.
+/// The table of S3 operations. Anything not listed here gets `NotImplemented`, except what
+/// [S3Handler] recognizes itself: form uploads, CORS preflights, health probes, and STS and MinIO
+/// admin calls.
 final class S3Operations {
   static final List<S3Operation> ALL =
       Stream.of(StorageOperations.all(), access(), events(), UnsupportedBucketFeatures.all())

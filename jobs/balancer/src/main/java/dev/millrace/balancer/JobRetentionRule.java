@@ -11,8 +11,9 @@ import java.util.Set;
 
 /// Decides how long the leftovers of jobs are kept: inputs that `run` uploaded, results without a
 /// named output, the intermediate output of multi-stage programs, and the records of ended jobs.
-/// All are kept for the same time. A job's record is also kept while its result, a copy of the
-/// result, or a job that reused the result exists.
+/// This rule keeps all of them for the same time, but results are normally deleted by `Expiry`
+/// instead, which also considers when they were last requested. A job's record is also kept while
+/// its result, a copy of the result, or a job that reused the result exists.
 record JobRetentionRule(long keepMillis) {
 
   /// Returns the expired versions and delete markers in a listing page. Permanent files, such as

@@ -14,9 +14,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 
-/// Streams a job's result to a reader. While the job runs, the result is read as *pieces*, one for
-/// each finished task. Once the job has ended, the remainder is read from the published result
-/// file. The balancer (job scheduler) only reports where the bytes are stored. Thread-safe.
+/// Streams a job's result to a reader. If the job simply concatenates its tasks' outputs and uses
+/// no volunteers, the result is read while the job runs, as one *piece* for each finished task.
+/// Once the job has succeeded, whatever remains is read from the published result file. The
+/// balancer (job scheduler) only reports where the bytes are stored. Thread-safe.
 public final class ResultStream {
   /// Supplies a job's result starting at the given task, as [Balancer#result] does.
   @FunctionalInterface

@@ -6,8 +6,8 @@ import dev.millrace.model.NodeId;
 import java.util.Collection;
 import java.util.Optional;
 
-/// Decides which jobs continue after a restart. It is called once for each job that has not ended,
-/// just before the job continues.
+/// Decides which jobs continue after a restart. It is called just before each attempt to resume a
+/// job that has not ended. Only a standalone node has a rule of its own: a cluster uses [#ALL].
 public interface ResumeRule {
   /// All jobs continue.
   ResumeRule ALL = (_, _) -> Optional.empty();
@@ -27,7 +27,8 @@ public interface ResumeRule {
   /// This is called after [#refusal] was called for all jobs that had not ended.
   default void allJobsChecked() {}
 
-  /// This is called when the node ends normally, unless [#refusal] was never called.
+  /// This is called when the balancer closes normally, unless resuming the jobs was deferred (see
+  /// [Balancer#resumeWhenAsked]) and never began.
   ///
   /// @param unfinished the jobs that have not ended
   default void stoppedNormally(Collection<JobId> unfinished) {}

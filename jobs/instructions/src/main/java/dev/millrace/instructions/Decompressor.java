@@ -23,7 +23,7 @@ final class Decompressor implements Unpacker.Reader {
   private static final int GZIP_MAGIC = 0x8b1f;
   private static final Unpacker.Reader NOTHING = (_, _, _) -> 0;
 
-  /// The buffer and inflater, which are reused by successive tasks in the same worker slot.
+  /// The buffer and inflater, which are reused by successive tasks on a worker.
   private static final class Tools implements AutoCloseable {
     private final byte[] buffer = new byte[(int) ByteUnits.MIB];
     private final Inflater inflater = new Inflater(true);

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Reads a *segment* (a contiguous range of one input file) as blocks of whole lines, with each
 /// block in a single array. Either call [#forEach] to get one line at a time, or call [#begin] and
-/// then [#next] for each block. A worker runs a fixed number of tasks at once, each in a *slot*,
-/// and successive tasks in the same slot reuse this object. Not thread-safe.
+/// then [#next] for each block. Successive tasks on a worker reuse this object, one at a time. Not
+/// thread-safe.
 ///
 /// Reading is fastest in aligned steps of 1 MiB, so a read usually ends in the middle of a line.
 /// That incomplete line is moved to the beginning of the array before the next read.

@@ -9,9 +9,9 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Optional;
 
-/// Implements `cut` with a line feed as the field delimiter. The whole input is treated as one
-/// record whose fields are its lines, so `cut -d $'\n' -f 2` prints the second line. A line feed at
-/// the very end of the input is not a delimiter.
+/// Implements `cut` with the line terminator (a line feed, or NUL with `-z`) as the field
+/// delimiter. Each input is treated as one record whose fields are its lines, so `cut -d $'\n' -f
+/// 2` prints the second line. A line feed at the very end of the input is not a delimiter.
 ///
 /// An input with a single line is a special case, because its only line feed is at the very end.
 /// GNU `cut` still takes that line feed for a delimiter if it looks for one before it writes the

@@ -4,8 +4,8 @@ import dev.millrace.base.Bytes;
 import java.nio.ByteBuffer;
 
 /// Helpers for a task's *state* (the small intermediate result that it returns), when that consists
-/// of one fixed-size record for each input range that the task read. Each record begins with the
-/// index of its input (4 bytes).
+/// of one fixed-size record for each non-empty input range that the task read. Each record begins
+/// with the index of its input (4 bytes).
 final class SegmentStates {
   private SegmentStates() {}
 

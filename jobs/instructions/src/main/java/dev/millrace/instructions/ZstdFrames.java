@@ -8,7 +8,7 @@ import dev.millrace.program.Unpacker;
 import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;
 
-/// Decompresses a sequence of Zstandard frames (RFC 8878). Successive tasks in a slot reuse this
+/// Decompresses a sequence of Zstandard frames (RFC 8878). Successive tasks on a worker reuse this
 /// object. As with the `zstd` tool, a frame may need a window of up to 128 MiB, which is allocated
 /// off the heap.
 final class ZstdFrames implements AutoCloseable {

@@ -1,5 +1,6 @@
-/// The built-in instructions. An instruction that is named after a standard tool produces the same
-/// output as that tool, byte for byte.
+/// The built-in instructions, except `sql` and `analyse`. An instruction that is named after a
+/// standard tool produces the same output as that tool with LC_ALL=C, apart from a few documented
+/// differences.
 ///
 /// Each `*Instruction` class declares its options and turns them into a `Call`, which says how the
 /// input may be split, processes one piece, and says how the outputs are combined. Start with

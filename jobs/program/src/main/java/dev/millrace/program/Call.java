@@ -13,7 +13,8 @@ import java.util.Optional;
 /// pieces run at the same time.
 ///
 /// The result must depend only on the arguments and on the bytes and labels (names) of the inputs,
-/// so that any piece can be rerun on any machine.
+/// so that any piece can be rerun on any machine. [#repeatable] and [#createsArchive] declare
+/// exceptions.
 public interface Call {
   /// Returns how the input may be split into pieces. This depends only on the arguments. By
   /// default, files are not split.
@@ -28,7 +29,7 @@ public interface Call {
   }
 
   /// Returns false if the result may also depend on the clock or on randomness. Such a result is
-  /// never reused.
+  /// never reused, except with `--each`, whose planning ignores this method.
   default boolean repeatable() {
     return true;
   }

@@ -8,8 +8,9 @@ import java.util.List;
 /// Describes how the outputs of a job's tasks are combined into its result. Each task processes one
 /// *piece* of the input, and may return a small *state* in addition to its output.
 public sealed interface Combine {
-  /// The outputs are concatenated in order. This costs nothing, because no bytes are copied. The
-  /// beginning of the result can be read while later pieces are still running.
+  /// The outputs are concatenated in order. This costs nothing, because no bytes are copied. Unless
+  /// the job uses volunteer PCs, the beginning of the result can be read while later pieces are
+  /// still running.
   record ConcatenateInOrder() implements Combine {}
 
   /// One additional task computes the result from the states that the pieces returned.

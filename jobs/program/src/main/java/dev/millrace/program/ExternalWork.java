@@ -19,7 +19,8 @@ public interface ExternalWork {
     return 0;
   }
 
-  /// Suspends the work until [#resume]. Returns when the work has stopped.
+  /// Suspends the work until [#resume]. Returns when the work has stopped. If the machine can't
+  /// pause it, the work keeps running.
   void suspend();
 
   /// Resumes the work. This is called once after each [#suspend], even if the task was abandoned in

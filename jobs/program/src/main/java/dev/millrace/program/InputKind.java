@@ -1,7 +1,8 @@
 package dev.millrace.program;
 
 /// The format that a worker detects in a command's input. Tasks count the inputs of each kind, so
-/// that the job can report how its input was split.
+/// that the job can report how its input was split. Not every input is counted: text that fits into
+/// one piece, for example, isn't.
 public enum InputKind {
   LINES("text, split at line breaks"),
   CSV("a CSV table, split between rows"),

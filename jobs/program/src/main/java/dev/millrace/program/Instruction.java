@@ -4,10 +4,11 @@ import dev.millrace.model.InstructionInfo;
 import dev.millrace.plugin.Options;
 import java.util.List;
 
-/// A Java program that runs inside the worker process, such as `grep` or `compress`. It is either
-/// built into Millrace and found by `ServiceLoader`, or a guarded wrapper around a plug-in's
-/// instruction. To run it in a job, Millrace binds it to the job's options, which gives a [Call].
-/// Stateless and thread-safe.
+/// A named program that a worker calls in its own process, such as `grep` or `compress`. It is
+/// built into Millrace and found by `ServiceLoader`, or is a guarded wrapper around a plug-in's
+/// instruction, or is a proxy that passes the work to an external worker or a volunteer's PC. Some
+/// start sandboxed processes, as `sql` does. To run it in a job, Millrace binds it to the job's
+/// options, which gives a [Call]. Thread-safe.
 public interface Instruction {
   /// Returns the instruction's name, options and help texts, which never change.
   InstructionInfo info();
@@ -19,8 +20,9 @@ public interface Instruction {
     return 1;
   }
 
-  /// Creates a call from the given options. This is called before the job is created, and again
-  /// when a node resumes the job after a restart. Both calls must return the same result.
+  /// Creates a call from the given options. This is called before the job is created, and may be
+  /// called again on each worker and when a node resumes the job. The results must all be
+  /// equivalent.
   ///
   /// @throws dev.millrace.base.MillraceException INVALID_ARGUMENT. The message names the option and
   ///   says what to do

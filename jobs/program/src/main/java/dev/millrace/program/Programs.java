@@ -5,8 +5,8 @@ import dev.millrace.model.JobOptions;
 import dev.millrace.model.Program;
 import dev.millrace.model.Sha256;
 
-/// Resolves programs of every kind (built-in instructions, shell commands and SQL queries) into
-/// runnable [Call]s. Thread-safe.
+/// Resolves programs of every kind (built-in and plug-in instructions, shell commands, SQL queries
+/// and workflow steps) into runnable [Call]s. Thread-safe.
 public interface Programs {
   /// The built-in instructions and those of plug-ins.
   Instructions instructions();
@@ -19,8 +19,8 @@ public interface Programs {
   /// Prepares a program to run.
   ///
   /// @throws dev.millrace.base.MillraceException NO_SUCH_PROGRAM, INVALID_ARGUMENT;
-  ///   SANDBOX_INCOMPLETE for an executable if the sandbox is incomplete, NO_SUCH_KEY if a shipped
-  ///   file does not exist
+  ///   SANDBOX_INCOMPLETE for a program that starts processes if the sandbox is incomplete,
+  ///   NO_SUCH_KEY if a shipped file does not exist
   Call call(Program program, JobOptions options);
 
   /// Returns the level of isolation that this machine's sandbox provides. The first call runs its

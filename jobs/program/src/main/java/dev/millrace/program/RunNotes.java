@@ -12,8 +12,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Builds the notes that tell a user how a job's result may differ from running the same command
-/// once locally. A job usually runs the command many times, and each *run* receives one *piece* of
-/// the input.
+/// once locally, and passes on the notes that a command's or a SQL query's tasks report. A job
+/// usually runs the command many times, and each *run* receives one *piece* of the input.
 ///
 /// Tasks report the underlying facts as named counters, and this class defines the names. A counter
 /// holds only a number, so any text, such as a file name, is appended to the counter's name. For
@@ -234,8 +234,8 @@ public final class RunNotes {
   }
 
   /// Returns a warning if the command ran several times on pieces of a split input and has no
-  /// `--reduce` step. The `InputKind` counters are set only when Millrace chose how to split the
-  /// input, so there is no warning if the user chose.
+  /// `--reduce` step. The counters of splittable `InputKind`s are set only when Millrace chose how
+  /// to split the input, so there is no warning if the user chose.
   private static Optional<String> splitInputWarning(
       Program.Executable command, List<TaskResult> pieces) {
     boolean wasSplit =

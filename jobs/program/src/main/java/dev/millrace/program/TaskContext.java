@@ -49,7 +49,7 @@ public interface TaskContext {
   void beginFile(String name);
 
   /// Returns an action that removes the file that is being written from the result. It is absent
-  /// where written bytes can't be taken back, such as on a volunteer's PC.
+  /// where written bytes can't be taken back, such as in a job that uses volunteer PCs or `--each`.
   default Optional<Runnable> fileDiscarder() {
     return Optional.empty();
   }
@@ -94,7 +94,7 @@ public interface TaskContext {
   default void workingOn(String input) {}
 
   /// Adds to a named counter. The tasks' counters are passed to the step that combines their
-  /// results.
+  /// results. A counter is dropped if [RunNotes#mayAddCounter] refuses it.
   void addToCounter(String counter, long amount);
 
   /// Returns the current input followed by its companion files (related files that are passed along
@@ -112,9 +112,10 @@ public interface TaskContext {
   }
 
   /// Returns a cached object that is expensive to create, such as a compression context or a large
-  /// buffer. There is one object of each type, which successive tasks reuse. It is in whatever
-  /// state the previous task left it, and that task may belong to another job, so a result must not
-  /// depend on its contents. The worker closes the object when it shuts down.
+  /// buffer. A task has one object of each type to itself, which later tasks reuse. It is in
+  /// whatever state the previous task left it, and that task may belong to another job, so a result
+  /// must not depend on its contents. The worker closes the object when it no longer keeps it, at
+  /// the latest at shutdown.
   <T extends AutoCloseable> T cached(Class<T> type, Supplier<T> factory);
 
   /// Returns a 1 MiB read buffer, which is reused like the objects of [#cached].

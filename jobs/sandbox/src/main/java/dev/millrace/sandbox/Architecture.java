@@ -2,8 +2,8 @@ package dev.millrace.sandbox;
 
 import java.util.Optional;
 
-/// A CPU architecture that the sandbox supports, with the numbers of the system calls whose
-/// arguments the seccomp filter checks. [DeniedCall] has the numbers of the calls that are denied
+/// A CPU architecture that the sandbox supports, with the numbers of the system calls that
+/// [SeccompFilter] treats specially. [DeniedCall] has the numbers of the calls that are denied
 /// outright.
 enum Architecture {
   X86_64("amd64", 62, 0xC000_003E),

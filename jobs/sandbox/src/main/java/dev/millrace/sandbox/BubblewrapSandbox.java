@@ -20,15 +20,16 @@ import org.slf4j.LoggerFactory;
 
 /// The sandbox of a Linux machine, at the best [SandboxLevel] that the machine offers. It uses
 /// bubblewrap if it can. Otherwise, it uses a *launcher* process that confines programs with
-/// Landlock and seccomp, and needs no namespaces. Thread-safe.
+/// Landlock and seccomp, and needs no namespaces. If the kernel lacks Landlock too, the level is
+/// `NONE`, and programs aren't isolated. Thread-safe.
 ///
-/// Before the first program starts, a self-test checks the isolation and produces a
+/// Before the first sandboxed program starts, a self-test checks the isolation and produces a
 /// `SandboxReport`, which is "complete" if the test passed. A lower level is used only if the
 /// machine lacks a facility, such as bubblewrap or namespaces. If the facility exists but the
-/// self-test fails, programs are refused.
+/// self-test fails, programs are refused, except those whose request is unsandboxed.
 ///
-/// The sandbox changes nothing on the machine before its first use. When it is closed, it removes
-/// everything that it created.
+/// The sandbox changes nothing on the machine before its first use, unless [#removeLeftovers] finds
+/// something to clean up. When it is closed, it removes everything that it created.
 public final class BubblewrapSandbox implements Sandbox, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(BubblewrapSandbox.class);
 

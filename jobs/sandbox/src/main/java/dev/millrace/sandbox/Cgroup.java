@@ -6,8 +6,10 @@ import java.time.Duration;
 import java.util.List;
 
 /// The cgroup of one execution of a program. It limits the resources of the program's processes,
-/// and measures their usage. On a machine without cgroups nothing is limited, and all measurements
-/// are zero. Thread-safe.
+/// and measures their usage. The stand-in from [NoCgroups], for a machine without usable cgroups,
+/// limits and measures nothing. Below the sandbox level `FULL`, a sandboxed program's group is
+/// wrapped in a [PolledGroup], which measures usage and enforces the memory, process and scratch
+/// limits by polling. Thread-safe.
 interface Cgroup {
   /// Sets the limits, which apply to all the group's processes together.
   void limit(SandboxLimits limits) throws IOException;
@@ -17,14 +19,15 @@ interface Cgroup {
 
   /// Stops or continues all processes, and waits up to a second until this is done.
   ///
-  /// @throws dev.millrace.base.MillraceException UNAVAILABLE on a machine without a freezer
+  /// @throws dev.millrace.base.MillraceException UNAVAILABLE on a machine without a freezer, except
+  ///   from a [PolledGroup], which uses signals
   void freeze(boolean frozen);
 
   /// Kills all processes that are in the group now. A new child can escape, so the caller repeats
   /// this until the group is [#empty].
   void killAll();
 
-  /// Whether no process is left. This is always true on a machine without cgroups.
+  /// Whether no process is left. This is always true of the stand-in from [NoCgroups].
   boolean empty();
 
   /// The processes in the group. The list is empty if the machine can't track them.
@@ -39,8 +42,8 @@ interface Cgroup {
     return ranOutOfMemory() ? ExitClassifier.Cause.OUT_OF_MEMORY : ExitClassifier.Cause.NONE;
   }
 
-  /// The time until the next [#poll]. The kernel enforces a cgroup's limits by itself, so polling
-  /// only ends the processes that survived an OOM kill.
+  /// The time until the next [#poll]. The kernel enforces a cgroup's limits by itself, so by
+  /// default polling only ends the processes that survived an OOM kill.
   default Duration pollInterval() {
     return Duration.ofSeconds(1);
   }

@@ -2,9 +2,10 @@ package dev.millrace.sandbox;
 
 import java.util.OptionalInt;
 
-/// The system calls that the sandbox's seccomp filter denies, because programs don't need them.
-/// They access other processes' memory, mounts, namespaces, kernel modules, keys and clocks, or are
-/// interfaces through which attackers have broken into kernels.
+/// The system calls that the seccomp filter of a bubblewrap sandbox denies, because programs don't
+/// need them. (Without bubblewrap, [SeccompAllowList] applies instead.) They access other
+/// processes' memory, mounts, namespaces, kernel modules, keys and clocks, or are interfaces
+/// through which attackers have broken into kernels.
 ///
 /// The numbers come from the kernel's `arch/x86/entry/syscalls/syscall_64.tbl` and
 /// `scripts/syscall.tbl`; numbers from 424 on are the same on every architecture.

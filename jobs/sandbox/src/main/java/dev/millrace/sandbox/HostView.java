@@ -8,9 +8,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// The host files that sandboxed programs see, as bubblewrap options. These are `/usr`, the related
-/// top-level folders such as `/bin` and `/lib`, and the few files in `/etc` that the dynamic linker
-/// and a distribution's commands need.
+/// The host files that sandboxed programs see, unless they run in a container image, as bubblewrap
+/// options or as paths for Landlock. These are `/usr`, the related top-level folders such as `/bin`
+/// and `/lib`, and the few files in `/etc` that the dynamic linker and a distribution's commands
+/// need.
 ///
 /// @param installed the files outside `/usr` that installed programs need
 /// @param shared additional folders that an administrator has configured

@@ -1,6 +1,7 @@
 package dev.millrace.sandbox;
 
-/// The properties that a sandbox must have, in the order in which a report lists them.
+/// The properties that the sandbox's self-test checks, in the order in which a report lists them.
+/// Some are optional, such as `REUSE`, and which are tested depends on the sandbox level.
 enum IsolationProperty {
   BUBBLEWRAP("bubblewrap", ""),
   NAMESPACES("namespaces", ""),
@@ -31,8 +32,8 @@ enum IsolationProperty {
     return title;
   }
 
-  /// The property's name in the output of the self-test script `look.sh`, or an empty string if it
-  /// is tested elsewhere.
+  /// The property's name in the output of the self-test script (`look.sh` or `look-restricted.sh`),
+  /// or an empty string if it is tested elsewhere.
   String selfTestKey() {
     return key;
   }

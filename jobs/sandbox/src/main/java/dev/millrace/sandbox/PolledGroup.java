@@ -14,9 +14,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Enforces a sandbox's resource limits where no cgroup enforces them, by polling the descendants
-/// of one process, the *root*. A program can exceed a limit until the next poll. Any cgroup
-/// controllers that the machine does have still apply. Thread-safe.
+/// Enforces a sandbox's memory, process and scratch limits below the sandbox level `FULL`, by
+/// polling the descendants of one process, the *root*. A program can exceed a limit until the next
+/// poll, and the limit on cores isn't enforced by polling. Any cgroup controllers that the machine
+/// does have still apply. Thread-safe.
 ///
 /// The root is either bubblewrap or a `Launcher`, the helper process that starts programs on a
 /// machine without namespaces. The scratch folder `onDisk` is present only for a launcher, so the

@@ -15,8 +15,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Gives each sandbox its own range of process ids. Every PID namespace counts from 1, so programs
-/// that seed a generator with the time and `getpid()` would repeat each other's random numbers.
+/// Gives each bubblewrap sandbox that runs a job's command its own range of process ids. Every PID
+/// namespace counts from 1, so programs that seed a generator with the time and `getpid()` would
+/// repeat each other's random numbers.
 ///
 /// Only the owner of a namespace may set its next id, and no process inside has that capability. So
 /// `nsenter` sets the id from outside, before any program runs in the sandbox. See decision 238.

@@ -12,7 +12,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 
-/// Starts all processes from one thread, which lives at least as long as they do.
+/// Starts processes from one dedicated thread, which lives at least as long as they do.
 ///
 /// When a process asks for a parent-death signal (`bwrap --die-with-parent`), Linux sends it as
 /// soon as the *thread* that started the process ends, not only when the whole parent process does.

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 ///
 /// @param host the path on this machine, inside [Sandbox#readOnlyFolderParent]
 /// @param inside the path at which the program sees it: a top-level folder such as `/input`.
-///   Without a sandbox, this path is replaced by the real one in variables whose names begin with
+///   Without namespaces, this path is replaced by the real one in variables whose names begin with
 ///   `MILLRACE_`
 public record ReadOnlyFolder(Path host, String inside) {
   public ReadOnlyFolder {

@@ -17,9 +17,10 @@ import java.util.stream.Stream;
 /// where nothing can be mounted at those paths. The request's `software`, a stored environment such
 /// as Python and its packages, has the fixed path `/env`, which is rewritten too.
 ///
-/// Inside a longer text, such as a shell command, only paths to the program's own files are
-/// replaced. If `count.py` is shipped with the job, then `python3 /program/count.py` changes, but
-/// `awk '/program/'` and `cat /usr/program/count.py` don't. The contents of scripts never change.
+/// Inside a longer text, such as a shell command, only paths to the job's own files are replaced:
+/// shipped files, entries of read-only folders, and the standard subfolders of `/env`. If
+/// `count.py` is shipped with the job, then `python3 /program/count.py` changes, but `awk
+/// '/program/'` and `cat /usr/program/count.py` don't. The contents of scripts never change.
 public final class RealPaths {
   /// The characters that need no quoting in a shell or in `PATH`.
   private static final Pattern PLAIN = Pattern.compile("[\\w/.@+-]+");

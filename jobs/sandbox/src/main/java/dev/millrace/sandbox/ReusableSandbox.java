@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 
 /// A sandbox that runs several programs in turn, to avoid the cost of setting up a new one for
 /// each. Its first process, the shell script `init.sh`, starts each program (a *run*) and prints
-/// its exit status. The sandbox ends after the first run that fails, or that leaves behind anything
-/// that isn't cleaned up. See decision 208. Thread-safe.
+/// its exit status. The sandbox ends after the first run that exits with a status other than 0 or
+/// 1, or that leaves behind anything that isn't cleaned up. See decision 208. Thread-safe.
 ///
 /// The sandbox is in one of four states:
 /// - *Idle*, until `start` begins a run.

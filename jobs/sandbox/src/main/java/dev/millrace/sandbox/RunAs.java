@@ -2,7 +2,7 @@ package dev.millrace.sandbox;
 
 /// The Unix user and group ids that sandboxed programs run as.
 public final class RunAs {
-  /// The user and group id that programs see inside the sandbox.
+  /// The user and group id that programs see inside a bubblewrap sandbox.
   static final int SANDBOX_ID = 1000;
 
   /// The user and group id that programs have on the host when this process runs as root. No

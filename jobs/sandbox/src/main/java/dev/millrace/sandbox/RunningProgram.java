@@ -47,7 +47,8 @@ public interface RunningProgram extends AutoCloseable {
     return false;
   }
 
-  /// Kills all processes of the program immediately, whatever they did to escape. Does nothing when
+  /// Kills all processes of the program immediately, whatever they did to escape. Only an
+  /// unsandboxed program without a cgroup can escape, by starting a new session. Does nothing when
   /// the program has ended.
   void kill();
 
@@ -68,7 +69,7 @@ public interface RunningProgram extends AutoCloseable {
   /// not count towards the time limit.
   ///
   /// @throws dev.millrace.base.MillraceException UNAVAILABLE when this machine has no cgroup
-  ///   freezer
+  ///   freezer, unless the program's limits are polled ([PolledGroup])
   void pause();
 
   void resume();

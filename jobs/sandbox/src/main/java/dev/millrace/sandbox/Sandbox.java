@@ -4,11 +4,14 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/// Runs untrusted programs in isolation from everything else on this machine. Thread-safe.
+/// Runs untrusted programs in isolation from everything else on this machine, as far as its sandbox
+/// level allows. There is no isolation at the level `NONE`, or for an unsandboxed request.
+/// Thread-safe.
 public interface Sandbox {
   /// Returns the result of the sandbox's self-test on this machine. The first call runs the test,
-  /// which takes about a second. A passing ("complete") report is cached for good. A failing one is
-  /// cached for ten seconds, so that a repair takes effect without a restart.
+  /// which takes about a second. A passing ("complete") report is cached until an explicit retest
+  /// ([BubblewrapSandbox#retest]). A failing one is cached for ten seconds, so that a repair takes
+  /// effect without a restart.
   SandboxReport report();
 
   /// Starts a program. The caller must close the result.
@@ -23,8 +26,8 @@ public interface Sandbox {
   RunningProgram start(SandboxRequest request);
 
   /// Starts one of the many runs of a user's command. The run may reuse the sandbox of an earlier
-  /// run of its job, but sees none of that run's files or processes. Its process ids differ from
-  /// those of other runs.
+  /// run of its job, but sees none of that run's files or processes. With namespaces, each sandbox
+  /// starts its process ids at a different number.
   default RunningProgram start(SandboxRequest request, CommandRun run) {
     return start(run.wrapped(request));
   }

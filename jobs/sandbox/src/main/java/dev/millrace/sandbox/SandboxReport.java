@@ -7,8 +7,9 @@ import dev.millrace.base.SandboxLevel;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The result of the sandbox's self-test: which isolation properties hold on this machine. Each was
-/// tested by an attempt to break it.
+/// The result of the sandbox's self-test: which isolation properties hold on this machine. Most are
+/// tested by an attempt to break them. If the test couldn't start, the properties are listed as not
+/// tested.
 ///
 /// @param level the best level for which the machine has the facilities, which is the one tested
 public record SandboxReport(SandboxLevel level, List<Property> properties) {
@@ -27,7 +28,8 @@ public record SandboxReport(SandboxLevel level, List<Property> properties) {
   ///
   /// @param name a few words, the same on every machine
   /// @param needed whether programs are refused when the property doesn't hold. False for
-  ///   properties that concern only speed or fairness, not safety
+  ///   properties that concern only speed or fairness, and for missing facilities, such as
+  ///   bubblewrap or Landlock, that only lower the level
   /// @param detail what was tried and what happened, on one line
   /// @param remedy what to do when the property doesn't hold, possibly on several lines; empty when
   ///   it holds

@@ -6,9 +6,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// Interprets the output of the self-test script `look.sh`, which runs inside a sandbox and tries
-/// to break out of it. This class does no I/O. An isolation property holds if there was at least
-/// one attempt to break it and all attempts failed, so a run without attempts proves nothing.
+/// Interprets the output of the self-test script `look.sh` (or `look-restricted.sh`), which runs
+/// inside a sandbox and tries to break out of it. This class does no I/O. An isolation property
+/// holds if there was at least one attempt to break it and all attempts failed, so a run without
+/// attempts proves nothing.
 ///
 /// The script prints these lines, where `KEY` is an [IsolationProperty#selfTestKey]:
 ///

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// The host folders that an administrator has made readable to sandboxed programs. They appear in
-/// the sandbox at the same paths as on the host.
+/// The host folders that an administrator has made readable to sandboxed programs, except those
+/// that run in a container image. They appear in the sandbox at the same paths as on the host.
 public final class SharedFolders {
   public static final SharedFolders NONE = new SharedFolders(List.of(), List.of());
 

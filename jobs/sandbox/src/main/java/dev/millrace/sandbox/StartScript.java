@@ -21,11 +21,13 @@ import java.util.stream.Stream;
 /// shell, which joins the cgroups and later replaces itself with the program. The limits therefore
 /// apply from the program's first instruction.
 ///
-/// If the program is to run in a sandbox, the shell waits for a line on its standard input after
+/// If the program is to run in bubblewrap, the shell waits for a line on its standard input after
 /// joining the cgroups. The node writes a second script, the *orders* file, and then sends that
 /// line. The shell runs the orders, which open the files that bubblewrap (the sandboxing tool)
 /// needs, set the kernel's per-process limits, and execute the command. An existing limit that is
-/// tighter stays in force. If the node dies before sending the line, the shell exits.
+/// tighter stays in force. If the node dies before sending the line, the shell exits. Under
+/// [LandlockStarter], the shell waits in the same way, but the node moves it into the cgroups, and
+/// its orders execute the program directly.
 final class StartScript {
   /// Turns off core dumps and joins the cgroups. The first argument is the number of cgroups, and
   /// their process files follow. Writing 0 to such a file moves the writer into that cgroup. In all

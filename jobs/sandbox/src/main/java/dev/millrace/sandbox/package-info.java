@@ -1,5 +1,5 @@
-/// Runs untrusted programs in isolation from everything else on this machine. `docs/sandbox.md`
-/// explains what the sandbox guarantees.
+/// Runs untrusted programs in isolation from everything else on this machine, as far as the
+/// machine's facilities allow. `docs/sandbox.md` explains what the sandbox guarantees.
 ///
 /// Start with the `Sandbox` interface and its implementation, `BubblewrapSandbox`. On first use,
 /// `SelfTest` tries to break out of the best sandbox that the machine offers, and programs are

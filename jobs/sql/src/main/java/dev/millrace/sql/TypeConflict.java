@@ -2,9 +2,9 @@ package dev.millrace.sql;
 
 import java.util.stream.Stream;
 
-/// The reasons why a column's values may have no common type that can hold them all without loss.
-/// Each conflict stops the query with a question, which the user settles with
-/// [Answers.Question#TYPES] for any file format.
+/// The reasons why a column's values may have no common type that can hold them all without loss. A
+/// conflict stops a query that reads the affected values with a question, which the user settles
+/// with [Answers.Question#TYPES] for any file format.
 public enum TypeConflict {
   ZONES(
       "some of its times have a zone, and others have none",

@@ -19,7 +19,8 @@ import java.util.Set;
 
 /// Tracks a worker's *attempts* (executions of tasks): those in progress, and finished ones whose
 /// results it still keeps. A result is kept until the balancer (job scheduler) releases it, so that
-/// a new balancer can adopt it after a takeover. Thread-safe.
+/// a new balancer can adopt it after a takeover. It is dropped sooner if it is discarded, its job
+/// ends, or [#MAX_KEPT_BYTES] is exceeded. Thread-safe.
 final class Attempts {
   /// The memory limit for kept results. Beyond it the oldest are dropped, which only means that a
   /// new balancer would rerun their tasks.

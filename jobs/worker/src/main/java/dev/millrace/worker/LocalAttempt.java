@@ -51,7 +51,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// 3. It waits for its output to become durable, without holding a slot.
 ///
-/// A job with `--each` runs its command once per input file. [TaskPacks] groups its short tasks
+/// A job with `--each` runs its command once per input file. [TaskPacks] may group its short tasks
 /// into *packs*, whose tasks run one after another on one thread, under one reservation.
 ///
 /// Cancellation sets a flag, which is tested by every read and write and by [TaskContext#check].

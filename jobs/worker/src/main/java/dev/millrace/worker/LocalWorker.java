@@ -41,7 +41,7 @@ import java.util.function.Supplier;
 /// The balancer (job scheduler) calls [#start] for each *attempt*, which is one execution of a
 /// task, and the worker reports how the attempt ended. The worker keeps a finished attempt's result
 /// until the balancer either releases it (it is recorded, so its stored chunks stay) or discards it
-/// (its chunks are freed).
+/// (its chunks are freed). [Attempts] limits the memory for such results.
 public final class LocalWorker implements Worker {
   /// How many tasks per slot the worker accepts at once. They share the slots by time slicing, and
   /// each holds memory for its input and output.

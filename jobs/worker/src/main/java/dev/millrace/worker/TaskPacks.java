@@ -12,8 +12,9 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Runs consecutive short tasks of one job as a *pack*, which shares one thread and one reservation
-/// of memory and cores. Thread-safe. See decision 248.
+/// Runs consecutive short tasks of one `--each` job as a *pack*, which shares one thread and one
+/// reservation of memory and cores. A pack continues only after a task that started processes and
+/// wrote one small file. Thread-safe. See decision 248.
 ///
 /// A pack grows while a task reports that it has finished computing and left its slot. A balancer
 /// (job scheduler) in the same process responds to that report by starting the next task, before

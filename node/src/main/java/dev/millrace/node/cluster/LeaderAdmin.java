@@ -40,8 +40,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/// Implements cluster administration on the leader, for the duration of one Raft term. Operations
-/// call `term.confirm()` to check with a quorum that this master is still the leader. Thread-safe.
+/// Implements cluster administration on the leader, for the duration of one Raft term. Status
+/// queries and membership changes first call `term.confirm()` to check with a quorum that this
+/// master is still the leader. Thread-safe.
 ///
 /// Messages call a node *open* when it is connected to the leader.
 public final class LeaderAdmin implements ClusterAdmin {

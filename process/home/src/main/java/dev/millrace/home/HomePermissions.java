@@ -15,9 +15,10 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/// Checks that this process has permission to read and write all files in a home (a node's data
-/// directory). If another user has ever opened the home, such as root through `sudo`, some files
-/// belong to that user. Without this check, the resulting failures would look like corruption.
+/// Checks that this process has permission to read and write Millrace's own files in a home (a
+/// node's data directory), apart from a few folders such as `plugins`. If another user has ever
+/// opened the home, such as root through `sudo`, some files belong to that user. Without this
+/// check, the resulting failures would look like corruption.
 public final class HomePermissions {
   /// Folders that are not checked, because wrong permissions in them can't be mistaken for
   /// corruption. Unpacked container images (`kept-images`) normally contain read-only files.

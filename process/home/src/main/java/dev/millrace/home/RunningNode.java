@@ -14,7 +14,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /// The process ID and addresses of a running node, as stored in the `node` file in its home (data
-/// directory). Commands read this file to find the node.
+/// directory). Commands read this file to find the node. In a cluster, only gateways write it.
 ///
 /// @param pid the node's process ID
 /// @param address the API's address, which uses `https` only if plain HTTP is off

@@ -14,8 +14,9 @@ import java.util.stream.Stream;
 
 /// Sends a message to the alert recipients when an analysed recording needs attention. Such a
 /// recording is called a *finding* here. Messages are sent only for analyses that were started by a
-/// *rule*, the automation that processes new files in a folder. Each channel receives a message
-/// once, unless the sender crashes just after sending it. Thread-safe.
+/// *rule*, the automation that processes new files in a folder, and only if the rule asks for them.
+/// Each channel receives a message once, unless the sender crashes just after sending it, or can't
+/// tell that it arrived. Thread-safe.
 ///
 /// A message waits in its analysis's `Review`, which tracks whether a person needs to look at the
 /// recording. The review's `standing()` is its status.

@@ -6,7 +6,8 @@ import java.util.Optional;
 
 /// Tracks whether an analysis of a recording needs a person's attention. The review is part of the
 /// analysis record, so it is moved and erased with the analysis. The measured values stay in the
-/// report, which is encrypted.
+/// report, which is encrypted. The exception is an unsent message with details, which may quote a
+/// patient's name and measurements.
 ///
 /// @param standing the status of the review
 /// @param priority orders reviews with the same status, highest first

@@ -9,8 +9,9 @@ import dev.millrace.client.operation.SnapshotFileOperations.OfSnapshotFolder;
 import dev.millrace.client.operation.SnapshotFileOperations.SnapshotFolder;
 import java.util.Optional;
 
-/// The backup operations that must run on a master, because they need both a replica of the catalog
-/// and access to the backup target (the destination folder or bucket). Thread-safe.
+/// The backup operations that must run on a master or a standalone node, because they need both a
+/// replica of the catalog and access to the backup target (the destination folder or bucket).
+/// Thread-safe.
 ///
 /// A master that can't reach the target fails with `NO_SUCH_FILE` and changes nothing.
 public interface BackupMaster {

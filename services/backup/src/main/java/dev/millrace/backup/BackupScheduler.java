@@ -21,8 +21,8 @@ import java.util.Comparator;
 import java.util.Optional;
 
 /// Starts backup tasks on request and on schedule, and restarts a task whose master has stopped
-/// responding. One thread on the leader calls [#step] periodically, and a running task shows that
-/// it is alive by updating its catalog record.
+/// responding. One thread on the leader, or on a standalone node, calls [#step] periodically, and a
+/// running task shows that it is alive by updating its catalog record.
 public final class BackupScheduler {
 
   /// A task is taken over when its record hasn't changed for this many calls of `step`. Counting

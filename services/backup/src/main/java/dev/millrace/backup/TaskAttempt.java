@@ -27,8 +27,8 @@ import org.slf4j.LoggerFactory;
 /// because the task was cancelled or taken over. Thread-safe.
 ///
 /// A failure is also recorded against the backup *target* (the place that holds the backups), so
-/// that `millrace health` shows it. This is skipped for a dry run, and for a `forget` request,
-/// which only drops specific snapshots.
+/// that `millrace health` shows it. This is skipped for a dry run, for a restore of files, and for
+/// a `forget` request, which only drops specific snapshots.
 final class TaskAttempt implements TaskProgress {
   private static final Logger LOG = LoggerFactory.getLogger(TaskAttempt.class);
   private static final Duration STOP_WITHIN = Duration.ofSeconds(10);

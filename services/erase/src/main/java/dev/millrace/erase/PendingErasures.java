@@ -8,9 +8,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// A background task that finishes erasures whose process has stopped. It also updates the copy of
-/// the list of erased files that is stored in the volumes, outside the catalog. One thread must
-/// call [#step] regularly. A step with no work is cheap, because it parses no JSON.
+/// A background task that finishes erasures whose process may have stopped. It can't tell whether
+/// that process still runs, so it takes on any erasure that stays unfinished for 30 seconds, or is
+/// unfinished at its first step. It also updates the copy of the list of erased files that is
+/// stored in the volumes, outside the catalog. One thread must call [#step] regularly. A step with
+/// no work is cheap, because it parses no JSON.
 public final class PendingErasures {
   /// How long to leave an erasure to the gateway that started it.
   private static final Duration TAKEOVER_DELAY = Duration.ofSeconds(30);

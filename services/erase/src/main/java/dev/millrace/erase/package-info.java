@@ -7,9 +7,9 @@
 /// `Eraser` repeats these three steps until nothing is left, and `RemainingData` reports what
 /// couldn't be removed.
 ///
-/// A version is always added to the list of erased files before it is destroyed. This lets
-/// `PendingErasures` resume after a crash, and `RestoredErasures` repeat the erasure after a
-/// restore.
+/// Before an erasure destroys a version, it saves a `TracedVersion`, so that `PendingErasures` can
+/// resume after a crash. It also adds the version to the list of erased files, so that
+/// `RestoredErasures` can repeat the erasure after a restore.
 @NullMarked
 package dev.millrace.erase;
 

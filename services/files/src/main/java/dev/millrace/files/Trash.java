@@ -41,10 +41,10 @@ import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
 /// Handles [TrashOperations]. The trash consists of deleted files whose versions still exist, as
-/// defined by [KeyHistory#trash]. This class suspends share links when their files are deleted,
-/// resumes them when the files are restored, and *purges* the trash by destroying its versions
-/// permanently. It also records when a folder was deleted, so that restoring the folder brings back
-/// only the files that were deleted with it. Thread-safe.
+/// defined by [KeyHistory#trash]. At a client's request, this class suspends the share links of
+/// files that the client deletes, resumes them when the files are restored, and *purges* the trash
+/// by destroying its versions permanently. A client can also report when it deleted a folder, so
+/// that restoring the folder brings back only the files that were deleted with it. Thread-safe.
 public final class Trash {
   private static final int BATCH_KEYS = 500;
   private static final int CONCURRENT_PURGES = 16;

@@ -26,7 +26,8 @@ import java.util.stream.Stream;
 
 /// Determines whether individual Parquet files are current parts of a Delta Lake table, by looking
 /// them up in the table's transaction log. This is for SQL queries that don't receive the log as an
-/// input. It checks no permissions. Thread-safe. See `docs/design/programs.md`.
+/// input, and for rules, which also ask which files a new commit affects. It checks no permissions.
+/// Thread-safe. See `docs/design/programs.md`.
 ///
 /// The log consists of numbered *commits*, each a list of *actions* such as adding or removing a
 /// data file. A *checkpoint* sums up all commits up to one version of the table, so that those

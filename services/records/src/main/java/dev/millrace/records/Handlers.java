@@ -27,8 +27,8 @@ import java.util.function.BiFunction;
 /// calling the handler. Thread-safe.
 public final class Handlers {
   /// The operations that a restricted token may call. A token is restricted if a limit or a policy
-  /// gives it fewer permissions than its account has. The file commands need these operations, and
-  /// each of them checks the caller's grants.
+  /// gives it fewer permissions than its account has. The file commands need these operations.
+  /// Those that concern files must check the caller's grants themselves.
   private static final Set<Operation<?, ?>> ALLOWED_FOR_RESTRICTED_TOKENS =
       Set.of(
           AccountOperations.ME,

@@ -23,7 +23,8 @@ public record Kind<T extends Record>(String name, Class<T> type, Access access, 
   /// earlier catalog is restored.
   public enum Access {
     /// The records grant access, or belong to a record that does. They are taken from the newest
-    /// catalog. If that is lost, they are deleted, because they may have been revoked.
+    /// catalog. If that is lost, they are deleted, because they may have been revoked. Bucket
+    /// policies and ACLs are disabled instead, so that their `Deny` statements stay.
     GRANTS,
 
     /// The records describe accounts and their permissions, but grant no access by themselves. They

@@ -13,9 +13,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// After a store is restored from a backup, records that grant access are disabled, because they
-/// may have been revoked since. This class remembers their earlier values, so that they can be
-/// re-enabled.
+/// After a store is restored from a backup, its accounts are disabled, as is the access that bucket
+/// policies and ACLs grant, because they may have been revoked since. This class remembers the
+/// earlier values of those records, so that they can be re-enabled. Credentials and links are
+/// deleted instead, and can't be re-enabled.
 public final class Suspensions {
 
   /// A suspension is keyed by `KIND/KEY`. It is written together with its record, so both have the

@@ -34,7 +34,7 @@ import java.util.stream.Stream;
 /// The queue is part of the rule's *ledger* (`TrackedFileStore`), which holds a record with the
 /// state of each input file. Changes normally come from the bucket's change feed. A full scan of
 /// the input folder is started instead if the feed doesn't go back far enough, or if the scripts or
-/// environments that the rule runs have changed.
+/// environments that the rule runs have changed. A new, edited or retried rule also scans.
 ///
 /// @param parts the services that all rules share
 /// @param trackedFiles the ledger

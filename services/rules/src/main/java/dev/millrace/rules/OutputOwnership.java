@@ -25,8 +25,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Protects the files in an automation rule's output folder. A rule processes each file in an input
-/// folder, and writes an output for it. It may replace only what it produced from the same input,
-/// never a user's file or another input's output. [#claim] makes that check.
+/// folder, and writes an output for it. It may replace only what a job produced from the same
+/// input, or from a deleted input with the same name, never a user's file or another input's
+/// output. That job may also be an earlier rule's or a `run --each`. [#claim] makes the check.
 ///
 /// Ownership is decided from the rule's *ledger*, which has a [TrackedFile] for each input, and
 /// from the *producer*, which is the job that wrote the existing output. Each instance serves one

@@ -20,7 +20,9 @@ import org.slf4j.LoggerFactory;
 ///
 /// A rule runs a job on each input file in a folder, and names each output after its input. If the
 /// input `a.csv` is moved to `b.csv`, its output must move too. Otherwise the output's history and
-/// share links would pass to the next file that is named `a.csv`.
+/// share links would pass to the next file that is named `a.csv`. If the whole input folder is
+/// moved and the rule follows it ([RuleMoves]), the outputs keep their names and only the records
+/// change.
 ///
 /// The rule's *ledger* has one [TrackedFile] record for each input, whose `producer` is the job
 /// that wrote the output. Outputs are moved before the ledger is updated, so an interrupted run can

@@ -9,9 +9,10 @@ import java.util.Optional;
 /// Recomputes an automation rule's outputs after an upgrade has changed its built-in program. Not
 /// thread-safe. See decision 227.
 ///
-/// The first step is to rewrite `cohort.csv`, the table that summarises all of the rule's analyses,
-/// so that no outdated result appears there as normal. After that, a few outdated files are queued
-/// whenever nothing else is waiting, so a new file never waits behind the backlog.
+/// For an analysis rule, the first step is to rewrite `cohort.csv`, the table that summarises all
+/// its analyses, so that no outdated result appears there as normal. Outdated files are queued a
+/// few at a time whenever nothing else is waiting, so a new file never waits behind the backlog. A
+/// rule that runs one query over all its files only has its summary marked as out of date.
 record Recomputation(
     RuleParts parts, StoredRule rule, TrackedFileStore trackedFiles, RuleAction action) {
   /// How far the files have been checked.

@@ -33,8 +33,9 @@ import java.util.stream.Stream;
 
 /// Implements [RuleOperations], with which users add, edit, pause and remove automation rules. A
 /// rule runs a program on the files in a folder, including those that arrive later. Its *orphans*
-/// are outputs whose inputs no longer exist. A rule that the caller may not manage is reported as
-/// `NO_SUCH_RECORD`. Thread-safe.
+/// are outputs whose inputs were deleted, or were renamed and processed again. A rule that the
+/// caller may not manage is reported as `NO_SUCH_RECORD`, although a listing may show a summary of
+/// it. Thread-safe.
 public final class RuleAdmin {
   /// The empty value of [#DEFINITIONS_LOCK]. Only that record's revision matters.
   record Addition() {}

@@ -30,7 +30,8 @@ import java.util.stream.Stream;
 /// Thread-safe.
 ///
 /// If a rule's input or output folder is moved, the rule's definition is updated before the first
-/// file moves. The rule then waits until the last file has moved.
+/// file moves, unless `blockingReason` keeps it at the old name. The rule then waits until the last
+/// file has moved.
 ///
 /// If only some input files are moved, their outputs are moved to match. [OutputMoves] determines
 /// which outputs can be included in the same move, and [OutputRelocation] moves the other outputs

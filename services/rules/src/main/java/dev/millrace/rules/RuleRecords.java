@@ -85,7 +85,8 @@ public record RuleRecords(Records records) {
   }
 
   /// Returns how much detail the named rule includes when it notifies people of a *finding* (an
-  /// abnormality in a medical recording): either only a link, or also what was found.
+  /// analysed recording that needs attention): either only a link, or also what was found. Empty if
+  /// the rule sends no such messages, or doesn't exist.
   public Optional<RuleOperations.FindingDetail> findings(String name) {
     return records.get(StoredRule.KIND, name).flatMap(row -> row.value().options().findings());
   }

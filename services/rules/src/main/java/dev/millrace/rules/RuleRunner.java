@@ -37,7 +37,8 @@ public final class RuleRunner {
   }
 
   /// Runs the rules until the returned registration is closed. Each rule has its own thread, so
-  /// none can delay another.
+  /// none can delay another, except that rules with a shared output folder take turns to submit
+  /// jobs.
   public Registration start() {
     return duties.startEach(
         Duty.RULES,

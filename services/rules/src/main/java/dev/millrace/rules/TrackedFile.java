@@ -24,7 +24,9 @@ import java.util.function.Consumer;
 /// - A queued file becomes `INCOMPLETE` if it must wait, for example for a missing companion file,
 ///   for space in the quota, or for its *quiet time*. The quiet time is a wait for a file that may
 ///   still be growing. The file is queued again when the wait is over.
-/// - The file is `RUNNING` while a job processes it, and then `DONE` or `FAILED`.
+/// - The file is `RUNNING` while a job processes it, and then `DONE` or `FAILED`. It can also reach
+///   those two states without a job, for example if its analysis is up to date or its output path
+///   is taken.
 /// - If the file changes while its job is running, it becomes `OUTDATED`. It is queued again when
 ///   the job has ended.
 ///

@@ -9,7 +9,7 @@
 ///
 /// All progress is committed through `TrackedFileStore`, which rejects commits based on an outdated
 /// view, so any process can take over. A rule acts with its owner's current permissions, and
-/// `OutputOwnership` ensures that it overwrites only what it produced from the same input.
+/// `OutputOwnership` ensures that it never overwrites a user's file or another input's output.
 @NullMarked
 package dev.millrace.rules;
 

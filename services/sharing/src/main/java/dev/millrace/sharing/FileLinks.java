@@ -38,12 +38,13 @@ import java.util.stream.Stream;
 ///
 /// A link points either to one fixed (*pinned*) version of a file, or to a *name*, which is the
 /// path of a file or folder (a [KeyScope]). A link to a name serves whatever is stored there. It is
-/// *suspended* when its files are deleted, so that it doesn't serve other files that are later
-/// stored under that name. Its `suspendedOver` field then holds a digest of the deleted files, so
-/// that the link can be resumed if the same files are restored.
+/// *suspended* when its files are deleted in the console, so that it doesn't serve other files that
+/// are later stored under that name. Its `suspendedOver` field then holds a digest of the deleted
+/// files, so that the link can be resumed if the same files are restored. Some moves suspend links
+/// too (see [LinkMoves]), but deleting with `rm`, a mount or S3 doesn't.
 ///
-/// A bundle is a link to several files, stored as a head record and one member record per file. All
-/// of these records share one token, so `secret().id()` is the id of the head.
+/// A bundle is a link to several files or folders, stored as a head record and one member record
+/// for each. All of these records share one token, so `secret().id()` is the id of the head.
 public final class FileLinks {
   /// The parts of a link that concern its file.
   ///

@@ -39,9 +39,10 @@ import org.slf4j.LoggerFactory;
 
 /// Serves one visitor's request to a share link: file details, a listing, a preview, a download or
 /// a ZIP archive. `LinkGuard` creates an instance after it has checked the link's token, password
-/// and expiry. This class audits each action, and counts downloads against the link's limit. It
-/// wraps calls to the store in `LinkErrors.hidingNames`, so that error messages don't reveal bucket
-/// or file names to the visitor. Not thread-safe.
+/// and expiry or, for a share with one account, that the visitor is its recipient. This class
+/// audits each action, and counts downloads against the link's limit. It wraps calls to the store
+/// in `LinkErrors.hidingNames`, so that error messages don't reveal bucket or file names to the
+/// visitor. Not thread-safe.
 ///
 /// `link.terms().limit()` is the link's download limit, if it has one. `link.uploads()` is present
 /// only for an upload link, which never serves files.

@@ -21,8 +21,9 @@ import java.util.function.Consumer;
 /// receives a *pass*: a temporary token that later requests send instead of the password. Nothing
 /// is cached, so a change takes effect at once. Thread-safe.
 ///
-/// Visitors are anonymous, so calls to the store are wrapped in `LinkErrors.hidingNames`, which
-/// replaces any error message that could reveal the name of a file.
+/// Visitors are anonymous, except for the recipient of a share with one account. Calls to the store
+/// for them are therefore wrapped in `LinkErrors.hidingNames`, which replaces any error message
+/// that could reveal the name of a file.
 public final class LinkGuard implements PublicLinks {
   private final Links links;
   private final PasswordThrottle throttle;

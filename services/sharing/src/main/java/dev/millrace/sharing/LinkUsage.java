@@ -7,7 +7,7 @@ import java.util.Optional;
 
 /// The download count of one share link, and the downloads that can still be resumed. A link can
 /// have a download limit, and this record lets a visitor resume an interrupted download without
-/// using up another one. Immutable.
+/// using up another one. The rules below apply only to a link that has such a limit. Immutable.
 ///
 /// A request that starts at the first byte is a new download. Any other request resumes the latest
 /// download of the same version from the same address, provided that the request fits into that

@@ -89,8 +89,9 @@ record StoredLink(
   /// @param bucketId prevents the link from leading into a later bucket with the same name
   /// @param version empty for the newest version, and for a folder
   /// @param name the name that visitors see instead of the last part of the path
-  /// @param suspendedOver present while the link is suspended because its files were deleted. It is
-  ///   a digest of those files, and the link can resume only if exactly the same files come back
+  /// @param suspendedOver present while the link is suspended by a deletion in the console or by a
+  ///   move. It is a digest of the files, and the link can resume only if exactly the same files
+  ///   come back
   record Target(
       BucketName bucket,
       long bucketId,

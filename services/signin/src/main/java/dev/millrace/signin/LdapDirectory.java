@@ -28,9 +28,10 @@ import java.util.stream.Stream;
 /// FreeIPA. Not thread-safe.
 ///
 /// The connection is bound (logged in) as the *search account*, which the administrator configures
-/// with `ldap.bind-dn`. To prevent injection, filters are built from values, never by parsing text
-/// that a user typed. If the directory gives no usable response, methods fail with a
-/// `CONFIGURATION` error for the administrator (see [ProviderFailures]).
+/// with `ldap.bind-dn`. Without that setting, it is anonymous. To prevent injection, filters are
+/// built from values, never by parsing text that a user typed. If the directory gives no usable
+/// response, methods fail with a `CONFIGURATION` error for the administrator (see
+/// [ProviderFailures]).
 public final class LdapDirectory implements AutoCloseable {
   /// The capability by which a server identifies itself as Active Directory.
   private static final String ACTIVE_DIRECTORY_CAPABILITY = "1.2.840.113556.1.4.800";

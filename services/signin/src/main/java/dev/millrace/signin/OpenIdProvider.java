@@ -28,7 +28,8 @@ import java.util.function.Consumer;
 /// sign-in.
 ///
 /// Methods fail with UNAUTHENTICATED if the user is rejected, and otherwise as described in
-/// [ProviderFailures]. Thread-safe.
+/// [ProviderFailures]. The exception is [#refresh], which returns a rejection as its result.
+/// Thread-safe.
 public final class OpenIdProvider {
   private static final Duration METADATA_MAX_AGE = Duration.ofMinutes(5);
   private static final String TOKEN_ENDPOINT = "token_endpoint";

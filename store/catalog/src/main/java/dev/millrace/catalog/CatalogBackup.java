@@ -54,7 +54,8 @@ public interface CatalogBackup {
 
   /// Returns the committed entries after `index`, up to about `limitBytes`, but at least one if
   /// there is any. The entries that follow the returned ones stay in the log when the next
-  /// checkpoint purges it, unless the disk is short of space.
+  /// checkpoint purges it, unless the disk is short of space or the caller is still behind the
+  /// previous checkpoint.
   ///
   /// @throws dev.millrace.base.MillraceException UNAVAILABLE, IO_ERROR
   Since entriesSince(long index, long limitBytes);

@@ -4,8 +4,8 @@ import dev.millrace.base.Check;
 import dev.millrace.base.Id128;
 
 /// Identifies one history of the catalog's Raft log. Within a history, an index always refers to
-/// the same entry. A restore, a rebuild, or reinstating a replaced catalog starts a new history, in
-/// which an index may refer to a different entry.
+/// the same entry. A restore, a rebuild, a recovery from a single master, or reinstating a replaced
+/// catalog starts a new history, in which an index may refer to a different entry.
 ///
 /// @param life the history's generation number, which increases with each new history in the same
 ///   data directory, regardless of the clocks

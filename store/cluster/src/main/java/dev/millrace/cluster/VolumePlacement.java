@@ -13,7 +13,8 @@ import java.util.Set;
 import java.util.function.ToLongFunction;
 import java.util.random.RandomGenerator;
 
-/// Chooses the nodes for a new volume.
+/// Chooses the nodes for a new volume in [OpenVolumes], on a standalone node. A cluster's leader
+/// uses only [#shuffleByFreeSpace], and applies the failure domains itself.
 ///
 /// The goals, in order of priority, are to use as many distinct nodes as the policy needs, to
 /// spread them over as many failure domains as possible, and to choose nodes in proportion to their

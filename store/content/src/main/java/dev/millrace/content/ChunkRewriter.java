@@ -47,7 +47,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// Each chunk is rewritten under its bucket's policy and read back. One catalog command then
 /// updates the versions to refer to the new chunks. An *extent* is a version's reference to one
-/// chunk.
+/// chunk. Versions in system buckets, and those with a customer-provided key (SSE-C), are skipped.
 ///
 /// This runs as a background task on the cluster's leader. It stores no progress, so a new leader
 /// simply searches again. Not thread-safe. See decision 58.

@@ -23,7 +23,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /// Splits a stream into chunks, and encrypts and sends each chunk while the next is being filled. A
-/// chunk is encrypted in *frames* of 128 KiB.
+/// chunk is encrypted in *frames* of 128 KiB. If the caller allows it, a very small stream isn't
+/// sent, and is returned as *inline* content for the catalog instead.
 ///
 /// Three kinds of thread work on a chunk's buffer in turn:
 ///

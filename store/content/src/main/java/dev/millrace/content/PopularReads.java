@@ -37,9 +37,10 @@ import java.util.stream.Stream;
 /// Serves share link downloads on a cluster's gateway, spreading the load of popular files.
 /// Thread-safe.
 ///
-/// Each download is reported to the leader. If a file is requested often, the leader tells
-/// additional nodes to cache parts of it. The leader's response, called the *spread*, lists where
-/// those parts are cached. A download never fails because the leader doesn't respond.
+/// The leader counts a download whenever `open` sends a file's first byte. If a file is requested
+/// often, the leader tells additional nodes to cache parts of it. The leader's response, called the
+/// *spread*, lists where those parts are cached. A download continues if the leader doesn't supply
+/// the spread.
 ///
 /// With `open`, the gateway reads the file and relays it. With `plan`, the link's visitor reads
 /// directly from the storage nodes. A file is stored as encrypted *chunks*, and each chunk belongs

@@ -22,7 +22,8 @@ import java.util.stream.Gatherers;
 /// Checks that newly written chunks still exist on their storage nodes (the volume's members)
 /// before a file is committed with them. The cluster's background checks only look for chunks that
 /// the catalog references, so only the writer can detect that all copies of a new chunk, or too
-/// many of its shards, are gone. Thread-safe.
+/// many of its shards, are gone. It also looks up chunks' sizes and headers for [EncryptedChunks]
+/// and [Transfers]. Thread-safe.
 final class PresenceCheck {
   private static final int CONCURRENT_CHECKS = 8;
 

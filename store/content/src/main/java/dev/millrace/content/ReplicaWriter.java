@@ -33,8 +33,8 @@ import org.slf4j.LoggerFactory;
 /// Each chunk belongs to a *volume*, whose *members* are the storage nodes that hold it. Each
 /// member gets a full copy or, if the volume is *striped* (erasure-coded), a different shard.
 ///
-/// A small chunk is sent to each member directly. A large one goes through a [ChunkChain], in which
-/// each member forwards its copy to the next.
+/// A small chunk is sent to each member directly. In a cluster, a large one goes through a
+/// [ChunkChain], in which each member forwards its copy to the next. Shards are never forwarded.
 final class ReplicaWriter {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaWriter.class);
 

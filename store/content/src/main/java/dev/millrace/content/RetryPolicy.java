@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 /// disk. This doubles after a timeout, because if all nodes are slow, giving up early would only
 /// add to their load. Retries continue for 15 seconds after the first failure, which is longer than
 /// the leader needs to detect a lost node. On a saturated link a single attempt can take longer
-/// than that, so there are always at least three attempts.
+/// than that, so at least three attempts are always allowed. A caller may give up earlier.
 final class RetryPolicy {
   private static final long BASE_NANOS = TimeUnit.SECONDS.toNanos(2);
   private static final long NANOS_PER_BYTE = 500;

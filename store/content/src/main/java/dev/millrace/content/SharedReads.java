@@ -15,8 +15,8 @@ import java.util.stream.Collectors;
 /// Reads the files behind share links. It checks no permissions. Thread-safe.
 @FunctionalInterface
 public interface SharedReads {
-  /// Opens the range of a version that `rangeSelector` selects. If the range includes the file's
-  /// first byte, sending that byte counts as a download request.
+  /// Opens the range of a version that `rangeSelector` selects. In a cluster, sending the file's
+  /// first byte counts as a download request for [#spread].
   OpenObject open(ObjectRef ref, Function<ObjectInfo, ByteRange> rangeSelector);
 
   /// Returns a plan for downloading an exact version directly from the storage nodes, starting at

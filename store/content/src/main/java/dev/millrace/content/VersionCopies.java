@@ -47,6 +47,8 @@ import org.slf4j.LoggerFactory;
 /// called a `Shortfall`. They are still shared if the bucket would accept an upload with that many
 /// replicas. Otherwise, the bytes are rewritten to new chunks. For example, a bucket whose policy
 /// is three replicas normally shares chunks that have two, but rewrites chunks that have only one.
+/// Chunks are also rewritten if they are replicated and the bucket uses erasure coding, or vice
+/// versa.
 final class VersionCopies {
   private static final Logger LOG = LoggerFactory.getLogger(VersionCopies.class);
 

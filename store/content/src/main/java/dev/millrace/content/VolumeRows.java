@@ -10,7 +10,8 @@ interface VolumeRows {
   /// Returns the row, possibly from a cache and out of date.
   Volume volume(VolumeId id);
 
-  /// Returns the current row, bypassing any cache.
+  /// Returns the current row, bypassing any cache. [LinkNodes] has no catalog to ask, and returns
+  /// the same row again.
   Volume refresh(VolumeId id);
 
   /// Returns a node outside the volume that has these frames in its cache of popular files, if

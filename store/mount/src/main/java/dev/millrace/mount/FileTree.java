@@ -132,11 +132,11 @@ public interface FileTree {
       throw EBADF.errnoException();
     }
 
-    /// Called whenever a program closes a descriptor of this handle. The program waits for the
-    /// result.
+    /// Called whenever a program closes a descriptor of this handle, but only by a writable
+    /// [Mount]. The program waits for the result.
     default void flush() {}
 
-    /// Makes the file durable.
+    /// Makes the file durable. An [InodeMount] never calls this.
     default void sync() {}
 
     /// Called after the last descriptor has been closed. Failures can't be reported to any program.

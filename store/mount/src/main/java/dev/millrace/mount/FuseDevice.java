@@ -15,8 +15,8 @@ import java.lang.invoke.MethodHandle;
 import java.nio.file.Path;
 import java.util.Set;
 
-/// The open `/dev/fuse` descriptor of one mount. libfuse is used only to perform the mount.
-/// Thread-safe.
+/// The open `/dev/fuse` descriptor of an [InodeMount], which uses libfuse only to perform the
+/// mount. Thread-safe.
 @SuppressWarnings("restricted") // the launcher allows native access
 final class FuseDevice implements AutoCloseable {
   /// The layout of the memory in which [#receive] gets `errno`.

@@ -18,7 +18,7 @@ import org.cryptomator.jfuse.api.FuseBuilder;
 
 /// Finds libfuse 3 on this machine, and reports any missing prerequisite for mounting.
 final class FuseLibrary {
-  /// The number of requests that a mount serves concurrently. Further requests wait, with no
+  /// The number of requests that a [Mount] serves concurrently. Further requests wait, with no
   /// deadline of their own.
   static final int THREADS = 128;
 

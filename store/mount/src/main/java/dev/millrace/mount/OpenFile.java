@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// Someone else may store a newer version in the meantime. This object switches to that version
 /// when the next writer opens the file, or when storing the file fails with a conflict. The switch
 /// starts a new *generation*, and writers from earlier generations can no longer change the file.
+/// [#showNewest] also switches to the newest version, but keeps the generation.
 final class OpenFile {
   private static final int DEFAULT_MODE = 0644;
 

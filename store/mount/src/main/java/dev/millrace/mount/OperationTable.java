@@ -15,8 +15,9 @@ import java.lang.invoke.MethodType;
 import java.util.List;
 import org.cryptomator.jfuse.api.Fuse;
 
-/// Works around two limitations of jFUSE, the Java binding for libfuse. Before mounting, this class
-/// patches `struct fuse_operations`, the table of callbacks that jFUSE has filled in for libfuse.
+/// Works around two limitations of jFUSE, the Java binding for libfuse. Before a writable [Mount]
+/// starts, this class patches `struct fuse_operations`, the table of callbacks that jFUSE has
+/// filled in for libfuse.
 ///
 /// - jFUSE has no `mknod`, `link`, `fallocate` or `copy_file_range`. This class adds callbacks for
 ///   them, which forward to the [FuseAdapter].

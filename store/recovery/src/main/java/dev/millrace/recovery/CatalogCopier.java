@@ -61,8 +61,9 @@ import org.slf4j.LoggerFactory;
 /// copies begin with a checkpoint. Such a history is a `Lineage`, and is called a `life` in the
 /// copies' keys.
 ///
-/// Copies older than [#RETENTION] are deleted. The newest checkpoint before that time and
-/// everything after it are kept (see [CopyExpiry]), so that every later moment can be restored.
+/// After each checkpoint, copies older than [#RETENTION] are deleted. The newest checkpoint before
+/// that time and everything after it are kept (see [CopyExpiry]), so that every later moment can be
+/// restored.
 public final class CatalogCopier {
   /// How far back in time a restore can go.
   static final Duration RETENTION = Duration.ofDays(7);

@@ -43,7 +43,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Executes the cluster leader's commands for volumes (groups of chunks) on this node's own disks.
-/// Thread-safe. The main commands are:
+/// A standalone node has no leader, and calls it directly. Thread-safe. The main commands are:
 ///
 /// - `open` and `seal`, which allow and stop writes to a volume;
 /// - `pull`, which copies a volume's chunks from another node;

@@ -3,7 +3,7 @@ package dev.millrace.volumes;
 import dev.millrace.wire.EncryptedChunk;
 import java.util.Optional;
 
-/// A callback that is told about each damaged chunk, and may supply a good copy.
+/// A callback that is told about each damaged chunk that a scrub finds, and may supply a good copy.
 @FunctionalInterface
 public interface ChunkRepair {
   /// Never supplies a copy.

@@ -25,13 +25,14 @@ import org.jspecify.annotations.Nullable;
 /// | VOLUME_FULL | the volume has reached its size limit | use another volume |
 /// | DISK_FULL | only the reserved headroom is left | writes resume once there is space |
 /// | READ_ONLY | the volume or disk can't be written | reads still work |
-/// | IO_ERROR | the disk failed | the volume is read-only until it is reopened |
-/// | UNAVAILABLE | the store is closed | |
+/// | IO_ERROR | the disk failed | after a write, the volume is read-only until it is reopened |
+/// | BUSY | the process has run out of file handles | try again |
+/// | UNAVAILABLE | the store is closed, or a read finds that its disk has vanished | |
 ///
 /// A chunk becomes visible only when it is durable, and at the latest when [#append] returns. It
-/// stays visible until [#delete] is called. Both operations survive a power cut. An append or
-/// delete that failed with IO_ERROR, or was interrupted by a crash, may turn out to have succeeded
-/// once the store is reopened, but it is never partly applied.
+/// stays visible until [#delete] or [#drop] is called. Appends and deletes survive a power cut. An
+/// append or delete that failed with IO_ERROR, or was interrupted by a crash, may turn out to have
+/// succeeded once the store is reopened, but it is never partly applied.
 public interface ChunkStore extends AutoCloseable {
   /// Moves a volume to a new epoch, creating the volume if necessary. The epoch is a number that
   /// the leader raises to shut out writers with outdated information, plus a flag that says whether

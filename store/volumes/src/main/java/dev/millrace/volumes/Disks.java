@@ -33,7 +33,8 @@ import org.jspecify.annotations.Nullable;
 /// A [ChunkStore] that combines all of a node's disks. The disks may differ in size, and can be
 /// added while the store is in use. File data is stored as chunks, which are grouped into
 /// *volumes*. Each volume is stored entirely on one disk, and a new volume goes to the writable
-/// disk that has space for the most volumes. A disk failure affects only that disk's volumes.
+/// disk that has space for the most volumes, avoiding slow disks if possible. A disk failure
+/// affects only that disk's volumes.
 ///
 /// Writes carry the volume's *epoch*, a number that the cluster's leader raises to shut out writers
 /// with outdated information. The first call of [#advanceEpoch] for a volume creates it.

@@ -9,7 +9,8 @@ import java.util.List;
 /// @param liveBytes the size of the records of the chunks that still exist
 /// @param garbageBytes the size of the obsolete records that compaction hasn't removed yet
 /// @param appends the number of chunks appended since the store was opened
-/// @param syncs the number of `fdatasync` calls since the store was opened
+/// @param syncs the number of `fdatasync` calls for appended records since the store was opened.
+///   Syncs of index files and folders aren't counted
 public record StoreUsage(
     List<DiskInfo> disks,
     long volumes,

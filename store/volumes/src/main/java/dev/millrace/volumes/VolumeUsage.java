@@ -11,7 +11,8 @@ import dev.millrace.wire.volume.VolumeEpoch;
 ///   space may already have been returned to the file system, as holes in the files
 /// @param damagedChunks the number of chunks that a read or scrub found damaged, and that haven't
 ///   been repaired or deleted
-/// @param epoch the version of the volume's list of nodes, as this node knows it
+/// @param epoch the version of the volume's catalog entry as this node knows it, and whether the
+///   volume is open for writing
 public record VolumeUsage(
     VolumeId id,
     long chunks,

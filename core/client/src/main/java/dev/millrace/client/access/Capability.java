@@ -4,8 +4,9 @@ import java.util.EnumSet;
 import java.util.Locale;
 import java.util.Set;
 
-/// A kind of action that a user may perform unless an administrator has turned it off for the
-/// account. It is needed in addition to the permissions on the files themselves.
+/// A kind of action that a user may perform unless it is turned off for that account or for all
+/// accounts. It is needed in addition to the permissions on the files themselves. Administrators
+/// are affected only if `PUBLIC` is turned off for all accounts.
 public enum Capability {
   /// Creating buckets.
   BUCKETS,

@@ -19,8 +19,9 @@ import java.util.HexFormat;
 import java.util.Optional;
 import javax.crypto.Mac;
 
-/// The secret that grants access to a node's API. It consists of 256 random bits, written as 64
-/// hexadecimal digits, and is kept in a file that only its owner can read.
+/// A secret that grants access to a node's API: the node's administrator token, or an account's
+/// session or personal token. It has 256 bits, written as 64 hexadecimal digits. This class writes
+/// it only to files that their owner alone can read.
 public final class BearerToken {
   private static final int BYTES = 32;
   private static final String SCHEME = "Bearer ";

@@ -18,7 +18,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /// A saved session on a remote server. It is stored in the `login` file of a home (a Millrace data
-/// directory), and all commands that use that home are sent to the server.
+/// directory). Commands that use that home are then sent to the server, except for those that need
+/// direct access to a node's home, which are refused ([#requireNone]).
 ///
 /// @param server the address, as normalised by [#server(String)]
 public record Login(URI server, String user, BearerToken token) {

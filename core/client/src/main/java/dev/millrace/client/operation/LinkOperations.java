@@ -22,7 +22,8 @@ import java.util.TreeSet;
 /// - A *share*, which gives access to one other account and has no URL ([ShareWith]).
 ///
 /// Creating or changing a download link requires the read and share permissions. Calls fail with
-/// NO_SUCH_RECORD for an unknown link, or one that belongs to another account.
+/// NO_SUCH_RECORD for an unknown link, or one that belongs to another account, although an
+/// administrator may list and revoke all links.
 public final class LinkOperations {
   /// The default lifetime of a link, which is seven days.
   public static final long USUAL_LIFE_MILLIS = 7 * 86_400_000L;

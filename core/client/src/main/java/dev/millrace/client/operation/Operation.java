@@ -10,8 +10,8 @@ import dev.millrace.client.access.Permission;
 ///
 /// @param name a unique name, in lower case with hyphens
 /// @param path relative to `/api/v1`
-/// @param confidential whether the request contains a password, which must not cross a network
-///   unencrypted
+/// @param confidential whether the call carries a password or another secret, which must not cross
+///   a network unencrypted
 /// @param <Q> the request record
 /// @param <A> the response record
 public record Operation<Q extends Record, A extends Record>(

@@ -59,8 +59,9 @@ public final class RuleOperations {
     }
   }
 
-  /// How much detail a notification includes about a *finding*, which is something abnormal that
-  /// the analysis of a medical recording has detected.
+  /// How much detail a notification includes about a *finding*: a medical recording that needs
+  /// attention, because its analysis found something abnormal, failed, was inconclusive or has an
+  /// open question.
   public enum FindingDetail {
     /// The message has a link, and nothing about the patient.
     LINK,

@@ -12,14 +12,15 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 
-/// Verifies a gateway's HTTPS certificate as a browser does. The certificate must either have been
-/// accepted by the user, or be issued by an authority that the JDK trusts.
+/// Verifies a gateway's HTTPS certificate. If the user has accepted a certificate for the gateway,
+/// no other is allowed. Otherwise it must be from an authority that the JDK or the system trusts.
 public final class CertificateTrust {
   private CertificateTrust() {}
 
   /// The certificate that a server shows.
   ///
-  /// @param trusted whether an authority that the JDK trusts has issued it for the server's name
+  /// @param trusted whether an authority that the JDK or the system trusts has issued it for the
+  ///   server's name
   public record Seen(Fingerprint fingerprint, boolean trusted) {}
 
   /// Performs a TLS handshake to fetch the server's certificate, and sends nothing else.
@@ -41,7 +42,7 @@ public final class CertificateTrust {
 
   /// Returns TLS settings that refuse every certificate but the accepted one.
   ///
-  /// @param accepted absent to accept those from authorities that the JDK trusts
+  /// @param accepted absent to accept those from authorities that the JDK or the system trusts
   public static TlsChoice of(URI server, Optional<Fingerprint> accepted) {
     var context =
         ServerTrust.context(shown -> {

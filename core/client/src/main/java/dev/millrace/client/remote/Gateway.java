@@ -17,7 +17,7 @@ import java.util.Optional;
 public record Gateway(
     URI address, Optional<Path> socket, BearerToken token, boolean own, TlsChoice tls) {
   /// Describes a gateway whose certificate, under `https`, must be from an authority that the JDK
-  /// trusts.
+  /// or the system trusts.
   public Gateway(URI address, Optional<Path> socket, BearerToken token, boolean own) {
     this(
         address,

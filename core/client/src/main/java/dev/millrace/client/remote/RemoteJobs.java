@@ -31,8 +31,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.zip.CRC32C;
 import java.util.zip.CheckedOutputStream;
 
-/// Implements `Jobs` by calling a node's HTTP API. If an older node lacks a route or parameter, the
-/// call falls back to the interface's default implementation.
+/// Implements `Jobs` by calling a node's HTTP API. If an older node lacks a route or parameter,
+/// several calls fall back to the interface's default implementation.
 sealed class RemoteJobs implements Jobs permits ForwardedJobs {
   /// The length to which a program name is truncated in a request. No real program's name is this
   /// long.

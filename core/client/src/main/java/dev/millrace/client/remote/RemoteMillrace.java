@@ -29,7 +29,8 @@ public final class RemoteMillrace implements Millrace {
 
   /// Creates a client for one node, without connecting yet.
   ///
-  /// @param node `http://host:port`, or `https://…` with a certificate that the JDK trusts
+  /// @param node `http://host:port`, or `https://…` with a certificate that the JDK or the system
+  ///   trusts
   /// @param token an API token, such as one from `millrace users token NAME`
   public RemoteMillrace(URI node, BearerToken token) {
     this(node, Optional.empty(), token);

@@ -17,7 +17,8 @@ import java.util.function.BooleanSupplier;
 /// Aborts the calls to a node that is frozen or unreachable. Calls have no timeout, because an
 /// upload or a scrub can take hours. Instead, while calls are in progress, this class sends the
 /// node probes that it should respond to immediately. The probe timeout adapts to this machine's
-/// load.
+/// load. Only clients from an [ApiPool] have a watchdog, so a client without failover, such as that
+/// of [RemoteMillrace#of], has none.
 final class StallWatchdog {
   /// The pause between probes. A probe that takes longer than this counts as late.
   private static final Duration PAUSE = Duration.ofSeconds(1);

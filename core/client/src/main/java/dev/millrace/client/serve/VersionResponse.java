@@ -25,8 +25,8 @@ import java.util.function.Function;
 /// throws PRECONDITION_FAILED. [OpenObject#writeTo] is called only if content is sent. Not
 /// thread-safe.
 ///
-/// A stored file is never treated as a page of this site: the browser saves it, and runs none of
-/// its scripts.
+/// A stored file is never treated as a page of this site: the browser saves it, or displays it if
+/// [#inline] was called, and runs none of its scripts.
 ///
 /// ```java
 /// new VersionResponse(exchange).named("report.pdf").send(files, ref);

@@ -28,8 +28,9 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import javax.net.ssl.SSLSocketFactory;
 
-/// The HTTP client for a server outside the cluster: an S3 server, a webhook, or the gateway to
-/// which a volunteer PC connects. It doesn't follow redirects. Thread-safe.
+/// The HTTP client for a server outside the cluster, such as an S3 server, a webhook or an OpenID
+/// provider. A volunteer PC also uses it to connect to a gateway. It doesn't follow redirects.
+/// Thread-safe.
 public final class ExternalHttpClient {
   static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
 

@@ -38,9 +38,9 @@ final class TlsTransport implements Transport {
   /// Connects to a server and completes the TLS handshake.
   ///
   /// @param atMost the timeout for connecting and the handshake together
-  /// @param first whether this is the first handshake, which is slow while the TLS classes load.
-  ///   The timeout is then 30 seconds instead, but the handshake still fails if the server is
-  ///   silent for twice as long as `atMost`
+  /// @param first whether to allow extra time for loading the TLS classes, as a [ConnectionPool]
+  ///   may until its first handshake succeeds. The timeout is then 30 seconds instead, but the
+  ///   handshake still fails if the server is silent for twice as long as `atMost`
   static TlsTransport connect(
       TlsChoice.Settings settings, String host, int port, Duration atMost, boolean first)
       throws IOException {

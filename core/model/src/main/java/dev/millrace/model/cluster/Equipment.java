@@ -23,8 +23,8 @@ public record Equipment(
   /// Balancers of release 0.5 know no other level.
   public static final String COMPLETE = "complete";
 
-  /// The key in `sandbox` that says whether the sandbox can limit CPU use. This is the only sandbox
-  /// property that isn't required for running commands.
+  /// The key in `sandbox` that says whether the sandbox can limit CPU use. Commands may run without
+  /// this limit on a machine that has no cgroup controller for it.
   public static final String PROCESSOR_LIMIT = "processor limit";
 
   /// The key in `sandbox` that says whether the node can run stored software environments without

@@ -7,8 +7,8 @@ public enum Liveness {
   /// The node has been admitted to the cluster, but hasn't opened its first session yet.
   JOINING,
   OPEN,
-  /// The node has been silent for a second. It gets no new volumes, and readers ask other nodes
-  /// first.
+  /// The node has no session with the leader, or has been silent for a second (longer if it has had
+  /// long silences recently). It gets no new volumes, and readers ask other nodes first.
   SUSPECT,
   /// The node has been silent for `cluster.lost-after`. The data that it stores no longer counts
   /// towards redundancy.

@@ -13,7 +13,7 @@ public interface RequestHandler {
   Message handle(Identity from, Message request, Duration within);
 
   /// Handles a [dev.millrace.wire.message.MessageType#HELLO], the only request that a non-member
-  /// may send.
+  /// node may send. Requests from programs with a client key go to [ClientService] instead.
   ///
   /// @param claimed the sender's identity. The ZeroMQ handshake has authenticated its public key,
   ///   but its node id is only a claim

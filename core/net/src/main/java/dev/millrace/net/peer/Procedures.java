@@ -26,7 +26,8 @@ import java.util.concurrent.ConcurrentHashMap;
 /// node roles that may call it. Every call is checked here against those rules, whether it arrives
 /// on the data port or as a message on the control port.
 public final class Procedures {
-  /// Handles calls, each on its own thread. An exception is sent as an error response.
+  /// Handles calls concurrently. A call from this node itself runs on the caller's thread. An
+  /// exception is sent as an error response.
   @FunctionalInterface
   public interface Handler<Q, A> {
     /// Handles one call.

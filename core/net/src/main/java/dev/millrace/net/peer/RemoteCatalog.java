@@ -30,9 +30,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The client for a cluster's catalog (the replicated metadata database). Each call goes to the
-/// leader, and follows it when leadership changes. A node that is itself a follower serves its own
-/// queries from its replica. Thread-safe.
+/// The client for a cluster's catalog (the replicated metadata database). Each command goes to the
+/// leader, and follows it when leadership changes. Followers can serve queries too, and a follower
+/// that is keeping up serves its own node's queries from its replica. Thread-safe.
 ///
 /// Before a replica answers a query, it confirms with a quorum that it is up to date. This wait is
 /// called a *read barrier*. A `ReadBarrier` object remembers the outcome, so that later queries of

@@ -42,8 +42,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// The HTTP handler for `/chunks/`, through which other nodes read, write and delete this node's
-/// chunks. A chunk is a piece of a stored file, and consists of encrypted blocks called *frames*.
-/// Thread-safe.
+/// chunks. Clients that transfer data directly use it too. A chunk is a piece of a stored file, and
+/// consists of encrypted blocks called *frames*. Thread-safe.
 ///
 /// Each request carries a token from the cluster's leader, which says what operation it may do. Its
 /// *detail* header selects the variant of that operation, such as a batch of several small chunks.

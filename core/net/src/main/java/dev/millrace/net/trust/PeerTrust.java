@@ -30,7 +30,8 @@ import javax.net.ssl.X509ExtendedTrustManager;
 /// A TLS trust manager that verifies a peer node by its certificate alone. The certificate must
 /// chain to one authority, be currently valid, and belong to an *admitted* node, meaning one that
 /// the given predicate accepts. Addresses and host names are ignored, because nodes move. There are
-/// no revocation lists: a removed node is simply no longer admitted. Thread-safe.
+/// no revocation lists: a removed node is simply no longer admitted. [#acceptingExpired] ignores
+/// the certificate's dates, and so does [#pinnedBy] for a node with a pinned key. Thread-safe.
 public final class PeerTrust extends X509ExtendedTrustManager {
   private final X509Certificate authority;
 

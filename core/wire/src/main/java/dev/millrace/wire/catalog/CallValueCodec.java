@@ -17,8 +17,8 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 
-/// Converts the values that occur only in catalog calls and responses to and from protobuf
-/// messages. Decoding throws the same errors as [ValueCodec].
+/// Converts the values that occur in calls and responses, but not in the catalog's rows, to and
+/// from protobuf messages. Decoding throws the same errors as [ValueCodec].
 final class CallValueCodec {
   private CallValueCodec() {}
 

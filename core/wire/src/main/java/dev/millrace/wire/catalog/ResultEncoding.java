@@ -29,8 +29,9 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /// Converts one type of result of a catalog command or query to and from `Answer`, the protobuf
-/// message that carries all such results. There is a constant for each type. Sets are written in
-/// sorted order, so equal results always have identical bytes.
+/// message that carries all such results. Most types have a constant here, and the others have one
+/// in their own codec. Sets are written in sorted order, so equal results always have identical
+/// bytes.
 ///
 /// @param kind the message's `oneof` case for this type
 /// @param writer sets that case

@@ -14,7 +14,7 @@ import javax.crypto.SecretKey;
 import javax.crypto.spec.HKDFParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
-/// The three cryptographic primitives that Millrace uses from the JDK: HKDF-SHA256 (RFC 5869),
+/// The three cryptographic primitives that this package uses from the JDK: HKDF-SHA256 (RFC 5869),
 /// AES-256-GCM (NIST SP 800-38D) with 96-bit nonces and 128-bit tags, and AES-256 key wrap (RFC
 /// 3394).
 final class Primitives {

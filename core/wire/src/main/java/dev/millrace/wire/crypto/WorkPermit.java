@@ -10,9 +10,9 @@ import dev.millrace.model.WrappedKey;
 import java.security.MessageDigest;
 import javax.crypto.SecretKey;
 
-/// Proves to the leader that a worker was assigned to write one file version: a job's result, or
-/// the log of a task attempt. Any master can verify it, so it stays valid after an election. No
-/// other node can use it.
+/// Proves to the leader that a worker was assigned to write a job's result, or the log of a task
+/// attempt. It covers `version`, and the ids that [JobVersions] derives from it. Any master can
+/// verify it, so it stays valid after an election. Only the node to which it was issued can use it.
 ///
 /// @param masterKey the number of the master key from which the proof is derived
 /// @param proof HKDF-SHA256 of that key. The info is `millrace permit v1 `, the bucket, the version

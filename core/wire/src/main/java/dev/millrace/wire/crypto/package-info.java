@@ -1,5 +1,4 @@
-/// Encryption and authentication of chunks, data keys and recovery headers. No other package uses a
-/// cipher.
+/// Encryption and authentication of chunks, data keys, recovery headers and backups.
 ///
 /// Start with `MasterKeys`, which generates and wraps a `DataKey` for each version. `ChunkCipher`
 /// derives a separate key from it for each chunk, and encrypts the chunk's frames. `RecoveryCodec`

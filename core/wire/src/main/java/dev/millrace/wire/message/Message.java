@@ -4,11 +4,12 @@ import dev.millrace.base.ByteUnits;
 import dev.millrace.base.Bytes;
 import dev.millrace.base.Check;
 
-/// A control message from one node to another.
+/// A control message between two nodes, or between a gateway and a ZeroMQ client.
 ///
 /// @param body its length is limited by [#bodyBytes]
 public record Message(Header header, Bytes body) {
-  /// The maximum total size of a message's frames. Anything larger is sent over HTTP.
+  /// The maximum total size of a message's frames, except for a piece of a file ([#PIECE_BYTES]).
+  /// Nodes send anything larger over HTTP.
   public static final int MESSAGE_BYTES = (int) (64 * ByteUnits.KIB);
 
   public static final int BODY_BYTES = MESSAGE_BYTES - Call.BYTES - Header.WORKER_REQUEST_BYTES;

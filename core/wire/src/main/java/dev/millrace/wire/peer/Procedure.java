@@ -8,7 +8,7 @@ import java.util.Locale;
 ///
 /// @param <Q> the request
 /// @param <A> the response
-/// @param name unique among all procedures, and made of lower-case letters and hyphens
+/// @param name unique within its service, and made of lower-case letters and hyphens
 public record Procedure<Q, A>(Service service, String name, Codec<Q> request, Codec<A> response) {
   public Procedure {
     Check.that(name.matches("[a-z-]{1,40}"), "procedure %s", name);

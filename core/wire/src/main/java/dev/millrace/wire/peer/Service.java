@@ -8,8 +8,8 @@ import java.util.Set;
 public enum Service {
   /// Commands and queries of the catalog.
   CATALOG(Port.DATA, false),
-  /// Calls for the primary balancer (job scheduler): its lease, and the part of the catalog that
-  /// jobs need.
+  /// Calls from balancers (job schedulers): for the primary's lease, the keys of tasks, and the
+  /// part of the catalog that jobs need.
   BALANCERS(Port.DATA, true),
   /// Calls between masters, for terms, read indexes, voter membership and the certificate
   /// authorities.
@@ -23,8 +23,8 @@ public enum Service {
   /// Leases of volumes and tokens for chunks, for nodes that read and write files.
   LEASES(Port.DATA, true),
 
-  /// The catalog data that a task needs. Most calls also require a `Permit`, which proves that the
-  /// caller was assigned work on the job.
+  /// The catalog data that a task needs. Most calls also require a `WorkPermit`, which proves that
+  /// the caller was assigned work on the job.
   TASK_DATA(Port.DATA, true),
 
   /// Calls from the leader to a node, of at most 64 KiB each way.

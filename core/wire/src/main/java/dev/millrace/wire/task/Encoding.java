@@ -6,7 +6,8 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import java.io.IOException;
 
-/// The two encodings of the messages that the job scheduler exchanges with workers.
+/// The two encodings of the message bodies that the job scheduler exchanges with workers, and that
+/// gateways exchange with ZeroMQ clients.
 public enum Encoding {
   PROTOBUF,
   /// One object, whose members are named as the fields in the `.proto` file.

@@ -16,7 +16,8 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Parses and formats the permissions and policies in the `users` and `groups` commands.
+/// Parses and formats the permissions and policies in the `users` and `groups` commands, and runs
+/// their `attach` and `detach` actions.
 final class GrantArguments {
   private GrantArguments() {}
 

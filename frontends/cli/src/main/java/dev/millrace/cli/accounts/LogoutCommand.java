@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /// `millrace logout` removes the login saved in the data directory, and revokes its session on the
-/// server.
+/// server. A personal token (`login --token-stdin`) is not revoked.
 public final class LogoutCommand implements Command {
   @Override
   public void define(Syntax syntax) {

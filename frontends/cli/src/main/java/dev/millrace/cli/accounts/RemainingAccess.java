@@ -20,7 +20,8 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /// After a command has revoked access, looks up the other grants that still give access, and adds
-/// them to the command's output.
+/// them to the command's output. After an account, a group, a member or a policy was removed, it
+/// lists the bucket policies and ACLs of all buckets instead of one account's remaining grants.
 ///
 /// @param request the query for existing access
 /// @param matters selects the entries to show. It uses `remainsAfter(accounts)`, which accepts an

@@ -28,7 +28,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /// The `millrace share` command, which creates, lists and revokes share links. A share link is a
-/// secret URL from which anyone can download a file or folder.
+/// secret URL from which anyone can download a file or folder, with a password if one was set. The
+/// list also shows upload links, which this command doesn't create.
 public final class ShareCommand implements Command {
   @Override
   public void define(Syntax syntax) {

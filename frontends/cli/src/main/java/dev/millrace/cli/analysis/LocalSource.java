@@ -14,7 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/// A local file that belongs to a patient recording. It is open only during a read.
+/// A local file, such as a patient recording or a template. It is open only during a read.
 record LocalSource(Path path, long sizeBytes) implements Source {
   static LocalSource of(Path path) {
     DataFolderGuard.requireOutside(path);

@@ -21,7 +21,7 @@ import java.security.SecureRandom;
 import java.util.List;
 import java.util.Optional;
 
-/// Copies buckets from another S3 server.
+/// `millrace import` copies buckets from another S3 server, or accounts from a MinIO export.
 public final class ImportCommand implements Command {
   @Override
   public void define(Syntax syntax) {

@@ -22,7 +22,8 @@ import org.apache.commons.cli.ParseException;
 import org.apache.commons.cli.UnrecognizedOptionException;
 
 /// Declares and parses the options and positional arguments (*words*) of one command. It is built
-/// only for the command that runs, because building it takes start-up time. See decision 17.
+/// only for the command that runs, or whose help is needed, because building it takes start-up
+/// time. See decision 17.
 public final class Syntax {
   /// The value labels that mark an option as taking a file name, as `DIR` does in `--home DIR`.
   private static final Set<String> FILE_LABELS = Set.of("FILE", "DIR", "OUT");

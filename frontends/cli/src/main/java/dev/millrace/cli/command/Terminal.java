@@ -23,8 +23,8 @@ public record Terminal(
 
   /// What a command needs to know about its process.
   ///
-  /// @param localZone supplies the local time zone. It is called only when a time is shown, because
-  ///   the first call is slow: it opens every jar
+  /// @param localZone supplies the local time zone. It is called only when a time is parsed or
+  ///   shown, because the first call is slow: it opens every jar
   /// @param errIsTerminal whether standard error is a terminal
   /// @param outIsTerminal whether standard output is a terminal
   public record ProcessContext(

@@ -20,8 +20,9 @@ import java.util.function.LongConsumer;
 
 /// Uploads a local folder, for `put` and `sync`. It compares the folder with the bucket's listing
 /// in key order, and sends every file that isn't stored with the same size and MD5, or whose stored
-/// data has been lost. Only files of equal size are hashed. If only the modification time or mode
-/// differs, it creates a new version that refers to the stored bytes.
+/// data has been lost. Only files of equal size are hashed, and with `byTime` only if their
+/// modification times differ. If only the modification time or mode differs, it creates a new
+/// version that refers to the stored bytes.
 final class FolderUpload {
   /// Options for storing a folder.
   ///

@@ -38,12 +38,12 @@ import java.util.stream.Stream;
 /// unchanged. Only [#status] is thread-safe.
 ///
 /// The folder is polled, because change notifications miss what other machines write to a network
-/// share. The store is opened only when there is work, so an idle watcher neither loads the server
-/// nor locks a local data directory.
+/// share. This class opens the store only at the start and when there is work, so an idle watcher
+/// doesn't lock a local data directory. A server gets only the check-ins of [WatchReporter].
 ///
 /// Two kinds of file are special. A *marker* is a file that an instrument writes to signal that its
 /// run is complete. A *journal* is a temporary file that accompanies a database, such as SQLite's
-/// `-wal` file.
+/// `-wal` file. Other temporary files, such as `x.tmp`, are cleaned up as journals are.
 ///
 /// Each [#step] scans the folder ([WatchedFiles]), verifies recent uploads, uploads ordinary files
 /// ([WatchUploads]), deletes the stored copies of vanished journals ([MissingFiles]), and only then

@@ -26,9 +26,9 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Copies or moves the current versions of objects for `cp` and `mv`. A copy shares the original's
-/// stored data instead of rewriting it. Running an interrupted move again continues where it
-/// stopped. The counts are thread-safe.
+/// Copies or moves the current versions of objects for `cp` and `mv`. A copy normally shares the
+/// original's stored data instead of rewriting it. Running an interrupted move again continues
+/// where it stopped. The counts are thread-safe.
 final class ReferenceCopier implements AutoCloseable {
   private final Session session;
   private final Files files;

@@ -18,7 +18,8 @@ import java.util.List;
 import java.util.Optional;
 
 /// Makes a folder in the store equal to a local folder, or the other way round. It copies what is
-/// missing or different, and removes something only with --delete.
+/// missing or different, and removes something only with `--delete`. The exception is `--watch`,
+/// which also deletes the stored copies of obsolete database journals and temporary files.
 public final class SyncCommand implements Command {
   /// The *settle* time is how long a watched file must stay unchanged before it is uploaded.
   private static final Duration DEFAULT_SETTLE = Duration.ofSeconds(10);

@@ -35,7 +35,8 @@ import java.util.stream.Stream;
 /// share links and permissions, as the console does.
 ///
 /// The node first returns a plan, which lists the conflicts and side effects. The move then runs
-/// only if the options accept them all (`--merge`, `--conflicts` and `--yes`).
+/// only if the options accept any merge of folders (`--merge`), any conflicts (`--conflicts`), and
+/// any side effects that need consent (`--yes`).
 final class WholeMove {
   static final String OPTION = "--whole";
 

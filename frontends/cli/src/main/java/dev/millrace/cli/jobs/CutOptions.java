@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 
-/// The options of `run` that control how a shell command's input is split into pieces, each of
-/// which is processed by one task. They are parsed into a `Cut`.
+/// The options of `run` and `rules` that control how a shell command's input is split into pieces,
+/// each of which is processed by one task. They are parsed into a `Cut`.
 final class CutOptions {
   static final String KEEP_HEADER = "--keep-header";
   static final String HEADER_PREFIX = "--header-prefix";

@@ -23,7 +23,7 @@ import java.util.Optional;
 
 /// Defines and parses the options of `millrace run` for shell commands (`--exec`). Commands that
 /// create rules (folder automations) share most of them. A few also apply to *instructions*, which
-/// are built-in programs and plug-ins.
+/// are built-in programs and plug-ins, and `millrace sql` reads its limits through this class.
 public final class ExecutableOptions {
   public static final String EXEC = "--exec";
 

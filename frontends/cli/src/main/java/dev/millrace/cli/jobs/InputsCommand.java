@@ -39,7 +39,8 @@ import org.jspecify.annotations.Nullable;
 
 /// `millrace inputs` lists the copies of local files that were uploaded as job inputs or with
 /// `--ship` (files that a job's program needs, such as scripts), or deletes them before they
-/// expire. Copies that a running job or an automation rule needs are kept.
+/// expire. Shipped files that an unfinished job or an automation rule needs are kept. Inputs are
+/// deleted even if a job is still reading them, because a job keeps its inputs' chunks alive.
 public final class InputsCommand implements Command {
   @Override
   public void define(Syntax syntax) {

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/// Finds the help pages of programs. Needs a node only for the programs of plug-ins.
+/// Finds the help pages of programs. It asks a node only if there may be plug-ins.
 public final class ProgramPages {
   private ProgramPages() {}
 

@@ -17,12 +17,12 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// A file that appears only when it is complete. It is written under another name in the same
-/// folder, made durable, and then renamed. Closing it without [#commit] deletes it and does not
-/// change an existing file. Pipes, devices and open descriptors of this process can't be replaced,
-/// so the bytes are written directly to them.
+/// folder, synced to disk if the caller asks for that, and then renamed. Closing it without
+/// [#commit] deletes it and does not change an existing file. Pipes, devices and open descriptors
+/// of this process can't be replaced, so the bytes are written directly to them.
 ///
 /// The temporary file is locked while it is being written. One without a lock comes from a killed
-/// process, and is deleted when the next file in that folder is started ([PartFiles]).
+/// process, and is deleted by the next `create` in that folder ([PartFiles]).
 public final class AtomicFile implements AutoCloseable {
   private final Path target;
 

@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 /// Temporary files that are renamed when they are complete. Their names are `.millrace-`, sixteen
 /// hexadecimal digits, and `.part`, and they are in the folder of the final file. The process that
 /// writes such a file holds a lock on it, which the system releases when the process ends. So a
-/// file without a lock comes from a killed process.
+/// file without a lock comes from a killed process. On a file system without locks, no file is
+/// treated as stale.
 public final class PartFiles {
 
   private static final String GLOB = ".millrace-*.part";

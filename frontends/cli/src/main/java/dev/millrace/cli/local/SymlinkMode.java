@@ -1,6 +1,6 @@
 package dev.millrace.cli.local;
 
-/// How `put` treats symbolic links.
+/// How commands that read local files, such as `put` and `sync`, treat symbolic links.
 public enum SymlinkMode {
   /// Stores the file or folder that they lead to.
   FOLLOW,

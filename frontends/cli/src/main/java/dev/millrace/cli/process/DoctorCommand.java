@@ -21,9 +21,10 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /// Shows which sandbox protections work on the node's machine, and how to fix the others. The
-/// command fails if a required protection is missing, because programs are then refused. A missing
-/// protection that only ensures fair sharing between programs is shown as "not limited". The last
-/// row shows whether commands get stored files through FUSE.
+/// command fails if a required protection is missing or the store's sandbox policy rejects this
+/// machine's level, because programs are then refused. A resource limit that can't be enforced but
+/// isn't required is shown as "not limited". The last row shows whether commands get stored files
+/// through FUSE. With `--network`, the command runs [NetworkCheck] instead.
 public final class DoctorCommand implements Command {
   private static final String NETWORK = "--network";
 

@@ -12,7 +12,8 @@ import java.util.List;
 import java.util.Map;
 
 /// Implements `millrace down`, which stops the Millrace processes that run on a data directory
-/// (home): its node, its monitor (supervisor), or `millrace local`.
+/// (home): its node, its monitor (supervisor), or `millrace local`. It refuses if systemd manages
+/// one of them.
 public final class DownCommand implements Command {
   @Override
   public void run(Arguments arguments, Session session) {

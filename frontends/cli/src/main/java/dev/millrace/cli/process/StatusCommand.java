@@ -20,8 +20,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// `millrace status` shows the processes that are running on a data directory (a *home*), and asks
-/// the node for the state of its cluster. The command fails if no node responds. It never opens the
-/// store itself.
+/// the node for the state of its cluster. The command fails if nothing runs there and no remote
+/// node responds, or if that request fails. It never opens the store itself.
 public final class StatusCommand implements Command {
   @Override
   public void run(Arguments arguments, Session session) {

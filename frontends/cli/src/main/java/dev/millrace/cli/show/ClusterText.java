@@ -127,8 +127,9 @@ public final class ClusterText {
 
   /// Formats the counts of file versions by how safely they are stored, for example `redundancy:
   /// 1,200 versions, 0 lost, 3 at risk, 10 below target`. A version is *at risk* if one more
-  /// failure would lose it, and *below target* if it has fewer copies than its policy requires.
-  /// While the count is incomplete, the numbers are preceded by `counting; so far`.
+  /// failure would lose it although its policy should tolerate that, and *below target* if it has
+  /// fewer copies than its policy requires. While the count is incomplete, the numbers are preceded
+  /// by `counting; so far`.
   public static String redundancy(Redundancy ledger) {
     return String.format(
         Locale.ROOT,

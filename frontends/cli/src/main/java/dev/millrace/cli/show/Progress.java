@@ -18,8 +18,8 @@ import me.tongfei.progressbar.ProgressBarConsumer;
 import me.tongfei.progressbar.ProgressState;
 import org.jspecify.annotations.Nullable;
 
-/// A progress bar on standard error with bytes, speed, time left and a note. It appears at the
-/// first report, so short work shows none. Thread-safe.
+/// A progress bar on standard error with bytes, speed, time left and a note. It appears only once
+/// [#update] is called, and only if its [Style] is `shown`. Thread-safe.
 public final class Progress implements AutoCloseable {
   /// Whether and how bars are drawn.
   ///

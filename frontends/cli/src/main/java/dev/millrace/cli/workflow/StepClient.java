@@ -29,7 +29,8 @@ import java.util.function.Supplier;
 /// failure of the step, and give up hours of work because a gateway restarted. Thread-safe.
 final class StepClient {
   /// The server cancels a step once this process has been unreachable for this long. If this
-  /// process crashes, a separate guard process (see `StandIns`) cancels the step immediately.
+  /// process crashes, a separate guard process (see `StandIns`) cancels the step immediately,
+  /// provided that the path of the `millrace` launcher is known.
   static final int LEASE_SECONDS = 600;
 
   private static final Duration PAUSE = Duration.ofSeconds(2);

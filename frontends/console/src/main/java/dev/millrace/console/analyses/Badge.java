@@ -5,7 +5,7 @@ import dev.millrace.client.operation.CohortOperations.Severity;
 import java.util.Locale;
 import java.util.Optional;
 
-/// The label, colour and icon for an analysis outcome or a severity.
+/// The label, colour and icon of a status, such as an analysis outcome or a severity.
 ///
 /// @param tone the CSS modifier for a badge or a status line
 public record Badge(String label, String tone, String icon) {

@@ -33,12 +33,14 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /// One page of the console's list of recordings (files of vital signs or ECG) in a folder and its
-/// subfolders, sorted by key. Each row pairs a recording with its newest analysis, if it has one.
+/// subfolders, sorted by key. Each row pairs a recording with its newest analysis, if it has one. A
+/// row's key is the recording's key or, if only the result is in the folder, the result's path.
 ///
 /// The analyses come from three lookups:
 ///
 /// - `findByContent` finds the analysis of a stored file's current contents.
 /// - `findThroughRecordingAccess` is the fallback for results in folders that the user can't read.
+///   Rows that are found this way are marked `ofRecording`.
 /// - `newestByKey` lists analyses by name, whatever is stored under that name. It supplies the rows
 ///   of recordings that are deleted or stored elsewhere, and reveals which files have changed since
 ///   they were analysed.

@@ -46,10 +46,11 @@ public final class ResultPages {
     routes.get("/findings/{job}", ResultPages::redirectToResult);
   }
 
-  /// Handles the link to a finding (something abnormal that an analysis detected), as used in
-  /// notifications and on the overview page. It redirects to the result or, if there is no report,
-  /// to the list of analyses in the parent folder. The link contains a job ID rather than a file
-  /// name, so it still works after the files are moved.
+  /// Handles the link to an analysis that needs attention, as used in notifications and on the
+  /// overview page. The analysis may have found something abnormal, failed, been inconclusive or
+  /// raised a question. This redirects to the result or, if there is no report, to the list of
+  /// analyses in the parent folder. The link contains a job ID rather than a file name, so it still
+  /// works after the files are moved.
   private static void redirectToResult(ConsoleRequest request) {
     var job = new AttentionOperations.OfJob(JobId.parse(request.path("job")));
     Finding finding = request.call(AttentionOperations.GET_FINDING, job);

@@ -29,8 +29,8 @@ import java.util.stream.IntStream;
 /// @param data the recording's main file, if the user may read it
 /// @param personIndex the index of the person who is shown
 /// @param summary the summary for that person
-/// @param finding the record of what the analysis job reported to the user, or empty if there is
-///   none that the user may read. The medical findings are in `assessment()`
+/// @param finding whether the analysis still needs attention, and who marked it as seen; empty if
+///   there is no such record that the user may read. The medical findings are in `assessment()`
 /// @param events the events that the charts can jump to
 /// @param strips ECG excerpts of a few seconds each
 public record ResultView(

@@ -8,7 +8,9 @@ import java.util.function.Supplier;
 /// Works out the address and certificate that a client needs to reach this gateway.
 ///
 /// Clients get the address that the browser used, because it is known to work from the user's
-/// computer. The address that a node sees for itself may not, for example in a container.
+/// computer. The address that a node sees for itself may not, for example in a container. The
+/// exception is S3 behind a proxy or at a separately configured address, for which clients get the
+/// URL from the node's settings.
 ///
 /// @param privateChain the gateway's certificate and its issuers; empty if clients already trust it
 public record GatewayEndpoints(Supplier<List<X509Certificate>> privateChain, S3Address s3Address) {

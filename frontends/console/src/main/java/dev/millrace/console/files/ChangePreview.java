@@ -23,7 +23,8 @@ import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
 /// Limits a move, copy, restore or deletion in the web console to what the user confirmed in a
-/// preview dialog. Not thread-safe. See decision 222.
+/// preview dialog. `ResultPreview` builds on it for the results of jobs, rules and analyses. Not
+/// thread-safe. See decision 222.
 ///
 /// The server keeps nothing between a preview and its confirmation. Instead, the dialog's form has
 /// two hidden fields:

@@ -56,8 +56,8 @@ public final class FileChanges {
     MoveOrCopyFlow.addTo(routes);
   }
 
-  /// Deletes the next batch of a selection. An unversioned bucket has no undo, so the user is asked
-  /// to confirm first.
+  /// Deletes the next batch of a selection. There is no undo if the bucket's versioning is off or
+  /// suspended, so the user is then asked to confirm first.
   ///
   /// Hidden form fields carry the state from one batch to the next. `done` counts the files deleted
   /// so far, and `links` counts the share links that the first request suspended. `from` and `to`
@@ -137,7 +137,8 @@ public final class FileChanges {
     }
   }
 
-  /// Whether the bucket is unversioned, so that a write or deletion replaces the previous content.
+  /// Whether the bucket's versioning is off or suspended, so that a write or deletion can replace
+  /// the previous content.
   static boolean keepsNoVersions(Files files, BucketName bucket) {
     return files.buckets().stream()
         .anyMatch(it -> it.name().equals(bucket) && it.settings().replaces());

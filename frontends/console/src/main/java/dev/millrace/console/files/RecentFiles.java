@@ -9,8 +9,8 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/// The newest files that the caller can read, for the Overview. The catalog has no index by time,
-/// so they come from a search with a short time limit.
+/// The newest files that the caller can read, apart from analysis results, for the Overview. The
+/// catalog has no index by time, so they come from a search with a short time limit.
 ///
 /// @param complete false if the search failed or ran out of time, so newer files may be missing
 public record RecentFiles(List<Match> files, boolean complete) {

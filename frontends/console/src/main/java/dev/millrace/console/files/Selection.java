@@ -155,8 +155,9 @@ public record Selection(Folder folder, List<ObjectKey> files, List<Folder> folde
   }
 
   /// Returns an example of a path that is kept at the destination, or empty if none is. Items
-  /// normally arrive under their names alone. But if two have the same name, such as `lab/m1/w.csv`
-  /// and `lab/m2/w.csv`, they arrive as `m1/w.csv` and `m2/w.csv`.
+  /// normally arrive under their names alone. But if any two have the same name, all items keep
+  /// their paths below the common parent folder: `lab/m1/w.csv` and `lab/m2/w.csv` arrive as
+  /// `m1/w.csv` and `m2/w.csv`.
   public Optional<String> keptPath() {
     return KeyPaths.distinctNames(keys()).stream()
         .filter(it -> !KeyPaths.parent(it).isEmpty())

@@ -1,7 +1,6 @@
 package dev.millrace.console.frame;
 
-/// A confirmation dialog for a change that can't be undone, rendered by the `frame/confirm`
-/// template.
+/// A dialog that asks the user to confirm a change, rendered by the `frame/confirm` template.
 ///
 /// @param action the URL to which the confirmation is posted
 /// @param submit the button's label

@@ -32,10 +32,10 @@ import org.jspecify.annotations.Nullable;
 /// A template is identified by its path in `src/main/jte` without `.jte`, and has the parameters
 /// `request` and `view`.
 ///
-/// htmx handles all links and forms. A new page replaces only the `#app` element, so uploads and
-/// toasts survive navigation. A form that fails stays on screen, and `console.js` inserts the error
-/// message into it. The `HX-…` response headers tell htmx where to put a response, and the
-/// `Millrace-…` ones are read by `console.js`.
+/// htmx handles all links and forms, except those that opt out, such as downloads. A new page
+/// replaces only the `#app` element, so uploads and toasts survive navigation. A form that fails
+/// stays on screen, and `console.js` inserts the error message into it. The `HX-…` response headers
+/// tell htmx where to put a response, and the `Millrace-…` ones are read by `console.js`.
 public final class ConsoleRequest {
   /// Matches the cookie with the browser's time zone, which `console.js` sets.
   private static final Pattern ZONE_COOKIE = Pattern.compile("(?:^|; ?)millrace-zone=([^;]*)");

@@ -10,8 +10,8 @@ import dev.millrace.model.JobInfo;
 import dev.millrace.model.JobState;
 import java.util.Optional;
 
-/// Looks up the finding of an analysis job, which is the result that the analysis reports to the
-/// user.
+/// Looks up the `Finding` of an analysis job: a record of where the analysis is stored, its state,
+/// and whether it still needs attention. It exists even if the analysis found nothing abnormal.
 public final class JobFindings {
   private JobFindings() {}
 

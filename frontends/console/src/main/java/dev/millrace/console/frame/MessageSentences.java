@@ -7,7 +7,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /// Turns messages that were written for the command line into sentences for a page. [FailureText]
-/// uses it only for failures that it can't describe from their details.
+/// uses it only for hints, and for failures that it can't describe from their details.
 public final class MessageSentences {
   /// Matches a command-line option or a quoted command.
   private static final Pattern OPTION_OR_COMMAND =

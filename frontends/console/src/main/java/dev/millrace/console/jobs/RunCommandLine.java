@@ -55,8 +55,8 @@ public record RunCommandLine(String text, String caveat) {
         .findFirst();
   }
 
-  /// Builds the command line for a job, which runs either a built-in program (`Instruction`) or a
-  /// shell command (`Executable`).
+  /// Builds the command line for a job, which runs either a built-in or plug-in program
+  /// (`Instruction`) or a shell command (`Executable`).
   static RunCommandLine of(Explanation job) {
     JobSpec spec = job.job().spec();
     Program program = JobSettings.of(spec).program();

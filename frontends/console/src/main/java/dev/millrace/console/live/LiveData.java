@@ -13,7 +13,7 @@ import java.util.function.Function;
 
 /// Provides the data for console pages that update themselves: the job list, the store's state and
 /// job histories. The data comes from shared caches that are refreshed at most every two seconds
-/// (see [Snapshots]). Thread-safe.
+/// (see [Snapshots]), except after [#forgetJobs]. Thread-safe.
 public final class LiveData {
   private final Clock clock;
   private final Snapshots<JobList> jobs;

@@ -20,9 +20,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Caches the values shown on console pages that update themselves. Each value is read at most once
-/// per `TICK`, however many pages show it, and only while some page is asking for it. A value is
-/// read with the viewer's permissions, so each account has its own copy, except that all
-/// administrators share one. Thread-safe.
+/// per `TICK` unless [#forget] discards it, however many pages show it, and only while some page is
+/// asking for it. A value is read with the viewer's permissions, so each account has its own copy,
+/// except that all administrators share one. Thread-safe.
 ///
 /// Each read runs on its own thread, so that an unresponsive node doesn't stall the event streams
 /// that send updates to the pages.

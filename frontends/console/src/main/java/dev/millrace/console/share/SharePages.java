@@ -32,8 +32,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Serves the public URL of a share link. A request that accepts HTML gets a web page, unless its
-/// query contains `download`. Link previews from chat programs also get the page, and all other
-/// requests get the file's contents. The `path` parameter selects an item in a shared folder.
+/// query contains `download`. Link previews from chat programs also get the page. Other GET
+/// requests get the file's contents, a ZIP of a folder or, with `plan`, a download plan. The `path`
+/// parameter selects an item in a shared folder. An upload link accepts files by PUT.
 public final class SharePages {
   private static final String BASIC = "Basic ";
 

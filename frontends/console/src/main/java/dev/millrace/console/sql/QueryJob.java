@@ -28,7 +28,8 @@ import java.util.stream.IntStream;
 /// The job that runs a SQL query from the console, together with its result table once that is
 /// ready.
 ///
-/// @param table the result, or empty if it isn't ready, has expired or is too large to show
+/// @param table the result, or empty if it isn't ready, has expired, is too large to show, or is in
+///   another format, as an export is
 public record QueryJob(JobSummary summary, Query query, Optional<ResultTable> table) {
   private static final long MAX_BYTES = 8 * ByteUnits.MIB;
 

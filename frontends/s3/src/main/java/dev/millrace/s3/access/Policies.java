@@ -16,8 +16,8 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /// Handles the S3 operations that get, set and delete a bucket's policy and its public access
-/// block, which is a set of four flags that forbid public policies and ACLs. A policy is `open()`
-/// if it allows any public access.
+/// block, which is a set of four flags that forbid or disable public policies and ACLs. A policy is
+/// `open()` if it allows any public access.
 public final class Policies {
   private static final int POLICY_BYTES = 20 << 10;
   private static final String BLOCK = "PublicAccessBlockConfiguration";

@@ -83,7 +83,8 @@ record AdminCall(
     return run(MinioUserOperations.NAMES, Operation.NONE);
   }
 
-  /// Returns the accounts that this API can change. As in MinIO, the root user isn't among them.
+  /// Returns the accounts that this API can change. Like MinIO's root user, administrators aren't
+  /// among them.
   Map<String, User> users() {
     return byName(
         run(AccountOperations.LIST_USERS, Operation.NONE).users().stream()

@@ -13,8 +13,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// Treats the query parameters of a presigned S3 URL as request headers. A presigned URL can carry
-/// headers such as `x-amz-acl` or `content-type` in its query string.
+/// Treats query parameters such as `x-amz-acl` or `content-type` as headers of an S3 request.
+/// Presigned URLs carry headers this way, but a request needn't be presigned for this to apply.
 public final class QueryHeaders {
   private static final Set<String> PRECONDITION_HEADERS =
       Set.of("content-md5", "if-match", "if-none-match");

@@ -13,8 +13,9 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
-/// The part of [S3Access] that an S3 request handler may use. It exposes only the policy, ACL, CORS
-/// rules and events of the request's bucket.
+/// The part of [S3Access] that an S3 request handler may use. It exposes the policy, ACL, CORS
+/// rules and events of the request's bucket only. It also lists the caller's buckets, and looks up
+/// accounts.
 ///
 /// The *permitted action* is the S3 action that the operation's permission check allowed. A handler
 /// can change only what that action covers: for example, `PutBucketAcl` can change the ACL but not

@@ -32,12 +32,14 @@ import java.util.OptionalLong;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// One authenticated S3 request, as its handler sees it. Not thread-safe. See decision 63.
+/// One S3 request, signed or anonymous, as its handler sees it. Not thread-safe. See decision 63.
 ///
 /// The *guard* is the permission check behind `S3Access`. Before the handler runs, the guard has
 /// allowed the operation's *main action* on the request's bucket and key. The handler reaches the
 /// store through [#millrace], which rejects every action that hasn't been allowed. A handler that
-/// needs another action must therefore first call [#permit] or [#copySource].
+/// needs another action must therefore first call [#permit] or [#copySource]. A few operations,
+/// such as `DeleteObjects` and `PutObjectTagging`, get no check in advance, and their handlers ask
+/// the guard themselves.
 public final class S3Call {
   /// The size limit for XML bodies, which is enough for 10,000 parts or 1,000 keys of the maximum
   /// length.

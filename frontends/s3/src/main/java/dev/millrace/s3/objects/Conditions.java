@@ -13,8 +13,9 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /// Handles conditional requests, such as those with `If-Match` (RFC 9110 section 13). The
-/// conditions of reads are evaluated here. Those of writes and deletes are only parsed into an
-/// `ObjectCondition`, which the catalog (the metadata store) evaluates when it commits the change.
+/// conditions of reads, and of a request that starts a multipart upload, are evaluated here. Those
+/// of other writes and of deletes are only parsed into an `ObjectCondition`, which the catalog (the
+/// metadata store) evaluates when it commits the change.
 final class Conditions {
   private Conditions() {}
 

@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /// Looks up the version that a request names, and formats version ids and ETags for S3. A null
-/// version is one that was stored while versioning was off, and S3 gives it the id `null`.
+/// version was stored while versioning was off or suspended, and S3 gives it the id `null`.
 public final class Versions {
   private static final String NULL = "null";
 

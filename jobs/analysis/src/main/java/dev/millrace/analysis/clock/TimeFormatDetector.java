@@ -25,7 +25,8 @@ import java.util.stream.Stream;
 /// Infers the format of a table's time column from its cells. Call `add` for each cell, and then
 /// `format` for the result. Not thread-safe.
 ///
-/// If the times can be read in several ways, the analysis stops with a question for the user (a
+/// If the times can be read in several ways and one is clearly the most plausible, it is chosen,
+/// usually with a warning. Otherwise, the analysis stops with a question for the user (a
 /// `FormatQuestion`, thrown in `AmbiguousFileException`). The user responds with the option
 /// `--answer`.
 public final class TimeFormatDetector {

@@ -28,8 +28,9 @@ import org.jspecify.annotations.Nullable;
 /// A stamp holds the cell's microseconds shifted left by one bit. For a date, the low bit is set if
 /// the text had a UTC offset.
 ///
-/// Elapsed times count from 0, and dates from 1970. A date without a zone is treated as UTC, and is
-/// later written without a zone again.
+/// Elapsed times count from 0, unless the table states its start. Dates count from 1970. A date
+/// without an offset is read in the [RowClock]'s zone. If that gives neither a zone nor UTC, the
+/// date is treated as UTC, and is later written without a zone again.
 ///
 /// A table may interleave several *series*, such as the rows of different persons. The order of the
 /// rows is followed separately for each series. A *step* is the time from one of its rows to the

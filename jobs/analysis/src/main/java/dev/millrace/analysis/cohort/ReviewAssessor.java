@@ -27,11 +27,11 @@ import java.util.stream.Stream;
 /// Collects the findings for one person in an analyzed recording, and decides whether someone
 /// should review the result. This is not a clinical alarm.
 ///
-/// A *finding* is something abnormal in a vital sign ("sign") or the ECG. An *obstacle* is a
-/// problem that prevents a reliable judgement, such as poor data. Any finding that is more than
-/// mild means that the result needs review. Otherwise, any obstacle means that the result could not
-/// be judged. The outcome "nothing stands out" is possible only if at least one vital sign was
-/// checked.
+/// A *finding* is something abnormal in a vital sign ("sign") or the ECG, or reported by the lab's
+/// own script. An *obstacle* is a problem that prevents a reliable judgement, such as poor data.
+/// Any finding that is more than mild means that the result needs review. Otherwise, any obstacle
+/// means that the result could not be judged. The outcome "nothing stands out" is possible only if
+/// at least one vital sign, the ECG or the NEWS2 early warning score was checked.
 final class ReviewAssessor {
   /// The minimum fraction of the recording for which a vital sign or an ECG must be usable.
   static final double MIN_COVERAGE = 0.8;

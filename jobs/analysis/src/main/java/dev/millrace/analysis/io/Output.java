@@ -17,7 +17,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /// Collects the result files of one recording's analysis. Any number of files can be written at the
-/// same time. They are buffered, and published after the analysis has ended. Not thread-safe.
+/// same time. They are buffered, and published after the analysis has ended, except that one large
+/// file may be written straight to the destination ([#createStreamed]). Not thread-safe.
 ///
 /// It also gives the analysis temporary buffers, a cancellation check, and queues that run small
 /// units of work (*pieces*) on the worker's idle task slots.

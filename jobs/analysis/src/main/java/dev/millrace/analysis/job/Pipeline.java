@@ -21,8 +21,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /// Analyses one patient monitor recording of any format: it runs the analysis for signal files or
-/// for tables, then the user's script if there is one, and writes the report. The result files
-/// depend only on the recording and the template (the analysis settings).
+/// for tables, then the user's script if there is one, and writes the report. Apart from the
+/// script's results, the result files depend only on the recording and the template (the analysis
+/// settings).
 public final class Pipeline {
   private static final String REJECTS = "rejects.csv";
 

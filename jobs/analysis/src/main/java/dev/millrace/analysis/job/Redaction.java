@@ -13,8 +13,10 @@ import java.util.List;
 import java.util.Optional;
 
 /// Decides whether, and in what form, a recording may be sent to a volunteer (a PC outside the
-/// cluster that contributes CPU time). Signal files are sent in redacted form. A table is sent
-/// unchanged if it is anonymous, and otherwise stays in the cluster.
+/// cluster that contributes CPU time). Signal files are sent in redacted form, and a table is sent
+/// unchanged if it is anonymous. Everything else stays in the cluster, including signal files that
+/// can't be redacted, such as an EDF file with annotations. Some template settings also keep a
+/// recording in the cluster (see [#redact]).
 public final class Redaction {
   private static final int FIRST_LINES = 2000;
 

@@ -27,9 +27,9 @@ import java.util.stream.Collectors;
 
 /// The detected structure of a table of vital signs: which columns hold the time, the person and
 /// the measurements, and how to read them. It is determined before the first row is analysed, from
-/// the file's contents and the template (the user's analysis settings). Anything ambiguous becomes
-/// a `FormatQuestion`, a question for the user. Once constructed, a layout may be read by any
-/// thread.
+/// the file's contents and the template (the user's analysis settings). Plausible guesses become
+/// warnings, and what can't be guessed becomes a `FormatQuestion`, a question for the user. Once
+/// constructed, a layout may be read by any thread.
 ///
 /// A table has either one column per vital sign (it is *wide*), or one row per measurement, such as
 /// `10:00,HR,72`. In the second form, the kind of measurement (`HR`) is called an *item*. Each data

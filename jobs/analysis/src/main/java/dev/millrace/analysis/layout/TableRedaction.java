@@ -17,7 +17,8 @@ public final class TableRedaction {
 
   /// Whether a file is anonymous: it must be a text table that has no title lines and contains only
   /// times and measurements known to the template. Unknown columns are refused because they could
-  /// hold names, and workbooks because they can hold much more than one table.
+  /// hold names, and workbooks because they can hold much more than one table. The values of known
+  /// measurements aren't examined.
   ///
   /// @param maxLines the maximum number of lines to examine
   /// @throws dev.millrace.tables.UnreadableTableException if the file is not a table

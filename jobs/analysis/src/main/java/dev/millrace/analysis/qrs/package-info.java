@@ -6,7 +6,8 @@
 /// `Qrs` for each.
 ///
 /// The package is pure, runs in linear time and uses bounded memory. No rule depends on a lead's
-/// unit, gain or polarity. `docs/design/analysis.md` describes the methods.
+/// unit or gain. Beats may point up or down, but `BeatTemplate.hasP` looks only for upright P
+/// waves. `docs/design/analysis.md` describes the methods.
 @NullMarked
 package dev.millrace.analysis.qrs;
 

@@ -75,7 +75,8 @@ public record EcgSummary(
   /// @param irregularShare the share of beats whose rhythm is too irregular to classify them as
   ///   early
   /// @param pacedShare the share of beats that seem to come from a pacemaker
-  /// @param fastRuns how many times three or more consecutive beats were early or suddenly fast
+  /// @param fastRuns how many times three or more consecutive beats were early or suddenly fast,
+  ///   with a mean rate above [Run#FAST_RATE]
   /// @param leads for each lead, the share of the beats that were taken from it
   public record Quality(
       double seconds,
@@ -90,14 +91,16 @@ public record EcgSummary(
   /// minute. A `Report.Point` is a value with a time, which for a rate is the middle of the window
   /// over which it was measured.
   ///
-  /// @param pauses the number of periods of 3 s or more between two beats, excluding those with
-  ///   missing samples
-  /// @param longestPause the longest such period in seconds, timed at its start
+  /// @param pauses the number of periods of 3 s or more without a beat. Missing samples and fast
+  ///   oscillations don't count
+  /// @param longestPause the longest period without a beat in seconds, timed at its start. It is
+  ///   present even if it is shorter than 3 s
   /// @param lowestRate the lowest rate over 10 s, or over the whole of a shorter ECG
   /// @param lowestMinute the lowest rate over a whole minute
   /// @param longestRun the longest run of three or more fast beats. A run that is sustained
   ///   ([Run#isSustained]) takes precedence over a longer one that isn't
-  /// @param longestVentricularRun the longest run of three or more beats labelled `V` (ventricular)
+  /// @param longestVentricularRun the longest run of three or more ventricular (`V`) beats. A run
+  ///   above [Run#FAST_RATE] takes precedence over a longer, slower one
   public record Events(
       long ventricularBeats,
       long supraventricularBeats,

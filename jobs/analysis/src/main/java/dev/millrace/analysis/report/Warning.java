@@ -6,8 +6,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /// A warning about a recording. Some warnings prevent the analysis from concluding that nothing
-/// stands out. Whether a warning does so depends only on its `code`, so the text can be reworded,
-/// and can quote column names, without changing an outcome.
+/// stands out. Whether a warning does so depends on its `code` and, for some codes, on what else
+/// could be checked. The text can therefore be reworded, and can quote column names, without
+/// changing an outcome. The exception is a text that [#printable] has to shorten or clean up.
 ///
 /// @param code one of the constants of this class. A reader treats an unknown code like [#OTHER]
 /// @param text the same text as in [Report#warnings]

@@ -25,7 +25,8 @@ interface SignalReader {
   /// Adds the recording's annotations to `table`.
   default void readAnnotations(AnnotationTable table) throws IOException {}
 
-  /// Passes all frames to `frames` in time order. This method can be called more than once.
+  /// Passes the frames to `frames` in time order, stopping early if [Frames#wantsMore] returns
+  /// false. This method can be called more than once.
   void read(Frames frames) throws IOException;
 
   /// Receives the frames that a reader produces.

@@ -12,9 +12,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.LongStream;
 
-/// Blanks the parts of WFDB records and EDF files that identify the patient, so that a recording
-/// can be analysed on a PC outside the cluster. The analysis does not use those parts, and file
-/// sizes are unchanged.
+/// Blanks the parts of WFDB records and EDF files that are meant to describe the patient, so that a
+/// recording can be analysed on a PC outside the cluster. The analysis does not use those parts.
+/// File names and sizes, signal labels, and the start date and time are unchanged.
 ///
 /// Both are formats for physiological signals such as an ECG. A WFDB record is a text header with
 /// separate data files. An EDF file is a header followed by *data records*, each of which holds the

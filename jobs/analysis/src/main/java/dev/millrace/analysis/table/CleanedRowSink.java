@@ -20,10 +20,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// The last stage of cleaning a table. It receives the sorted rows that were neither rejected nor
-/// duplicates, and writes them to `cleaned.csv`. It also groups them into *moments* (all values of
-/// one person at one time), which it passes to the analysis algorithms. Rows are collected into
-/// blocks, which are written and analysed in the background if the worker has free task slots. Not
-/// thread-safe.
+/// duplicates, and writes them to `cleaned.csv` if the template needs that file. It also groups
+/// them into *moments* (all values of one person at one time), which it passes to the analysis
+/// algorithms. If rows with the same time are successive samples, each row is a moment of its own.
+/// Rows are collected into blocks, which are written and analysed in the background if the worker
+/// has free task slots. Not thread-safe.
 final class CleanedRowSink implements ExternalSort.Sink, AutoCloseable {
   private static final int MAX_ROWS_PER_MOMENT = 256;
   private static final int BLOCK_BYTES = 1 << 18;

@@ -12,8 +12,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-/// Logs every row and value that does not reach `cleaned.csv` unchanged, in `rejects.csv` and
-/// `changes.csv`. Not thread-safe.
+/// Logs rejected rows in `rejects.csv`, and duplicate rows and dropped, flagged or converted values
+/// in `changes.csv`. Missing-value codes aren't logged, and neither is a conversion that applies to
+/// a whole column, such as from kelvins to °C. Not thread-safe.
 final class RowChangeLog {
   static final Set<String> FILES = Set.of("rejects.csv", "changes.csv");
 

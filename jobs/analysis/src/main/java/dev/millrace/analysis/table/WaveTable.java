@@ -22,8 +22,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Processes the waveform columns of a table, in which each row is one sample of signals such as
-/// ECG leads. It computes their statistics, writes their charts, and passes the leads to the ECG
-/// analysis. Not thread-safe.
+/// ECG leads. It computes their statistics, writes charts for up to 32 of them, and passes the
+/// leads to the ECG analysis. Not thread-safe.
 ///
 /// A sample's time in the charts is its number divided by the sampling rate. If the timestamps
 /// jump, the samples that are missing in that gap are counted too, so later times stay correct.

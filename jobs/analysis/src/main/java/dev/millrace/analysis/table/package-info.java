@@ -4,7 +4,7 @@
 /// them by person and time in bounded memory. `ClockSteps` keeps apart the rows from before and
 /// after a clock change, and `Duplicates` removes repeated rows. `CleanedRowSink` then writes
 /// `cleaned.csv` and feeds the algorithms. Every input row is counted as kept, duplicate or
-/// rejected, and `RowChangeLog` logs every row or value that is dropped or changed.
+/// rejected, and `RowChangeLog` logs the individual rows and values that are dropped or changed.
 @NullMarked
 package dev.millrace.analysis.table;
 

@@ -11,8 +11,9 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 /// Tracks the periods in which one vital sign is beyond its lower or its upper limit. It writes
-/// each such *episode* to the results, sums their durations and areas, and keeps the worst ones.
-/// The *area* is the distance beyond the limit multiplied by the time in minutes. Not thread-safe.
+/// each such *episode* to the results unless it is too short, sums the durations and areas of all
+/// episodes, and keeps the worst ones. The *area* is the distance beyond the limit multiplied by
+/// the time in minutes. Not thread-safe.
 ///
 /// An episode ends at a gap in the data, or at a value within the limit. A *run* ends only at a
 /// value within the limit, so it can contain several episodes.

@@ -6,7 +6,8 @@ import java.util.Optional;
 
 /// Finds the longest period in which none of a person's vital signs changes, as happens when a
 /// faulty device repeats its last values. The period must last at least two hours, not counting
-/// gaps. Not thread-safe.
+/// gaps. Only signs for which the template sets a range of valid values are watched. Not
+/// thread-safe.
 ///
 /// A *field* is one vital sign, and the arrays are indexed by field. A *step* is the time between
 /// two successive values of a field.

@@ -43,6 +43,8 @@ import java.util.stream.Collectors;
 ///   versions.
 /// - All of the output's files are still current and readable.
 /// - No other job of the owner has left files for this input.
+/// - The request allows reuse, the earlier job recorded its result for reuse, and [ReuseCheck]
+///   accepts that job.
 public final class EachPlanner {
   private final Catalog catalog;
   private final Supplier<LostChunks> knownLosses;

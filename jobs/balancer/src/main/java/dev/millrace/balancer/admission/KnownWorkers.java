@@ -29,8 +29,9 @@ import java.util.concurrent.Future;
 /// Tracks the live workers and their latest offers (advertised capacity and capabilities), so that
 /// job admission knows what can run. Volunteer PCs are ignored. Thread-safe.
 ///
-/// A worker can't run users' shell commands until its sandbox has passed a self-test. Tests start
-/// when the first such job is submitted, and from then on each worker that joins is tested.
+/// A worker can't run sandboxed programs until its sandbox has passed a self-test. A worker also
+/// runs that test on its own, in the background. This class starts asking for tests when the first
+/// such job is submitted or resumed, and from then on asks each untested worker that joins.
 /// External ("foreign") workers, which connect through a gateway, are never tested.
 ///
 /// A worker reports the outcome in its offer: `Equipment.sandbox()` is empty until the test has

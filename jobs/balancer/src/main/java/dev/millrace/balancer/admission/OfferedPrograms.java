@@ -41,8 +41,9 @@ import org.slf4j.LoggerFactory;
 ///
 /// The balancer (job scheduler) needs to know a program in order to *plan* its job, that is, to
 /// divide it into tasks. It knows shell commands and its built-in instructions itself. It accepts
-/// these even if there is no worker, and the job then waits for one. For any other instruction, it
-/// asks a worker that has the instruction to describe it.
+/// these even if there is no worker, and the job then waits for one. For any other instruction, a
+/// cluster's balancer asks a worker that has the instruction to describe it. On a standalone node,
+/// the balancer knows the plug-ins too.
 public final class OfferedPrograms implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(OfferedPrograms.class);
 

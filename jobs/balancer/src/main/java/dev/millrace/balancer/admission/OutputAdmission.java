@@ -15,9 +15,9 @@ import java.util.Optional;
 /// Chooses the [Overwrite] policy of a new job, which says which existing files the job may replace
 /// when it publishes its outputs. Thread-safe.
 record OutputAdmission(Catalog catalog) {
-  /// Returns the request's options with the overwrite policy to record for the job. Only a job that
-  /// writes to a user's bucket has a policy. A policy is *enforced* if a conflict with an existing
-  /// file stops the job from publishing.
+  /// Returns the request's options with the overwrite policy to record for the job. Only workflow
+  /// steps and jobs that write to a user's bucket have a policy. A policy is *enforced* if a
+  /// conflict with an existing file stops the job from publishing.
   ///
   /// If the job has a single output that the policy already forbids replacing, the job is refused
   /// here, to save the computation. The authoritative check takes place when the job publishes its

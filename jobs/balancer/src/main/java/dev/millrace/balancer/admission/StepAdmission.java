@@ -34,9 +34,9 @@ import java.util.stream.Stream;
 /// with stored folders or files mounted into it (its *binds*). The cost of validation doesn't
 /// depend on the size of the bound folders. Thread-safe. See decision 254.
 ///
-/// In a cluster, the job also gets one input: the largest file that the step is likely to read.
-/// That input only serves to schedule the step near its data. When the step's changes are
-/// committed, the input is replaced with the files that the step really opened.
+/// In a cluster, the job also gets one input: the largest file that the step is likely to read, if
+/// that has at least 1 MiB. That input only serves to schedule the step near its data. When the
+/// step's changes are committed, the input is replaced with the files that the step really opened.
 ///
 /// @param programs is used here only for the cores and memory that the workers report
 record StepAdmission(Catalog catalog, OfferedPrograms programs, boolean inCluster) {

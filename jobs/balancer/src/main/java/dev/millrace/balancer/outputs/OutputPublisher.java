@@ -43,9 +43,11 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Publishes the files that jobs write, by committing them to the catalog. A job with `--each`
-/// produces a separate output for each input, and an input's new files replace all its earlier
-/// files in one catalog command. Thread-safe.
+/// Publishes the files that jobs write, by committing them to the catalog. A result that is a
+/// single stream is published by `JobDriver` instead. A job with `--each` produces a separate
+/// output for each input, and an input's new files replace its earlier files in one catalog
+/// command. If there are more earlier files than one command can remove, the excess is deleted
+/// first. Thread-safe.
 ///
 /// Until an upgrade from release 0.2 is finished, the catalog doesn't accept removals. The new
 /// files are then committed, but the earlier ones remain, so a later job doesn't consider that

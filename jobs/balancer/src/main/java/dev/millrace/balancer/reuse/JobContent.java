@@ -23,7 +23,8 @@ public interface JobContent {
   /// The chunks that the store has lost.
   LostChunks lostChunks();
 
-  /// Opens a result for a reader in the balancer's own process.
+  /// Opens a result for a reader in the balancer's own process. In a cluster, this fails with
+  /// KEY_MISSING, because the balancer has no keys.
   ContentReader open(Stored stored);
 
   /// Returns the implementation for a standalone node.

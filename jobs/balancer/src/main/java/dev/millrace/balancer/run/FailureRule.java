@@ -13,9 +13,10 @@ import java.util.Set;
 /// through no fault of its program, for example because a node was unavailable. A `FINAL` failure,
 /// such as bad input, would only happen again and is never retried.
 ///
-/// If a task's program fails or hits a limit on its last try, the task is *set aside*: the other
-/// tasks continue, and the user can rerun it alone later. A job ends immediately if too many of its
-/// tasks are set aside, or if a task runs out of tries for any other reason.
+/// If a task's program fails or hits a limit on its last try, or too many workers die while running
+/// it, the task is *set aside*: the other tasks continue, and the user can rerun it alone later. A
+/// job ends immediately if too many of its tasks are set aside, or if a task fails for good for any
+/// other reason.
 ///
 /// @param clustered whether the job runs in a cluster, where a task can move to another worker and
 ///   outputs can be lost

@@ -31,7 +31,9 @@ import java.util.function.Consumer;
 /// an attempt. See decision 33.
 ///
 /// A task can have several attempts at once. The first valid result wins, and only that result is
-/// sent to the catalog. The other attempts are discarded. A task fails when its last attempt fails.
+/// sent to the catalog. (A volunteer PC's result may first need a second computation to confirm
+/// it.) The other attempts are discarded. When a task's last running attempt fails, its job decides
+/// whether to retry it.
 ///
 /// A worker has a limited number of *places* for started tasks. A discarded attempt keeps its place
 /// until the worker reports that the attempt has finished computing or ended. A *slot* is the

@@ -6,9 +6,9 @@ import dev.millrace.model.cluster.Problem;
 import java.time.Duration;
 import java.util.Optional;
 
-/// Counts the tasks that a worker has lost (failed for reasons unrelated to the program) since it
-/// last ran one to completion, so that the health check can report a faulty worker. Not
-/// thread-safe.
+/// Counts the tasks that a worker has lost (failed for reasons unrelated to the program) since its
+/// last task that succeeded or failed through its program, so that the health check can report a
+/// faulty worker. Not thread-safe.
 ///
 /// One failover can cost a worker all its running tasks, so these count as a single *round*. A new
 /// round begins with the loss of a task that was started after the previous round began. For

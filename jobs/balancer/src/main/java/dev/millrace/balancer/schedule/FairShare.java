@@ -19,14 +19,15 @@ import java.util.function.Function;
 /// turns. Any job may use a free slot, but the extra places are restricted:
 ///
 /// - The last places, as many as there are slots, are reserved for small jobs that started
-///   recently, so that such jobs never wait for another job's task to finish.
+///   recently, so that such jobs needn't wait for a long job's task to finish.
 ///
 /// - The other extra places are also open to high-priority jobs and to jobs with nothing running,
 ///   so that they aren't held up by long tasks that can't be split.
 ///
-/// As a result, no job has more tasks than the worker has slots, or can use all of the worker's
-/// memory. The exception is a cluster job whose tasks take less time than the messages that start
-/// and report them. It may fill all places, so that the slots don't wait for the network.
+/// As a result, no job has more tasks on a worker than that worker has slots, or can use all of the
+/// worker's memory. The exception is a cluster job whose tasks take less time than the messages
+/// that start and report them. It may fill all places, so that the slots don't wait for the
+/// network.
 ///
 /// @param allSlots the total number of slots on all workers
 record FairShare(WorkerLoad worker, int allSlots, long now) {

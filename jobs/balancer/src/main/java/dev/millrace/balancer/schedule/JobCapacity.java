@@ -8,7 +8,8 @@ import java.util.Collection;
 import java.util.List;
 
 /// Limits how much work the balancer (job scheduler) can have in progress at once, because all of
-/// it is held on the heap.
+/// it is held on the heap. A new job is refused only once a limit has been reached, so the last
+/// accepted job can exceed it.
 final class JobCapacity {
   static final int MAX_JOBS = 10_000;
 

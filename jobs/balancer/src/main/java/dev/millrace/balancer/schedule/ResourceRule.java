@@ -6,8 +6,8 @@ import dev.millrace.model.task.Resources;
 import java.util.List;
 import java.util.Optional;
 
-/// Decides which workers have enough free memory and cores for a task of a shell command. It has no
-/// state or side effects.
+/// Decides which workers have enough free memory and cores for a task that starts processes, such
+/// as a shell command or a SQL query. It has no state or side effects.
 ///
 /// Each such task reserves its resources with a `ResourceClaim`. The workers enforce the
 /// reservations, because only they know all the commands on their machine. This rule predicts their

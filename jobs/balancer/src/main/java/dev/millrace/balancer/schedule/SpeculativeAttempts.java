@@ -11,8 +11,8 @@ import java.util.stream.Stream;
 /// Decides which running tasks get an additional (speculative) attempt on another worker. An
 /// *attempt* is one execution of a task. This class has no state or side effects.
 ///
-/// If all workers running a task are suspect (not responding), the task gets another attempt
-/// immediately, even if that attempt has to share a slot.
+/// If all workers running a task are suspect (not responding), the task gets another attempt as
+/// soon as an eligible worker can accept it, even if that attempt has to share a slot.
 ///
 /// A *straggler* is an attempt that has run for longer than [#STRAGGLER_NANOS], and for more than
 /// twice the median time of its stage. Its task gets another attempt if the job has no waiting task

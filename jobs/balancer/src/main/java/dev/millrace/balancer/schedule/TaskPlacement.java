@@ -22,8 +22,8 @@ import java.util.Set;
 /// gets the first waiting piece that is local to it, or that isn't local to any eligible worker. If
 /// there is no such piece, the worker waits briefly in case a worker that stores the input becomes
 /// free (delay scheduling: Zaharia et al., 2010). After this *locality wait*, it takes remote
-/// pieces without further delay until it finds a local one again. A worker that stores no data
-/// therefore waits only once.
+/// pieces without further delay, as long as their holders are busy, until it finds a local one
+/// again. A worker that stores no data therefore waits only once.
 ///
 /// A task avoids the workers on which it has failed, as long as there is an alternative. The whole
 /// job avoids a worker for a while after an attempt (one execution of a task) was lost there,

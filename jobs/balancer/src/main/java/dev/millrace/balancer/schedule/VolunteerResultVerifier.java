@@ -20,11 +20,12 @@ import java.util.Set;
 /// job. It decides which results are accepted, and who may compute a piece of the input next. Not
 /// thread-safe. See decision 55.
 ///
-/// When a result needs checking, only its digest is kept, as a *vote*, and the piece is queued
-/// again. The piece is settled by one of the cluster's own workers, or by matching votes from two
-/// different volunteers. At least one of them must be *trusted*, which means that enough of its
-/// earlier results have been confirmed. After a mismatch or a failure, only the cluster's own
-/// workers get the piece, so volunteers can delay it at most twice.
+/// Every volunteer's result needs checking, unless the job checks only a sample and the volunteer
+/// is trusted (see below). When a result needs checking, only its digest is kept, as a *vote*, and
+/// the piece is queued again. The piece is settled by one of the cluster's own workers, or by
+/// matching votes from two different volunteers. At least one of them must be *trusted*, which
+/// means that enough of its earlier results have been confirmed. After a mismatch or a failure,
+/// only the cluster's own workers get the piece, so volunteers can delay it at most twice.
 ///
 /// For example, a new volunteer A returns digest X, and the piece then goes to a trusted volunteer
 /// B. If B also returns X, its result is accepted. If B returns Y, one of the cluster's workers

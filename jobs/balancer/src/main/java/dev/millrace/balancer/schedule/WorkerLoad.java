@@ -30,7 +30,7 @@ final class WorkerLoad {
   /// tasks are suspected of crashing workers.
   int attemptsOnTrial;
 
-  /// The worker's attempts of shell commands that have not left their slot, oldest first.
+  /// The worker's attempts that start processes and have not left their slot, oldest first.
   final List<LiveAttempt> commands = new ArrayList<>();
 
   private final Map<LiveJob, Integer> attemptsByJob = new HashMap<>();

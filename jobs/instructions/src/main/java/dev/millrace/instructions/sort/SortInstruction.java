@@ -7,18 +7,18 @@ import dev.millrace.program.Call;
 import dev.millrace.program.Instruction;
 import dev.millrace.program.KeySorter;
 
-/// Sorts the lines of all inputs. The output is the same as that of GNU `sort` with LC_ALL=C. This
-/// is a distributed merge sort: each task first sorts a piece of the input into runs, and later
-/// stages merge the runs.
+/// Sorts the lines of all inputs. The output is the same as that of GNU `sort` with LC_ALL=C,
+/// except as noted in [NumberKey], [FloatKey] and [MergeCall]. This is a distributed merge sort:
+/// each task first sorts a piece of the input into runs, and later stages merge the runs.
 ///
 /// Lines can be up to 8 MiB long. With `-z`, an input is not split into pieces, so one task sorts
 /// all of it into runs.
 ///
-/// All sorting tasks on a node together use a quarter of the heap, and at least 33 MiB, regardless
-/// of the input size and line length. Each task slot gets a share of that memory, and waits if it
-/// needs more. A piece is read once and written once, as runs of about the size of a share. Up to
-/// 128 runs are merged in one more pass over the data, and each further factor of 128 adds another
-/// pass.
+/// All sorting tasks on a node together use at most a quarter of the heap, or 33 MiB if that is
+/// more, regardless of the input size and line length. Each task slot gets a share of that memory,
+/// and waits if it needs more. A piece is read once and written once, as runs of about the size of
+/// a share. Up to 128 runs are merged in one more pass over the data, and each further factor of
+/// 128 adds another pass.
 public final class SortInstruction implements Instruction, KeySorter {
   static final InstructionInfo INFO =
       new InstructionInfo(

@@ -18,9 +18,9 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /// The main class of the *launcher*, a small helper JVM that starts sandboxed programs for the node
-/// on machines where Linux namespaces aren't available. It runs one program after another. Each is
-/// confined separately with Landlock, the Linux feature with which a process restricts its own
-/// access to files. See decision 212.
+/// on machines where Linux namespaces aren't available. It runs one program after another. If the
+/// kernel allows, each is confined separately with Landlock, the Linux feature with which a process
+/// restricts its own access to files. See decision 212.
 ///
 /// The launcher adopts orphaned processes (`PR_SET_CHILD_SUBREAPER`), so its descendants are
 /// exactly the processes of the current program. It kills them when the program exits, and when its

@@ -39,13 +39,13 @@ import java.util.stream.Stream;
 /// Each file is first *surveyed*, which means scanned to infer its column types. Its rows then
 /// reach the engine in one of two ways:
 ///
-/// - A large file in a plain format is surveyed from a sample, its first rows. DuckDB then reads it
-///   itself, in a *direct scan* (see [DirectScan]).
+/// - If sampling is allowed, a large file in a plain format is surveyed from a sample, its first
+///   rows. DuckDB then reads it itself, in a *direct scan* (see [DirectScan]).
 /// - Every other file is surveyed in full. It is then read again, and its rows are written to a
 ///   scratch file in one standard form.
 ///
 /// If the data is ambiguous, the query fails with a question, which the user resolves with
-/// `--answer`.
+/// `--answer`. An ambiguous column stops only the queries that use it.
 public final class CsvTable {
   private static final long LARGE_BYTES = ByteUnits.MIB;
   private static final long SAMPLE_ROWS = 2000;

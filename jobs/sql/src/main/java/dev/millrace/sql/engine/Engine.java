@@ -21,8 +21,9 @@ import java.util.List;
 import java.util.Map;
 
 /// The worker's connection to the sandboxed DuckDB process ([EngineMain]) that runs SQL queries.
-/// The process is not trusted, so the size of its responses is limited. An `IOException` means that
-/// the process has exited or has sent an invalid response. Not thread-safe.
+/// The process is not trusted, so the size of its responses is limited, except for the files that
+/// [#read] copies. An `IOException` means that the process has exited or has sent an invalid
+/// response. Not thread-safe.
 ///
 /// Requests go to the process's standard input, and responses come from its standard output. A
 /// request is one byte for its kind, followed by its arguments. Each string or block of data is

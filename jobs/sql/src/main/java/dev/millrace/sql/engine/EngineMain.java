@@ -35,9 +35,9 @@ import org.duckdb.DuckDBConnection;
 /// ```
 ///
 /// Each upper-case word is one byte, and each string and block is preceded by a four-byte length.
-/// `EXECUTE` returns only the first two cells of each row. `BIND` runs a statement with `value` as
-/// its only parameter. `WRITE` and `READ` transfer a file to and from this process's folder, and an
-/// empty block ends the file of a `WRITE`.
+/// `EXECUTE` returns rows only for `DESCRIBE`, `SELECT` and `EXPLAIN`, and only their first two
+/// cells. `BIND` runs a statement with `value` as its only parameter. `WRITE` and `READ` transfer a
+/// file to and from this process's folder, and an empty block ends the file of a `WRITE`.
 public final class EngineMain {
   static final int PING = 0;
   static final int EXECUTE = 1;

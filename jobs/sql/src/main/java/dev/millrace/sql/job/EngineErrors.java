@@ -16,8 +16,8 @@ import java.util.regex.Pattern;
 /// Translates DuckDB's error messages into task failures, with advice that applies to Millrace.
 ///
 /// A message has the form `CLASS Error: REASON`, and may quote the query and the data. Every
-/// pattern must therefore be anchored at the start of the message. Otherwise, text supplied by the
-/// user could trigger it.
+/// pattern that classifies an error must therefore be anchored at the start of the message.
+/// Otherwise, text supplied by the user could trigger it.
 final class EngineErrors {
   private static final int MAX_CHARS = 800;
 

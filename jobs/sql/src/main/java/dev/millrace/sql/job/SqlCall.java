@@ -23,7 +23,7 @@ import java.util.List;
 import java.util.Optional;
 
 /// Runs a SQL query as a single task that reads all of the job's inputs, using DuckDB in the
-/// sandbox.
+/// sandbox. With `--each`, it is called separately for each input.
 ///
 /// @param runner starts the sandboxed process. It is empty until a worker provides it
 record SqlCall(Query query, QueryText text, Optional<Subprocess.Runner> runner) implements Call {

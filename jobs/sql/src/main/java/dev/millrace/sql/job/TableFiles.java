@@ -25,7 +25,8 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /// Decides which files belong to a table that a SQL query specifies as a folder or pattern. Files
-/// such as READMEs and temporary files are left out, with a note to the user.
+/// such as READMEs and temporary files are left out, with a note to the user. Marker files such as
+/// `_SUCCESS` are left out silently.
 ///
 /// If it is unclear whether a file belongs, this class throws an [UnreadableTableException] that
 /// asks the user to decide. The user then reruns the query with `--answer`, choosing `file=skip` or

@@ -21,7 +21,7 @@ import java.util.function.BiConsumer;
 /// Implements `--unpack`, by wrapping a program's [Call] so that it reads the decompressed bytes of
 /// its inputs. Inputs are never split.
 ///
-/// A program such as `wc` combines the *states* (intermediate results) of its tasks in a final
+/// A program such as `count` combines the *states* (intermediate results) of its tasks in a final
 /// step. That step needs the inputs' decompressed sizes, which only the tasks learn, so they are
 /// prepended to each state:
 ///

@@ -10,8 +10,8 @@ import dev.millrace.model.catalog.LogName;
 import java.util.Optional;
 import java.util.function.Function;
 
-/// The stored file that holds the standard error of one execution of a task. It has its own data
-/// key.
+/// The stored file that holds the log of one execution of a task: the end of its standard error,
+/// and also of its standard output if the command's result is files. It has its own data key.
 record LogObject(LogName name, VersionId version, WrappedKey dataKey) {
   /// Writes the log's content. The caller must commit it.
   Stored write(Function<VersionWriteSpec, ContentWriter> writers, byte[] log) {

@@ -82,6 +82,6 @@ public interface TaskData {
     }
   }
 
-  /// Stores what the attempt wrote to standard error.
+  /// Stores the attempt's log, such as what its command wrote to standard error.
   void storeLog(TaskLog log);
 }

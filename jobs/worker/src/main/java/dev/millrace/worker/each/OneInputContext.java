@@ -17,7 +17,8 @@ import java.util.function.Supplier;
 /// With `--each`, a job runs its program separately on each input file, and one real task may do so
 /// for many inputs. This is the task context that the program sees for one of them. It reports a
 /// single input, has its own counters, and puts output files into that input's folder. Everything
-/// else is delegated to the real task's context.
+/// else is delegated to the real task's context, except that `workingOn`, `offerToIdleSlot` and
+/// `fileDiscarder` keep their defaults, which do nothing.
 final class OneInputContext implements TaskContext {
   private final TaskContext delegate;
   private final String folder;

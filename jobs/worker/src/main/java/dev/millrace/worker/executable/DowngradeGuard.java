@@ -23,8 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Wraps a sandbox, and remembers the highest isolation level that it has had. If the level drops,
-/// programs are refused until an administrator accepts the lower level. Removing bubblewrap, for
-/// example, then can't weaken isolation unnoticed. Thread-safe.
+/// sandboxed programs are refused until an administrator accepts the lower level. Removing
+/// bubblewrap, for example, then can't weaken isolation unnoticed. Thread-safe.
 public final class DowngradeGuard implements Sandbox {
   private static final Logger LOG = LoggerFactory.getLogger(DowngradeGuard.class);
 

@@ -33,9 +33,10 @@ import org.slf4j.LoggerFactory;
 /// Thread-safe. See decision 164.
 ///
 /// The unpacked *copies* are unencrypted, so the cache limits how much it keeps, and for how long.
-/// A copy is removed when its version is deleted, or after a week without use ([#removeUnneeded]).
-/// When the worker stops, it keeps recently used container images for its next start
-/// ([#keepImages]), and all other copies are removed.
+/// A periodic check ([#removeUnneeded]) removes a copy if its version can't be confirmed to exist,
+/// or after a week without use. Idle copies may also be evicted to make room for a new one. When
+/// the worker stops, it keeps recently used container images for its next start ([#keepImages]),
+/// and all other copies are removed.
 public final class Environments {
   private static final Logger LOG = LoggerFactory.getLogger(Environments.class);
 

@@ -37,7 +37,8 @@ import java.util.Optional;
 ///
 /// - If a text input lacks a final line feed, one is added so that its last line isn't joined to
 ///   the next input. The job's last input is left as it is.
-/// - An input that isn't split, or that has header lines, gets its own run.
+/// - An input gets its own run if it has header lines, if its format can't be split, or with
+///   `--split whole`.
 ///
 /// If the job produces files, each run starts in an empty folder, and the files that it leaves
 /// there are published. A run knows its piece number, so it can choose unique names.

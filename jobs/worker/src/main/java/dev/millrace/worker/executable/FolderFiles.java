@@ -30,8 +30,8 @@ import java.util.stream.Collectors;
 /// 2. A zero byte.
 /// 3. The folder, as a tar archive.
 ///
-/// Only regular files and folders are accepted. A link, a socket or any other special file makes
-/// the task fail.
+/// Only regular files and folders are accepted. A symbolic link, a socket or any other special file
+/// makes the task fail. Hard links are sent as separate files.
 ///
 /// A command may replace its output folder, for example with `mv`. The result is whichever folder
 /// is at that path when the command ends. If there is none, the script sends `.` in place of the

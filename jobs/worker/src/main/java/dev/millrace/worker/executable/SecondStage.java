@@ -12,9 +12,9 @@ import java.io.OutputStream;
 import java.util.List;
 import java.util.Optional;
 
-/// The second stage of a shell command job that has a reduce command (`--reduce`), or whose result
-/// must contain its header only once. In the first stage, each task ran the command on one *piece*
-/// (part) of the input.
+/// The second stage of a shell command job that has a reduce command (`--reduce`, without
+/// `--by-key`), or whose result must contain its header only once. In the first stage, each task
+/// ran the command on one *piece* (part) of the input.
 ///
 /// With a reduce command, this stage is a single task that feeds the output of all pieces to that
 /// command. Without one, each task copies one piece's output.

@@ -26,7 +26,7 @@ import java.util.function.Function;
 /// A caller obtains them with [#hold], and closes the hold when its command is done. A copy that
 /// nobody holds is *idle*, and may be removed. Thread-safe.
 ///
-/// The copies are unencrypted, so none is kept for long: see [#removeIdle].
+/// The copies are unencrypted, so an idle one isn't kept for long: see [#removeIdle].
 public final class ShippedFiles {
   /// Before another file is fetched, the idle copies are trimmed to this total size.
   public static final long MAX_IDLE_BYTES = 4 * ByteUnits.GIB;

@@ -16,9 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// A pool of prestarted processes that wait in their sandboxes for a task, so that the task doesn't
-/// have to wait for a process to start. When a task's [Subprocess] ends, [#prestart] starts an
-/// equivalent one, and the next task gets it from [#take]. A waiting process has seen no user data,
-/// and serves only one task. Thread-safe.
+/// have to wait for a process to start. Once the pool is enabled, when a task's sandboxed
+/// [Subprocess] ends, [#prestart] starts an equivalent one, and the next task gets it from [#take].
+/// A waiting process has seen no user data, and serves only one task. Thread-safe.
 ///
 /// The sandbox's time limit also runs while a process waits. It is therefore restarted
 /// periodically, and again when the process is taken.

@@ -21,14 +21,14 @@ import org.slf4j.LoggerFactory;
 /// calls, such as parsing options or combining results, have no task or can't check for
 /// cancellation, so they run on one of the plug-in's threads ([#runOnPluginThread]).
 ///
-/// The plug-in reaches Millrace only through *requests*, such as reading or writing, which go
-/// through [#serveRequest].
+/// Apart from logging and its cached objects, the plug-in reaches Millrace only through *requests*,
+/// such as reading or writing, which go through [#serveRequest].
 ///
 /// A call normally runs until it ends. If it is cancelled, or one of its requests fails, the call
 /// is *stopped*: all further requests fail with the same error, and the result is ignored. If a
 /// stopped call doesn't end within a second, it is *left behind* (abandoned). Its code may continue
-/// to run, and may still end later. But it can no longer use Millrace, so another thread can clean
-/// up after it.
+/// to run, and may still end later. But its requests are no longer served, so another thread can
+/// clean up after it.
 ///
 /// @param <T> the type that the plug-in returns
 final class PluginInvocation<T> {
@@ -95,8 +95,8 @@ final class PluginInvocation<T> {
   /// Runs `body` on the current thread, which must be the thread of `task`. If the call is left
   /// behind, the task is failed without waiting for it.
   ///
-  /// @throws MillraceException the plug-in's own error if it is a user error or may be temporary,
-  ///   or PLUGIN_FAILED for anything else that the plug-in threw
+  /// @throws MillraceException BAD_INPUT if the plug-in threw an `InstructionException`, or
+  ///   PLUGIN_FAILED for anything else that the plug-in threw
   /// @throws IOException if a request failed with it. A request's unchecked exceptions are rethrown
   ///   too
   T runOnTaskThread(Body<T> body, TaskContext task) throws IOException {

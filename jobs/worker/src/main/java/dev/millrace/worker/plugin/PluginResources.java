@@ -7,8 +7,8 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The reusable objects, such as buffers, that plug-ins cache between successive tasks in one of
-/// the worker's task slots. Only the slot's thread may use it.
+/// The reusable objects, such as buffers, that plug-ins cache between successive tasks on a worker.
+/// Only one task at a time may use an instance.
 final class PluginResources implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PluginResources.class);
 

@@ -51,7 +51,8 @@ public final class Plugins implements AutoCloseable {
 
   /// Loads the plug-ins in `folder`, which doesn't have to exist.
   ///
-  /// @param builtIn the built-in instructions, whose names plug-ins can't use
+  /// @param builtIn the built-in instructions, whose names plug-ins can't use, except for the
+  ///   `OVERRIDABLE_NAMES`
   public static Plugins load(Path folder, Instructions builtIn) {
     return load(folder, builtIn, Plugin.Timeouts.DEFAULT);
   }

@@ -4,8 +4,9 @@
 ///
 /// Start with `Plugins`, which loads each `PluginJar` and wraps its instructions in
 /// `GuardedInstruction`. A task runs the resulting `GuardedCall`, which gives the plug-in a
-/// `GuardedPiece` to read and a `GuardedOutput` to write to. Every call into plug-in code goes
-/// through `PluginInvocation`, which can abandon a call that doesn't stop.
+/// `GuardedPiece` to read and a `GuardedOutput` to write to. The calls into plug-in code that read
+/// a job's options, run its tasks and combine their results go through `PluginInvocation`, which
+/// can abandon a call that doesn't stop.
 @NullMarked
 package dev.millrace.worker.plugin;
 

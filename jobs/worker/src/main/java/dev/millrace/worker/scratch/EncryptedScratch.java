@@ -26,9 +26,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Provides disk-backed folders for the temporary files of users' commands. Each execution of a
-/// command gets its own [ScratchTree], a writable file system that appears as a randomly named
-/// folder in one shared FUSE mount.
+/// Provides disk-backed folders for workflow steps, and for the temporary files of commands whose
+/// scratch limit is larger than their memory. Each such execution gets its own [ScratchTree], a
+/// writable file system that appears as a randomly named folder in one shared FUSE mount.
 ///
 /// Each tree's data is encrypted with a key that exists only in memory, so data left behind by a
 /// killed process or a power cut can't be read. Nothing on the machine is changed before first use.

@@ -5,7 +5,8 @@
 /// a [dev.millrace.worker.scratch.ScratchTree], and mounts a few of the tree's folders in the
 /// sandbox (`MountPoints`). Without FUSE it mounts a `TreeCopy` instead. When the command has
 /// ended, `ChangeDetector` compares each writable bind with the snapshot, and
-/// [dev.millrace.worker.step.StepWriter] stores the new bytes and builds the task's report.
+/// [dev.millrace.worker.step.StepWriter] stores the new bytes. `StepRun` then builds the task's
+/// report.
 ///
 /// If the store or the disk fails while the command runs, the task must fail. The command only sees
 /// an error number, and its files must not be published as if they were complete.

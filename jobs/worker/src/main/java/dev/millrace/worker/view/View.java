@@ -26,7 +26,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// A read-only folder of stored files, which a command reads through FUSE or as a copy. Its
-/// contents never change. A file is looked up in the store when it is first needed. Thread-safe.
+/// contents never change, except that [#fill] can fill an empty view. A file is looked up in the
+/// store when it is first needed. Thread-safe.
 final class View implements FileTree, AutoCloseable {
   /// All files have the same time and mode, because a job's result may depend only on names and
   /// contents.

@@ -22,7 +22,8 @@ public record ClusterConfig(
     int cachePercent,
     Optional<Boolean> dataTls) {
   /// The addresses and ports on which the node listens. An empty value wasn't set, and is taken
-  /// from the previous start. Port 0 means any free port.
+  /// from the previous start, except that `apiBind` defaults to the node's bind address. Port 0
+  /// means any free port.
   ///
   /// @param advertise the address that other machines use, if it differs from `bind`
   public record Listen(

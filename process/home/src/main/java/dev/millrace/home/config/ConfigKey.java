@@ -5,9 +5,10 @@ import java.util.Arrays;
 import java.util.Locale;
 import java.util.Optional;
 
-/// The keys of `millrace.toml`. Each constant gives the key's path, its unit, its default, its
-/// minimum and maximum (both 0 if it isn't numeric), and its description. The reference page
-/// `docs/reference/configuration.md` is generated from this list.
+/// The keys of `millrace.toml`, apart from the sign-in settings, which `SignInKey` declares. Each
+/// constant gives the key's path, its unit, its default, its minimum and maximum (both 0 if it
+/// isn't numeric), and its description. The reference page `docs/reference/configuration.md` is
+/// generated from this list.
 ///
 /// In the descriptions, the *home* is a node's data directory. *Masters* are the nodes that store
 /// the catalog (the metadata database), and *gateways* serve clients' requests. A *monitor*

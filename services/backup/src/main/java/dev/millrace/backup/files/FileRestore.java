@@ -51,7 +51,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Restores files from a backup snapshot into the running store. It compares each file with the
-/// store's current one, so it can be repeated after an interruption. It deletes nothing, and never
+/// store's current one, so it can be repeated after an interruption. It deletes nothing, but with
+/// `--replace` it can permanently overwrite a file in a bucket without versioning. It never
 /// restores files that were erased (permanently removed with `millrace erase`). Each instance is
 /// used once, by one thread.
 ///

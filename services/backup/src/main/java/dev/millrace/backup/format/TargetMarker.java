@@ -7,7 +7,8 @@ import java.util.Optional;
 /// Only the owner may write backups there.
 ///
 /// @param owner the owner's id, which changes when a store takes over the target
-/// @param disk the disk's name, if several disks are rotated at one path; empty for the first disk
+/// @param disk the disk's name, which tells apart disks that are rotated at one path; empty if the
+///   first disk was given no name
 /// @param earlierKeys the replaced recovery keys with which some files may still be encrypted
 public record TargetMarker(String owner, Optional<String> disk, List<String> earlierKeys) {
 

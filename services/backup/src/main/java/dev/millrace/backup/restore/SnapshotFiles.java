@@ -37,8 +37,9 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/// Reads individual files from a backup snapshot, without needing a store. It omits files that have
-/// been erased (permanently removed) since the snapshot was taken. Not thread-safe.
+/// Reads individual files from a backup snapshot, without needing a store. [#forEach] omits files
+/// that have been erased (permanently removed) since the snapshot was taken, but callers of [#scan]
+/// must filter those out themselves. Not thread-safe.
 ///
 /// A snapshot contains the rows of the store's catalog (its metadata), sorted and divided into
 /// *pages*. `snapshot.versions()` lists the ids of the pages that describe file versions.

@@ -6,7 +6,8 @@ import java.util.List;
 /// alone can't show that snapshots have disappeared, or that it was replaced by an older copy.
 public interface KnownSnapshots {
 
-  /// An implementation that knows no snapshots, for tasks that run without a store.
+  /// An implementation that knows no snapshots. It is used when the store's record is unavailable
+  /// or doesn't apply, for example without a store, or if another store owns the target.
   KnownSnapshots NONE =
       new KnownSnapshots() {
         @Override

@@ -13,7 +13,7 @@ public interface TaskProgress {
   void report(long doneBytes, long totalBytes);
 
   /// Throws unless this task is still the target's only writer. Call it before writing a snapshot
-  /// or deleting a file.
+  /// or deleting a file. The default implementation only calls [#check].
   default void requireSoleWriter() {
     check();
   }

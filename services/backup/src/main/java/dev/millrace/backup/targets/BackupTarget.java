@@ -14,8 +14,9 @@ import java.util.function.ObjLongConsumer;
 
 /// A place that stores backup files by name. Thread-safe; calls block.
 ///
-/// All failures are `MillraceException`s: `NO_SUCH_FILE` if the place doesn't exist, `DISK_FULL`,
-/// `ACCESS_DENIED`, `UNAVAILABLE` or `IO_ERROR`.
+/// All failures are `MillraceException`s, such as `NO_SUCH_FILE` if the place doesn't exist,
+/// `DISK_FULL`, `ACCESS_DENIED`, `UNAVAILABLE`, `IO_ERROR`, or `BAD_INPUT` for an S3 server's
+/// unusable response.
 public interface BackupTarget {
 
   /// The file that marks a target. An empty mount point lacks it.

@@ -42,7 +42,8 @@ import java.util.stream.Collectors;
 /// A step moves the next batch of keys in a single commit, together with the new state and the
 /// records that depend on those keys, such as links. Each [MoveParticipant] supplies the changes to
 /// its own records. Every file therefore has exactly one name at all times, and any gateway (a node
-/// that serves clients) can take the next step.
+/// that serves clients) can take the next step. The exception is a cluster whose data format is
+/// older than 10, where [CopyingMove] copies the files and then deletes the old names.
 final class MoveStep {
   /// Limits the size of a batch, because a larger command would delay other writers.
   private static final int MAX_BATCH_KEYS = 500;

@@ -4,7 +4,7 @@ import java.util.Optional;
 
 /// A keep rule, which determines when the versions in one bucket expire. It has two optional parts:
 /// a fixed time for replaced versions, and a time that grows with the number of requests for a
-/// version. A bucket without a rule keeps everything.
+/// version. A bucket without a keep rule keeps everything, unless an S3 lifecycle rule expires it.
 ///
 /// @param bucketId prevents the rule from applying to a later bucket with the same name
 /// @param oldVersionsMillis how long a version is kept after it was replaced or deleted

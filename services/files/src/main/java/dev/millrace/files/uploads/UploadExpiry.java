@@ -20,7 +20,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/// Removes abandoned uploads. One thread must call [#step] regularly.
+/// Removes abandoned resumable uploads. S3 multipart uploads don't time out here: only those of
+/// deleted buckets, and parts without an upload, are removed. One thread must call [#step]
+/// regularly.
 public final class UploadExpiry {
   private static final Duration IDLE_TIMEOUT = Duration.ofDays(7);
   private static final Duration FINISHED_RECORD_LIFETIME = Duration.ofDays(1);

@@ -28,9 +28,10 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /// Implements [AttentionOperations], the list of items that need a user's attention: analysed
-/// recordings with findings, and the user's own blocked rules, failed jobs, shares and upload
-/// links. The list is computed for each request from what the caller may currently read. Only the
-/// "seen" marks are stored, and they contain no paths. Thread-safe.
+/// recordings with findings, blocked rules that the user manages or whose folders they can read,
+/// shares that they have received, and their own failed jobs and upload links. The list is computed
+/// for each request from what the caller may currently read. Only the "seen" marks are stored, and
+/// they contain no paths. Thread-safe.
 ///
 /// @param findings provides the items for analysed recordings
 /// @param own provides the items for the user's own rules, jobs, shares and upload links

@@ -14,15 +14,15 @@ import java.util.Optional;
 ///
 /// @param account the id of the owner's account
 /// @param owner the name of that account
-/// @param credential the watcher's token; empty if it uses the administrator token from the node's
-///   data directory
+/// @param credential the watcher's token or session; empty if it uses the administrator token from
+///   the node's data directory
 /// @param seenMillis when the check-in arrived
 /// @param scanMillis when the watcher last scanned its folder
 /// @param uploadMillis when the watcher last uploaded a file
 /// @param waiting a file that is waiting to be uploaded
 /// @param problemsSinceMillis the first of the consecutive check-ins that reported a problem
 /// @param maxSilenceMillis how long the watcher may go without checking in before an alert is
-///   raised
+///   raised; empty for no such alert
 /// @param exited whether the command has reported that it was exiting
 record StoredWatcher(
     Source source,

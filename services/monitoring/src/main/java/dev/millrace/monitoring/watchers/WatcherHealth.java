@@ -25,8 +25,9 @@ import java.util.stream.Stream;
 
 /// Works out which watchers need attention, for the watcher list, `millrace health` and alerts. A
 /// *watcher* is a `sync --watch` command that uploads a folder from another PC and checks in
-/// regularly. It needs attention if its token is expiring or invalid, if it has stopped checking
-/// in, or if it keeps reporting problems. Thread-safe.
+/// regularly. It needs attention if its token is expiring or invalid, or if it keeps reporting
+/// problems. One that has stopped checking in needs attention only if it was started with
+/// `--alert-after` and that time has passed. Thread-safe.
 public record WatcherHealth(Records records, Clock clock) {
   private static final Duration EXPIRY_WARNING = Duration.ofDays(7);
 

@@ -328,7 +328,7 @@ public final class Accounts {
   }
 
   /// Returns an account as a caller with its current permissions, for work that the store does on
-  /// its behalf. Empty if the account is disabled or removed. The id may also be that of
+  /// its behalf. Empty if the account is disabled, suspended or removed. The id may also be that of
   /// `Caller.HOME`, the administrator who has access to the node's data directory.
   ///
   /// No session or key is involved, so the caller's credential id is an empty string. The work
@@ -342,7 +342,8 @@ public final class Accounts {
   }
 
   /// Returns an account as a caller, excluding what others have shared with it. Only these
-  /// permissions can be passed on to others. Empty if the account is disabled or removed.
+  /// permissions can be passed on to others. Empty if the account is disabled, suspended or
+  /// removed.
   ///
   /// @param id a [Caller#id], which may be that of [Caller#HOME]
   public Optional<Caller> callerWithoutShares(String id) {

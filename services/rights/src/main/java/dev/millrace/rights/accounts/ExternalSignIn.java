@@ -24,8 +24,9 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Signs users in through an LDAP directory or an OpenID provider. Only sign-ins contact these
-/// services, so other requests aren't delayed if they are slow. Thread-safe.
+/// Signs users in through an LDAP directory or an OpenID provider. Checking an existing session,
+/// personal token or access key doesn't contact these services, so it isn't delayed if they are
+/// slow. Thread-safe.
 ///
 /// An OpenID sign-in takes several requests. A browser is redirected to the provider and back,
 /// whereas a program uses the *device flow* and polls until the user has approved. The sign-in's

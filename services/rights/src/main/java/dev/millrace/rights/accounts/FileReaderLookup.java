@@ -7,8 +7,8 @@ import dev.millrace.net.Catalog;
 import dev.millrace.records.Records;
 import java.util.List;
 
-/// A snapshot of the users who aren't administrators, for finding out who can read a file through
-/// their own or their groups' permissions.
+/// A snapshot of the active users who aren't administrators, for finding out who can read a file
+/// through their own or their groups' permissions. Shares, policies and ACLs aren't considered.
 public record FileReaderLookup(List<Caller> people) {
   public static FileReaderLookup of(Catalog catalog) {
     var accountLookup = new AccountLookup(new Records(catalog), catalog);

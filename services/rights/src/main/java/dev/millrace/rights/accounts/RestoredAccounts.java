@@ -5,7 +5,8 @@ import dev.millrace.records.Records;
 import dev.millrace.records.Row;
 import dev.millrace.records.Suspensions;
 
-/// Disables the accounts in a catalog that was restored from a backup.
+/// Disables the accounts in a restored catalog, when no newer catalog is available from which to
+/// take their latest state.
 public final class RestoredAccounts {
 
   public static final String KIND = Account.KIND.name();

@@ -21,7 +21,7 @@ import java.util.Optional;
 /// provides the operations that show and change it. Thread-safe.
 public final class StoredSandboxPolicy implements SandboxSettings {
   /// The policy is a single record, stored under the empty key. The kind's name begins with `job`
-  /// because balancers (job schedulers) can read only such kinds.
+  /// because that allows balancers (job schedulers) to read it.
   public static final Kind<SandboxPolicy> KIND =
       new Kind<>("job-sandbox-policy", SandboxPolicy.class, Kind.Access.ACCOUNTS)
           .sinceFormat(FeatureFormat.RELEASE_06);

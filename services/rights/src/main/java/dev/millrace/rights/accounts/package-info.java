@@ -4,8 +4,8 @@
 /// Start with `Accounts`, which wires the package together. `SignIn` checks a password, or
 /// delegates to `ExternalSignIn`, and has `Credentials` create a session. For each later request,
 /// `Accounts` resolves the token or access key, and `AccountLookup` builds a caller with the
-/// account's current grants. All state is stored in the catalog, and callers are cached for only a
-/// second, so a revocation takes effect on every gateway within that time.
+/// account's current grants. Accounts and credentials are stored in the catalog, and callers are
+/// cached for only a second, so a revocation takes effect on every gateway within that time.
 @NullMarked
 package dev.millrace.rights.accounts;
 

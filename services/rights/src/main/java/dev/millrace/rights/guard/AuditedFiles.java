@@ -25,7 +25,8 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /// Wraps a [Files] API, and writes successful changes and started downloads to the audit log. It
-/// checks no permissions. Thread-safe.
+/// leaves out uploads made with the data directory's own administrator token, and checks no
+/// permissions. Thread-safe.
 ///
 /// File changes also appear in the bucket's *change feed*, a list of changes that clients can
 /// follow. Running a change inside `trail.origin()` tells the feed who made it, and `as(COPIED)`

@@ -16,7 +16,7 @@ import java.util.Set;
 
 /// Writes an administrator's direct transfers to the audit log. In a direct transfer, the client
 /// gets a plan from the gateway, and then reads or writes the chunks on the storage nodes itself.
-/// Thread-safe.
+/// Uploads made with the data directory's own administrator token aren't logged. Thread-safe.
 final class AuditedPlans implements Plans {
   private final Plans plans;
   private final AuditTrail trail;

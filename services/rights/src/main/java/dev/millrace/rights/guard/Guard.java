@@ -37,7 +37,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /// Enforces permissions by giving each caller a view of the files, jobs and administration that it
-/// may use. Thread-safe. See decision 43.
+/// may use. S3 requests are authorized by `S3Guard` instead. Thread-safe. See decision 43.
 ///
 /// An ordinary user's calls go through [UserFiles] and [UserJobs]. These implement every method
 /// explicitly and forward none unchecked: a new abstract method doesn't compile until it has a

@@ -1,4 +1,5 @@
-/// The layer that checks permissions and writes the audit log for every frontend.
+/// The layer that checks permissions and writes the audit log for the frontends. S3 requests are
+/// audited here too, but are authorized by `S3Guard` in the `s3` package.
 ///
 /// Start with [dev.millrace.rights.guard.Guard], which wraps the interfaces of `client` for one
 /// caller. An ordinary user's file call passes through `AuditedFiles` and then `UserFiles`, which

@@ -18,8 +18,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/// The operations that list who has access to files, and revoke that access. Thread-safe. See
-/// decision 102.
+/// The operations that list who has access to files, and revoke the access that comes from a share
+/// link, a bucket policy or an ACL. Thread-safe. See decision 102.
 ///
 /// A *place* is the bucket, folder or file to review, or empty for all buckets. A *finding* is one
 /// way in which someone can access files there. It consists of the entry to display and, if the

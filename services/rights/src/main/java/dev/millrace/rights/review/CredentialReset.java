@@ -20,7 +20,8 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Gatherers;
 
-/// Revokes all credentials, for use after a theft. Thread-safe.
+/// Revokes all credentials, such as sessions, tokens, access keys and share links, and rotates the
+/// master key, for use after a theft. Passwords and second factors stay valid. Thread-safe.
 ///
 /// @param kinds the kinds of records that are credentials or belong to one
 /// @param replaceHomeToken replaces the administrator token in a standalone node's data directory.

@@ -1,4 +1,5 @@
-/// Access reviews, which report who can access which files and how, and can revoke that access.
+/// Access reviews, which report who can access which files and how. They can also revoke the access
+/// that comes from a share link, a bucket policy or an ACL.
 ///
 /// Start with `AccessReviews`, which handles the API operations. For each request, an
 /// `AccessReview` collects an `AccessFinding` for every role, grant, link, policy, ACL, client key

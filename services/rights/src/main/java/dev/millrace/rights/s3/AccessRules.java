@@ -34,8 +34,8 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-/// Stores and caches each bucket's [BucketAccess]: its policy, ACL and related settings. They are
-/// reread at most once a second, and immediately after a change at this gateway. Thread-safe.
+/// Stores and caches each bucket's [BucketAccess]: its policy, ACL and related settings. A cached
+/// copy is at most a second old, and is dropped after a change at this gateway. Thread-safe.
 public final class AccessRules implements PolicyRules {
   /// The stored access settings of a bucket, keyed by its name. They don't apply to a later bucket
   /// with that name, which has a different id.

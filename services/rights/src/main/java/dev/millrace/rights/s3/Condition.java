@@ -18,7 +18,8 @@ import java.util.regex.Pattern;
 
 /// One test in the `Condition` of an S3 policy statement, such as that `aws:SourceIp` is within a
 /// network. A policy with an unknown operator or key is rejected. Otherwise, a `Deny` that used one
-/// would silently deny nothing.
+/// would silently deny nothing. An import from MinIO is the exception: [MinioPolicy] drops such an
+/// `Allow`, and keeps such a `Deny` without the condition.
 ///
 /// @param key the request property to test, in lower case except for a tag's name
 /// @param operator the operator without its modifiers. For example, it is `StringLike` for

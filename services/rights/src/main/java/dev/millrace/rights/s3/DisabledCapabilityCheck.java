@@ -14,8 +14,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /// Rejects S3 requests that need a capability that an administrator has disabled ("withheld") for
-/// the account. This overrides whatever permissions and policies allow. All rejections are
-/// ACCESS_DENIED. Thread-safe.
+/// the account or for everyone. This overrides whatever permissions and policies allow. All
+/// rejections are ACCESS_DENIED. Thread-safe.
 ///
 /// The capabilities checked here are `DESTROY` (permanently deleting versions), `PUBLIC` (making
 /// files public) and `OWNING` (acting as a bucket's owner, such as by setting policies, ACLs and

@@ -24,9 +24,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// Removes the access that bucket policies and ACLs grant in a restored catalog, because it may
-/// have been revoked since the snapshot. Restrictions are kept: `Deny` statements and public access
-/// blocks. Files with a public ACL are made private by setting `IgnorePublicAcls` on their bucket.
+/// Removes the access that bucket policies and bucket ACLs grant in a restored catalog, when no
+/// newer catalog is available to show what has been revoked since the snapshot. Restrictions are
+/// kept: `Deny` statements and public access blocks. The ACLs of files aren't changed, but public
+/// ones are disabled by setting `IgnorePublicAcls` on their bucket.
 public final class RestoredBuckets {
 
   /// The kind of the records that this class changes.

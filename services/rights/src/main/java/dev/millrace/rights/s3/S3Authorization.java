@@ -21,6 +21,9 @@ import java.util.stream.Stream;
 /// Otherwise it must be allowed by the caller's Millrace permissions, by an `Allow` in a policy, or
 /// by an ACL. The caller's access key can narrow this further, through its own policy and its limit
 /// (a restriction to certain permissions and paths). Not thread-safe.
+///
+/// A bucket policy has two exceptions. It can't stop the bucket's owners from managing that policy,
+/// and in the MinIO dialect it applies only to anonymous callers.
 final class S3Authorization {
   /// The prefix of the policy condition keys that test an object's tags. The tag's name follows it.
   private static final String EXISTING_TAG = "s3:existingobjecttag/";

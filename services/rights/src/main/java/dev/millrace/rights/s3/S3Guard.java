@@ -58,8 +58,8 @@ import org.jspecify.annotations.Nullable;
 /// `limit` and `policy` are restrictions on the access key that it used. `Caller.HOME` is an
 /// administrator, and is used here for lookups that must not be subject to permission checks.
 ///
-/// A request that the caller's permissions or a policy allows needs no catalog query. Thread-safe.
-/// See decision 63.
+/// Callers and policies are cached for a second, so a request that the caller's permissions or a
+/// policy allows usually needs no catalog query. Thread-safe. See decision 63.
 public final class S3Guard implements S3Access {
   /// Users with this many grants can't create more buckets. It is half of an account's limit, so
   /// that administrators can still add grants.

@@ -36,7 +36,7 @@ import java.util.stream.Stream;
 /// Finds current files that contain unverified output from a suspended volunteer, and reports them
 /// as health problems and alerts. A volunteer is a PC that runs tasks without joining the cluster,
 /// and it is suspended when one of its results turns out to be wrong. This class runs on the
-/// leader. Thread-safe.
+/// leader, or on a standalone node. Thread-safe.
 ///
 /// For each suspended volunteer, it cycles through the [index of its jobs][UncheckedJobs], one page
 /// at a time, and asks the catalog for each job's files. This also finds copies and restored

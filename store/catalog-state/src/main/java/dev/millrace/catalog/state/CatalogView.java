@@ -2,7 +2,8 @@ package dev.millrace.catalog.state;
 
 import org.jspecify.annotations.Nullable;
 
-/// A read-only view of the tables at one point in time. Not thread-safe. Reads can fail with
+/// Read access to the catalog's tables. A view may be a snapshot of one point in time, whereas a
+/// [CatalogTables] or an [Overlay] also shows later writes. Not thread-safe. Reads can fail with
 /// CORRUPT_CATALOG or IO_ERROR.
 public interface CatalogView {
   /// Returns the row's value, or null. The caller must not modify it.

@@ -23,8 +23,8 @@ import java.util.Optional;
 
 /// Validates an [ObjectCommand], such as a put, a delete or a change of bucket settings, and
 /// produces its change to the catalog. [ObjectState] gives it access to the buckets and versions,
-/// and records the change. Each command does all its reads first, and then makes at most one
-/// change. See decision 61.
+/// and records the change. Reads don't see the changes that the same command has recorded, because
+/// those are applied only afterwards. See decision 61.
 final class ObjectRules {
 
   private final ObjectState state;

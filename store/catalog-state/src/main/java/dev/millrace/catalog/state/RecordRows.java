@@ -15,8 +15,9 @@ import java.util.List;
 import java.util.Optional;
 
 /// Stores *general records*: the key-value entries in which features such as accounts and links
-/// keep their state, and whose values the catalog doesn't interpret. They are in [Table#META],
-/// under the key `record/KIND/KEY`. A row holds the revision in 8 bytes, followed by the value.
+/// keep their state. The catalog itself interprets or writes only a few kinds, such as quotas, feed
+/// entries and the sources of jobs. The records are in [Table#META], under the key
+/// `record/KIND/KEY`. A row holds the revision in 8 bytes, followed by the value.
 final class RecordRows {
   private RecordRows() {}
 

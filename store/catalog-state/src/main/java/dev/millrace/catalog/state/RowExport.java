@@ -9,8 +9,9 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /// Exports the rows from which [RowImport] rebuilds the catalog on other machines. It exports all
-/// rows except those that can be derived from others and those that describe the current machines.
-/// Its methods may run concurrently if the view allows that.
+/// rows except those that can be derived from others, those that describe the current machines, and
+/// the versions that hold the catalog's own snapshots. Its methods may run concurrently if the view
+/// allows that.
 public final class RowExport {
 
   /// The tables that can be derived from the versions and the jobs.

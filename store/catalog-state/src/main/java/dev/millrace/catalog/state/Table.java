@@ -18,7 +18,8 @@ public enum Table {
   DELETED("deleted"),
   /// Bucket id, key, 0x00, descending sequence → the whole version.
   VERSIONS("versions"),
-  /// Version id → its bucket, key and sequence.
+  /// Version id → its bucket, key and sequence. An imported version may have a second, empty row,
+  /// whose key contains the id that it had at its source.
   VERSION_IDS("version_ids"),
   /// Volume number → volume.
   VOLUMES("volumes"),

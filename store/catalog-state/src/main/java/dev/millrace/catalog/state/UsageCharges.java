@@ -26,6 +26,9 @@ import java.util.regex.Pattern;
 /// | `.uploads` (parts of unfinished uploads) | the destination bucket, until the upload commits |
 /// | `.results` | the owner of the job whose id starts its key |
 /// | `.inputs`, `.programs` | the account whose id starts its key |
+/// | any other system bucket | nobody |
+///
+/// [UsageTotals] also adds a bucket's charges to the account that created it, if that is recorded.
 ///
 /// Two kinds of rows in [Table#META] let a removal refund exactly what was charged.
 /// `usage-upload/BUCKET/VERSION` holds the size of the parts that will become that version.

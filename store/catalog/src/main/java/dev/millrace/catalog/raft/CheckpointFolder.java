@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Manages the checkpoints of the catalog's RocksDB tables. A checkpoint is a consistent copy of
 /// the tables at one log index, which the Raft library (Ratis) uses as its snapshot. Each is a
-/// folder named `TERM_INDEX`. A folder with any other name is an unfinished checkpoint, and is
-/// removed.
+/// folder named `TERM_INDEX`, and other names are ignored. A new checkpoint is written to the
+/// folder `unfinished`, and then renamed.
 final class CheckpointFolder implements StateMachineStorage {
   private static final Pattern NAME = Pattern.compile("(\\d{1,19})_(\\d{1,19})");
   private static final String UNFINISHED = "unfinished";

@@ -8,9 +8,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /// The leader's periodic upkeep of its Raft group: it helps lagging followers, hands over
-/// leadership if its own disk is damaged or full, and removes voters that are no longer masters
-/// (nodes whose role is to hold a copy of the catalog). A [Ticker] calls [#step] about four times a
-/// second. Not thread-safe.
+/// leadership if its own log is damaged or if its disk is full while a quorum of the others has
+/// space, and removes voters that are no longer masters (nodes whose role is to hold a copy of the
+/// catalog). A [Ticker] calls [#step] about four times a second. Not thread-safe.
 ///
 /// Raft is implemented by the Apache Ratis library, in which the leader has one *appender* for each
 /// follower, which sends it the log. A follower's *match index* is the last entry that it is known

@@ -50,7 +50,8 @@ import org.slf4j.LoggerFactory;
 /// ```
 ///
 /// While it is DOWN, commands and queries fail with the reason. A housekeeping thread tries to
-/// reopen it twice a second, except after damage, which needs an operator.
+/// reopen it twice a second, except after damage, a bug or data in a newer format, which need an
+/// operator.
 ///
 /// A [ReplicatedCatalog] also uses this class for its local replica, with a different
 /// [RaftTransport]. That instance stays DOWN after a failure, because its owner must first decide

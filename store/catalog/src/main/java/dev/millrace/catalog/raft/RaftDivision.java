@@ -46,8 +46,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// One running server of Apache Ratis, the Raft library, together with the catalog tables that it
-/// updates. (*Division* is Ratis' term for a server's membership of one Raft group.) [RaftCatalog]
-/// replaces it with a new instance after the log has failed.
+/// updates. (*Division* is Ratis' term for a server's membership of one Raft group.) On a
+/// standalone node, [RaftCatalog] replaces it with a new instance after the log has failed.
 ///
 /// A change to the catalog is appended to the Raft log as an *entry*. Once it is committed, the
 /// state machine applies it to the tables. A *checkpoint*, which Ratis calls a snapshot, saves the

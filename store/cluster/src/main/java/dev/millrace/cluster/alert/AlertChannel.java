@@ -6,7 +6,8 @@ import java.util.Optional;
 
 /// A way of delivering alerts to an operator, such as email or a chat webhook.
 public interface AlertChannel {
-  /// A message that an alert has begun or ended.
+  /// A message that an alert has begun or ended. A one-off message from an [AlertNotifier.Outbox]
+  /// is sent as an alert that begins and is never resolved.
   ///
   /// @param key identifies the alert, such as `files-endangered`
   /// @param text a single printable line

@@ -30,7 +30,8 @@ import org.slf4j.LoggerFactory;
 /// The background task that notifies a channel, such as email or a webhook, once when an alert
 /// begins and once when it ends. Each periodic run is a *step*. The catalog records what was sent,
 /// so nothing is repeated after a restart or a leader change. A notice that fails is retried at the
-/// next step. Not thread-safe. See decision 60.
+/// next step. A change that lasts for fewer than [#STEPS_BEFORE_NOTICE] steps isn't reported. Not
+/// thread-safe. See decision 60.
 public final class AlertNotifier {
   private static final Logger LOG = LoggerFactory.getLogger(AlertNotifier.class);
   private static final String KIND = "alerts";

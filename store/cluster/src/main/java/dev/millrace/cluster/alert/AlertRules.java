@@ -14,7 +14,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Computes the active alerts, as a map from each alert's key to its message. Has no side effects.
+/// Computes the active alerts about endangered files, lost machines, and full or absent disks, as a
+/// map from each alert's key to its message. Has no side effects.
 ///
 /// An active alert ends only when its cause is known to be gone. For example, a newly elected
 /// leader must first count the copies of all files, and hear from each node. Until it has done so,

@@ -1,4 +1,5 @@
 /// Alerts operators when files are at risk, a machine is lost, or a disk is absent or nearly full.
+/// Other packages add their own alerts, for example about background tasks, backups and quotas.
 ///
 /// Start with `AlertNotifier`. At each step it asks `AlertRules` for the active alerts, compares
 /// them with those already reported, and sends the differences through an `AlertChannel` (`Mail` or

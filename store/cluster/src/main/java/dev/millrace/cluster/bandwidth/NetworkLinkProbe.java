@@ -41,9 +41,9 @@ import org.slf4j.LoggerFactory;
 /// A link is *slow* below 20 Mbit/s, and *very slow* below 2 Mbit/s. Some names in the code call
 /// the link a "line", and say that a very slow link "crawls".
 ///
-/// The probe measures only when chunk requests take long although there is little traffic. It then
-/// downloads from two other machines at once, and uploads to them. Three other causes of slow
-/// transfers must not be reported as a slow link:
+/// The probe measures when chunk requests take long although there is little traffic, or when the
+/// last measurement found the link slow. It then downloads from up to two other machines at once,
+/// and uploads to them. Three other causes of slow transfers must not be reported as a slow link:
 ///
 /// - The link is saturated. The measured rate therefore includes the traffic of all programs on the
 ///   machine.

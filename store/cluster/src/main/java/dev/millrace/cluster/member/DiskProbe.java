@@ -18,9 +18,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Times a small write and a sync in each of a node's folders, so that a hung disk is detected
-/// regardless of where the node's other threads are stuck. Only one thread may call [#step]. The
-/// other methods are thread-safe, and never wait for a disk. See decision 192.
+/// Times a small write and a sync on each file system that holds a node's cluster, catalog or log
+/// folder, so that a hung disk is detected regardless of where the node's other threads are stuck.
+/// Separate data disks aren't probed. Only one thread may call [#step]. The other methods are
+/// thread-safe, and never wait for a disk. See decision 192.
 public final class DiskProbe {
   static final Duration HUNG_AFTER = Duration.ofSeconds(5);
 

@@ -17,7 +17,8 @@ import java.util.stream.Collectors;
 
 /// Decides which storage node caches each part of a frequently downloaded file. A part is a range
 /// of frames within one chunk. Parts are assigned round-robin, so that a reader's read-ahead window
-/// reaches all nodes at once. A node that already holds the chunk doesn't cache the part.
+/// reaches all nodes at once. A node that already holds the chunk doesn't cache the part, and
+/// erasure-coded chunks aren't cached at all.
 final class PartPlacement {
   /// The maximum number of parts of one file that are spread, which covers its first 4 GiB.
   static final int MAX_PARTS_PER_FILE = 4096;

@@ -48,8 +48,8 @@ import org.slf4j.LoggerFactory;
 /// Spreads popular files over the storage nodes' caches, so that many nodes can serve a share link.
 /// It runs on the cluster's leader. Thread-safe, but only one thread may call [#step].
 ///
-/// 1. Gateways (the nodes that serve clients) report each download, and learn in return where the
-///    file is cached. A file is *popular* from its second download on.
+/// 1. Gateways (the nodes that serve clients) report downloads through share links, and learn in
+///    return where the file is cached. A file is *popular* from its second such download on.
 /// 2. A *placement* divides the popular files into *parts* (short ranges of their encrypted bytes),
 ///    and assigns the parts to nodes.
 /// 3. Each node is regularly sent an *order*, which lists the parts that it should cache. It

@@ -32,6 +32,9 @@ import org.slf4j.LoggerFactory;
 /// it is still being read. An *orphan* is a chunk that a node holds although the catalog doesn't
 /// know it, for example because its upload was never committed. It is freed after a day.
 ///
+/// A running backup postpones the freeing of garbage, unless a storage node is full. A long-running
+/// workflow step postpones the freeing of orphans.
+///
 /// A node that is offline at the time keeps its copies of the freed chunks. When it returns, the
 /// `Census`, which compares each node's chunks with the catalog, finds them as orphans.
 ///

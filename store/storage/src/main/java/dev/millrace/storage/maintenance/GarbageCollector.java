@@ -36,6 +36,9 @@ import org.slf4j.LoggerFactory;
 /// A chunk is freed only after a grace period, so that a read that started just before the chunk's
 /// last file version was destroyed still succeeds. Even after the grace period, the chunk is kept
 /// while `readers` reports that a read needs it. Not thread-safe.
+///
+/// Only a standalone node uses this class. In a cluster, the leader's `ClusterGarbageCollector`
+/// frees the garbage.
 public final class GarbageCollector {
   /// How long a chunk stays on the garbage list before it is freed: a minute, except in tests.
   static final Duration GRACE = Duty.garbageGrace();

@@ -23,8 +23,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Deletes *orphans*: chunks on this node that have been unknown to the catalog for a day, because
-/// their writer died before committing. Not thread-safe. See decision 21.
+/// Deletes *orphans*: chunks on a standalone node that have been unknown to the catalog for a day,
+/// because their writer died before committing. In a cluster, the leader's
+/// `ClusterGarbageCollector` deletes them instead. Not thread-safe. See decision 21.
 ///
 /// A chunk that is stored but not yet committed is also unknown to the catalog. For safety, the
 /// catalog *condemns* a chunk before it is deleted, and then refuses any commit that uses it. Such

@@ -30,7 +30,8 @@ import org.slf4j.LoggerFactory;
 /// from the other nodes that store them. Chunks are scrubbed one volume (group of chunks) at a
 /// time. A *round* scrubs the volumes of one disk that are due. Rounds run as a background task,
 /// and report their progress and failures to [DutyRun]. Each disk has its own thread and rate
-/// limit. Thread-safe; scrubs may overlap. See decision 80.
+/// limit. A standalone node has no other copy, so it only records and reports the damage.
+/// Thread-safe; scrubs may overlap. See decision 80.
 public final class Scrubber {
   private static final Logger LOG = LoggerFactory.getLogger(Scrubber.class);
 
