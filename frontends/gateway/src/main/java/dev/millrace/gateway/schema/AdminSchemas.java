@@ -9,6 +9,8 @@ import java.util.Optional;
 /// records are never instantiated: `JsonSchemas` derives a schema from each, in which every
 /// component is a JSON field.
 public final class AdminSchemas {
+  /// The body of an error response.
+  ///
   /// @param code the error code's number
   /// @param name the error code's name, such as `NO_SUCH_KEY`
   public record Failure(
@@ -32,6 +34,8 @@ public final class AdminSchemas {
 
   public record NewDisk(String path) {}
 
+  /// The capacity and free space of one data disk.
+  ///
   /// @param headRoomBytes the reserved space, which ordinary writes may not use
   public record Disk(
       String id,
@@ -41,6 +45,8 @@ public final class AdminSchemas {
       long headRoomBytes,
       boolean writable) {}
 
+  /// The result of rotating the master key.
+  ///
   /// @param rewrapped the number of data keys that were encrypted again with the new master key
   public record KeyRotation(int masterKeyNumber, long rewrapped) {}
 
