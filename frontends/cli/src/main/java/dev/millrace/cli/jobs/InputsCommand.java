@@ -51,7 +51,7 @@ public final class InputsCommand implements Command {
             "[free]",
             /* fewest= */ 0,
             /* most= */ 1,
-            "Use 'free' to delete the uploaded copies that aren't needed by a running job or a rule")
+            "Use 'free' to delete the uploaded inputs, and the shipped files that no running job or rule needs")
         .example("millrace inputs")
         .example("millrace inputs free");
   }
