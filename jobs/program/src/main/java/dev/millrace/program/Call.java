@@ -29,7 +29,7 @@ public interface Call {
   }
 
   /// Returns false if the result may also depend on the clock or on randomness. Such a result is
-  /// never reused, except with `--each`, whose planning ignores this method.
+  /// never reused.
   default boolean repeatable() {
     return true;
   }

@@ -27,6 +27,20 @@ final class SqlRulesTest {
   @TempDir Path folder;
 
   @Test
+  void theOutputOfARandomQueryIsNeverUpToDate() throws IOException {
+    try (var shell = new EachShell(folder)) {
+      String each = "run --each sql --query=from'{}'select(uuid()) ~in/ -o ~once/";
+      shell.write("~in/a.csv", "n\n1\n");
+      shell.run(0, each);
+      var first = shell.read("~once/");
+
+      shell.run(0, each);
+
+      assertThat(shell.read("~once/")).hasSize(1).isNotEqualTo(first);
+    }
+  }
+
+  @Test
   void eachNewTableBecomesParquet() throws IOException {
     try (var shell = new EachShell(folder)) {
       shell.write("~in/ward=A/a.csv", "id;t\n007;36,6\n");

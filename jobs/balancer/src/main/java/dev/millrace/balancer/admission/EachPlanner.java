@@ -42,6 +42,7 @@ import java.util.stream.Collectors;
 /// - A job with the same program and owner wrote the output to this location, from the same input
 ///   versions.
 /// - All of the output's files are still current and readable.
+/// - The program's result doesn't depend on the clock or on randomness.
 /// - No other job of the owner has left files for this input.
 /// - The request allows reuse, the earlier job recorded its result for reuse, and [ReuseCheck]
 ///   accepts that job.
@@ -103,7 +104,8 @@ public final class EachPlanner {
       throw noMatch(unmatched);
     }
 
-    boolean mayReuse = request.reuse() == JobRequest.Reuse.ALLOWED;
+    boolean reuseAllowed = request.reuse() == JobRequest.Reuse.ALLOWED;
+    boolean mayReuse = reuseAllowed && validated.call().repeatable();
     Set<String> upToDate =
         mayReuse ? upToDate(validated, inputsByOutput, folder, stored.sets()) : Set.of();
     // Foreign files lie under an output's path but belong to no output set, such as files that a
@@ -131,7 +133,7 @@ public final class EachPlanner {
     }
     return new Plan(
         jobFor(validated, inputs, inputsByOutput.values()),
-        mayReuse && replacesSets ? JobRequest.Reuse.FRESH : request.reuse(),
+        reuseAllowed && (replacesSets || !mayReuse) ? JobRequest.Reuse.FRESH : request.reuse(),
         pruned,
         notes);
   }

@@ -71,6 +71,11 @@ public record UnpackingCall(Call call, Unpacker unpacker) implements Call {
   }
 
   @Override
+  public boolean repeatable() {
+    return call.repeatable();
+  }
+
+  @Override
   public List<String> unenforcedLimits() {
     return call.unenforcedLimits();
   }

@@ -65,6 +65,11 @@ public final class EachCall implements Call {
   }
 
   @Override
+  public boolean repeatable() {
+    return call.repeatable();
+  }
+
+  @Override
   public List<String> unenforcedLimits() {
     return call.unenforcedLimits();
   }
