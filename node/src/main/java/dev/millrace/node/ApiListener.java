@@ -61,7 +61,8 @@ final class ApiListener implements AutoCloseable, NetworkSwitch.Servers {
   /// while it is disabled.
   private volatile Optional<String> networkAddress = Optional.empty();
 
-  /// The addresses and settings with which the API listens.
+  /// The addresses and settings with which the API listens. On a standalone node, `bind`, `host`
+  /// and `advertised` are all the value of `api.host`.
   ///
   /// @param bind the local address on which the API listens
   /// @param host the host that commands on this machine connect to

@@ -35,8 +35,8 @@ public interface Access {
   Millrace as(Caller caller);
 
   /// Returns the caller's [Jobs] API, for a submission that may be a retry. If this gateway has
-  /// recently seen the same idempotency key from the same caller, `submit` returns the job that was
-  /// started then.
+  /// recently seen the same idempotency key from the same account with the same session or token,
+  /// `submit` returns the job that was started then.
   default Jobs idempotentJobs(Caller caller, String key) {
     return as(caller).jobs();
   }

@@ -12,7 +12,7 @@ import java.util.Optional;
 /// @param computed the job that computed the result: either the same job, or the one whose recorded
 ///   result it reused
 /// @param inputCount the number of inputs of the computing job
-/// @param inputs the first of those inputs, in order
+/// @param inputs the requested page of those inputs, in order
 /// @param ancestors the known earlier jobs from which the result derives, nearest first
 /// @param inputFolder the deepest folder that contains all inputs, as `bucket/prefix/`. It is
 ///   absent if the inputs are in several buckets or are copies of local files, or if the node runs

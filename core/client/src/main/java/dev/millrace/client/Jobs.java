@@ -212,8 +212,8 @@ public interface Jobs {
   /// orphans.
   ///
   /// @param prune whether to delete these outputs before the job starts
-  /// @param localFolders the real paths of the local folders whose files are inputs, each with a
-  ///   trailing `/`
+  /// @param localFolders the local folders whose files are inputs. Each is selected by its real
+  ///   path with a trailing `/`, and by the job's include and exclude patterns
   record Orphans(boolean prune, List<KeySelection> localFolders) {
     public static final Orphans KEEP = new Orphans(/* prune= */ false, List.of());
 

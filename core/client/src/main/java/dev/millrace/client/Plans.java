@@ -33,7 +33,8 @@ public interface Plans {
   /// A short-lived authorization to use one storage node. It is valid for five minutes, or five
   /// seconds in a [LinkPlan].
   ///
-  /// @param silent whether the cluster's leader is currently not hearing from the node
+  /// @param silent whether the cluster's leader isn't hearing from the node, the gateway can't
+  ///   connect to it, or its network link is very slow
   /// @param proof the key that authenticates requests made with the token
   record Pass(NodeId node, Endpoint address, boolean silent, Bytes token, Bytes proof) {}
 

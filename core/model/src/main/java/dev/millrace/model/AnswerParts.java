@@ -9,7 +9,8 @@ import java.util.Optional;
 /// later job with some of the same inputs can reuse these parts. The parts are described per piece,
 /// which is the portion of the input that one task processed.
 ///
-/// @param kin a digest that is the same for all jobs with the same program and arguments
+/// @param kin a digest that is shared by jobs with the same owner, program and arguments. For a
+///   program such as `grep`, it also depends on whether the job has more than one input
 /// @param groups the groups in order, which together cover all inputs and all pieces
 /// @param apart the version that stores the output of the pieces, if that output is not the job's
 ///   result itself. That is the case if the pieces are only the job's first stage

@@ -21,7 +21,8 @@ public record DiskInfo(
     return new DiskInfo(UNREAD, path, 0, 0, 0, false);
   }
 
-  /// Whether the disk is missing, for example because it is not mounted.
+  /// Whether the disk is missing, for example because it is not mounted, or its space can't be
+  /// measured.
   public boolean absent() {
     return capacityBytes == 0 && !writable;
   }

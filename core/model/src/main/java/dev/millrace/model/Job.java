@@ -20,7 +20,8 @@ import java.util.Optional;
 /// @param provenance how the result was produced: by which program and nodes, and what was reused.
 ///   It is absent for a job from an older release, which did not record it
 /// @param files the published files, if the job SUCCEEDED and its result consists of files. They
-///   are stored under the spec's output key
+///   are stored under the spec's output key. A step that FAILED because of a write conflict has
+///   this too, with no files
 /// @param errorInfo the code and details of `failure`; absent if the job ended before the store was
 ///   upgraded to data format 13
 public record Job(

@@ -17,7 +17,8 @@ import java.util.function.UnaryOperator;
 /// @param failures the first tasks that failed permanently
 /// @param provenance how the result was produced, such as on which nodes. It is absent for a job
 ///   from an older release, which did not record it
-/// @param files the published files, if the job SUCCEEDED and its result consists of files
+/// @param files the published files, if the job SUCCEEDED and its result consists of files. A
+///   workflow step that FAILED because of a write conflict has this too, with no files
 /// @param errorInfo the code and details of `failure`; absent if the job ended before the store was
 ///   upgraded to data format 13
 public record JobInfo(

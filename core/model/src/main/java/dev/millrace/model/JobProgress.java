@@ -4,7 +4,8 @@ import java.util.List;
 import java.util.Optional;
 
 /// The current progress of a job, for display. A job runs in stages, and each stage's input is
-/// divided into *pieces*, one for each task.
+/// divided into *pieces*, one for each task. If the progress is built from the job's catalog record
+/// alone, the stage and the input and piece counts are 0.
 ///
 /// @param job the job. It normally lists the exact version of each `--with` file (an extra stored
 ///   file that the job's command can read). If there are more than 1,000, the versions are omitted

@@ -9,7 +9,8 @@ import java.util.Optional;
 /// @param running how many of those attempts are still running
 /// @param finished how many of those attempts had their result accepted
 /// @param inputBytes the bytes of job input that the finished attempts read
-/// @param localBytes how much of `inputBytes` was stored on this node
+/// @param localBytes how much of `inputBytes` was in pieces that this node mostly stores. Such a
+///   piece counts in full
 /// @param busyMillis the total run time of the finished attempts
 public record NodeWork(
     NodeId node,

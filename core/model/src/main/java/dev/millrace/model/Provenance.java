@@ -6,8 +6,8 @@ import java.util.Optional;
 /// Records how a job's result was produced, beyond what its spec says.
 ///
 /// @param program the digest of the program, without its arguments
-/// @param result the key under which the result is recorded for reuse, derived from the program,
-///   arguments and inputs. It is absent if the job runs without reuse
+/// @param result the key under which the result is recorded for reuse, derived from the owner,
+///   program, arguments and inputs. It is absent if the job runs without reuse
 /// @param reusedFrom the job that computed the result, if this job reused a whole recorded result.
 ///   The inputs are then listed only in that job's spec
 /// @param tookFrom an earlier job from which this job took part of its result: the outputs for the

@@ -9,7 +9,8 @@ import java.util.Optional;
 /// Describes a failed task attempt for the user. A task processes one *piece* of the input of a job
 /// stage.
 ///
-/// @param attempt the attempt number, starting at 1
+/// @param attempt the attempt number, starting at 1. For a task that is blamed for crashing its
+///   workers, it is the number of crashes instead
 /// @param inputOffset the offset of the task's piece in its stage's input
 /// @param inputBytes the length of the piece
 /// @param message a message of the form `what: why: what to do`

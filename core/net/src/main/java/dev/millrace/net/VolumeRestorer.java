@@ -12,6 +12,6 @@ public interface VolumeRestorer {
   /// Chooses the nodes for a volume and opens it for writes, passes its catalog row to `writer`,
   /// and then closes it to writes again. The call may be repeated after a failure.
   ///
-  /// @param bytes the total size of the volume's chunks
+  /// @param bytes the total encrypted size of the volume's chunks in the backup
   void fill(VolumeId volume, long bytes, Consumer<Volume> writer);
 }

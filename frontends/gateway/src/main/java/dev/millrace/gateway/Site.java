@@ -26,7 +26,8 @@ public record Site(
   /// Returns the URL that users should open, without a trailing slash. Unless a URL is configured,
   /// it uses HTTPS, except on loopback, where browsers don't need it.
   ///
-  /// @param host the address or name on which the API listens, which may be `0.0.0.0`
+  /// @param host the address or name that the API or the S3 endpoint advertises or listens on,
+  ///   which may be `0.0.0.0`
   public URI publicUrl(String host, int port) {
     if (url.isPresent()) {
       return url.get();

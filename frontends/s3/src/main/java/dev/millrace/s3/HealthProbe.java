@@ -13,7 +13,7 @@ public enum HealthProbe {
   READ,
   /// The store can be read and written.
   WRITE,
-  /// The store would keep working without this node.
+  /// The store would keep working without any one node. It doesn't matter which node is asked.
   MAINTENANCE;
 
   /// Returns the probe that a request asks for. A signed request is never a probe: it is for an

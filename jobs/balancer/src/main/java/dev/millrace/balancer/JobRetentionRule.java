@@ -10,16 +10,18 @@ import java.util.Optional;
 import java.util.Set;
 
 /// Decides how long the leftovers of jobs are kept: inputs that `run` uploaded, results without a
-/// named output, the intermediate output of multi-stage programs, and the records of ended jobs.
-/// This rule keeps all of them for the same time, but results are normally deleted by `Expiry`
-/// instead, which also considers when they were last requested. A job's record is also kept while
-/// its result, a copy of the result, or a job that reused the result exists.
+/// named output, the intermediate output of multi-stage programs, files that were shipped with
+/// programs, task logs, and the records of ended jobs. This rule keeps all of them for the same
+/// time, but results are normally deleted by `Expiry` instead, which also considers when they were
+/// last requested. A job's record is also kept while its result, a copy of the result, or a job
+/// that reused the result exists.
 record JobRetentionRule(long keepMillis) {
 
   /// Returns the expired versions and delete markers in a listing page. Permanent files, such as
   /// stored software environments, never expire.
   ///
-  /// @param inUse the inputs of unfinished jobs, which are kept
+  /// @param inUse the versions that unfinished jobs read, which are kept: their inputs, `--with`
+  ///   files, environment archives and shipped files
   List<ObjectRef> expired(
       BucketName bucket, List<Listed> page, Set<ObjectRef> inUse, long nowMillis) {
     return page.stream()

@@ -15,9 +15,10 @@ import java.util.List;
 import java.util.function.Function;
 
 /// Streams a job's result to a reader. If the job simply concatenates its tasks' outputs and uses
-/// no volunteers, the result is read while the job runs, as one *piece* for each finished task.
-/// Once the job has succeeded, whatever remains is read from the published result file. The
-/// balancer (job scheduler) only reports where the bytes are stored. Thread-safe.
+/// no volunteers, the result is read while the job runs, one finished task's output at a time. In
+/// this class, a *piece* is such an output, not a task's input as elsewhere. Once the job has
+/// succeeded, whatever remains is read from the published result file. The balancer (job scheduler)
+/// only reports where the bytes are stored. Thread-safe.
 public final class ResultStream {
   /// Supplies a job's result starting at the given task, as [Balancer#result] does.
   @FunctionalInterface

@@ -55,6 +55,6 @@ interface PerLineCall extends Call {
 
   /// Prints the output for one line.
   ///
-  /// @param end the end of the line's text, excluding its line feed
+  /// @param end the end of the line's text, excluding its terminator ([#lineEnd])
   void line(byte[] bytes, int start, int end, Place place, OutputStream output) throws IOException;
 }

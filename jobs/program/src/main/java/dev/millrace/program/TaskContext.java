@@ -69,10 +69,12 @@ public interface TaskContext {
   /// @param step a unit of work that takes a few milliseconds and does not throw
   default void offerToIdleSlot(BooleanSupplier step) {}
 
-  /// The number of this task in its stage, from 0.
+  /// The number of this task in its stage, from 0. For a program that runs with `--each`, the
+  /// numbering starts again for each input.
   int task();
 
-  /// The total number of inputs in the job, including those that this task does not read.
+  /// The total number of inputs in the job, including those that this task does not read. A program
+  /// that runs with `--each` gets 1, because it sees each input as a job of its own.
   int inputCount();
 
   /// The factor by which the job's resource limits are multiplied for this attempt. It is 1 at

@@ -7,7 +7,8 @@ import dev.millrace.base.MillraceException;
 ///
 /// @param memoryBytes the memory of all its processes together, at least 8 MiB. It includes
 ///   `/dev/shm`, and the scratch files, unless they are in a [DiskScratch]
-/// @param processes the number of concurrent processes and threads; at least 1
+/// @param processes the number of concurrent processes and threads, including any wrapper script
+///   around the command; at least 1
 /// @param cores CPU seconds per second, summed over all cores; 0.01 to 4096
 /// @param scratchBytes the size of `/tmp` and `/out` together, at least 64 KiB
 /// @param timeMillis the elapsed time, excluding pauses; at least 1

@@ -80,7 +80,8 @@ public final class LocalWorker implements Worker {
   private volatile Optional<WorkerOffer> fixedOffer = Optional.empty();
 
   /// @param node the node id to put in task results
-  /// @param slots usually the number of cores
+  /// @param slots usually the number of cores. A proxy for a volunteer PC has one for each task
+  ///   that the volunteer accepts at once, and a proxy for an external program has 1
   /// @param reservations tracks the resources that commands reserve on this machine
   public LocalWorker(
       TaskData.Source data,

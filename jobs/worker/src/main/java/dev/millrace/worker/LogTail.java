@@ -16,7 +16,7 @@ final class LogTail {
 
   private static final int MAX_INPUTS = 256;
 
-  /// Maps log positions to the name of the input file that the task was processing from that
+  /// Maps log positions to a description of the input that the task was processing from that
   /// position on. Only the most recent inputs are kept.
   @GuardedBy("this")
   private final NavigableMap<Long, String> inputs = new TreeMap<>();
@@ -31,7 +31,8 @@ final class LogTail {
   @GuardedBy("this")
   private long written;
 
-  /// Records that further log output belongs to the input file `name`.
+  /// Records that further log output belongs to `name`, which describes one or more input files, or
+  /// the input of a reducer.
   synchronized void input(String name) {
     input = name;
   }

@@ -58,7 +58,8 @@ public record Listeners(String bind, String apiBind, Addresses addresses) {
 
   /// Chooses the addresses from the settings and the previous start, and checks that they are free.
   ///
-  /// @param master the host of any master, or empty for the first node of a cluster
+  /// @param master the host of another master, or empty if none is known, as for the first node of
+  ///   a cluster
   /// @param pid the ID of this process
   /// @throws MillraceException CONFIGURATION
   public static Listeners choose(Path file, Listen configured, Optional<String> master, long pid) {

@@ -228,6 +228,9 @@ public final class Home implements AutoCloseable {
 
   /// Records the catalog's data format version in the home, so that older releases reject the home.
   /// If the disk is full, this is left to a later call, because deleting files must still work.
+  ///
+  /// @param featureFormat on a running cluster master, the catalog's stored format. Otherwise, the
+  ///   newest format that this release supports
   public synchronized void raiseFormat(int featureFormat) {
     if (featureFormat >= FIRST_FEATURE_FORMAT && featureFormat > format) {
       Failures.tolerating(ErrorCode.DISK_FULL, () -> write(featureFormat, inCluster));

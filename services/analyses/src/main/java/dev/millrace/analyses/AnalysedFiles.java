@@ -49,7 +49,8 @@ public record AnalysedFiles(Catalog catalog) {
   }
 
   /// Returns a job's input files under their current names, with the main file first. The list is
-  /// empty if the job record no longer exists.
+  /// empty if the job record no longer exists. If the job reused an earlier job's result, the
+  /// inputs are those of the earlier job, as long as its record exists.
   ///
   /// @param recorded the first inputs as the analysis record lists them. Their names take
   ///   precedence, because that record also tracks files that were renamed by copying them

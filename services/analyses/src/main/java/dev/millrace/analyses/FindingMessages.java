@@ -43,7 +43,8 @@ public record FindingMessages(
   }
 
   /// Sends the findings that a channel hasn't received yet, worst first. It stops at the first
-  /// message that fails, and leaves the rest for the next call.
+  /// message that fails, and leaves the rest for the next call. Only the first five findings get
+  /// their own message. Any others share one message that gives their number.
   ///
   /// @param channelName the name of `channel`
   /// @param allChannelNames the names of all channels. A message is dropped once all of them have

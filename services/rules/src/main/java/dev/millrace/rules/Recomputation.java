@@ -10,9 +10,10 @@ import java.util.Optional;
 /// thread-safe. See decision 227.
 ///
 /// For an analysis rule, the first step is to rewrite `cohort.csv`, the table that summarises all
-/// its analyses, so that no outdated result appears there as normal. Outdated files are queued a
-/// few at a time whenever nothing else is waiting, so a new file never waits behind the backlog. A
-/// rule that runs one query over all its files only has its summary marked as out of date.
+/// its analyses, so that a recording analysed with older checks is no longer listed as showing
+/// nothing unusual. Outdated files are queued a few at a time whenever nothing else is waiting, so
+/// a new file never waits behind the backlog. A rule that runs one query over all its files only
+/// has its summary marked as out of date.
 record Recomputation(
     RuleParts parts, StoredRule rule, TrackedFileStore trackedFiles, RuleAction action) {
   /// How far the files have been checked.

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 /// @param writer identifies the `TrackedFileStore` instance that wrote this record
 /// @param counts the number of files in each state, by state name
 /// @param outcomes a counter that increases whenever a file enters or leaves the done or failed
-///   state. The rule's summary files are rewritten when it changes
+///   state, and in [#withSummaryOutdated]. The rule's summary files are rewritten when it changes
 /// @param jobs the jobs that have files assigned. Each is stored here before it is submitted
 /// @param scanAfter the key after which the scan of the input folder continues. An empty string
 ///   starts a new scan, and an absent value means that no scan is due

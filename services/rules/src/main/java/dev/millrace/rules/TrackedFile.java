@@ -42,7 +42,7 @@ import java.util.function.Consumer;
 /// @param job the job that is processing the file or last did so; cleared when the file is queued
 /// @param reason why the file is `INCOMPLETE` or `FAILED`
 /// @param setbacks how many of its jobs have failed without identifying an input as the cause. It
-///   limits how often the file is retried
+///   limits how often the file is retried, and is reset to 0 when, for example, the file changes
 /// @param version the version that the rule last saw, used to detect moves
 /// @param versionOf the file's real key, if each version has its own output
 /// @param producer the job that produced the output

@@ -79,7 +79,8 @@ public final class Links {
   ///
   /// @param files the file interface, without permission checks
   /// @param jobs the job interface, without permission checks
-  /// @param callers returns an account's current identity and permissions, by account id
+  /// @param callers returns an account's current identity and permissions, by account id. The
+  ///   permissions exclude what others have shared with the account
   /// @param publicUrl this gateway's URL, without a trailing slash
   public record Parts(
       Catalog catalog,
@@ -250,10 +251,11 @@ public final class Links {
         .toList();
   }
 
-  /// An upload link that has run out of space.
+  /// An upload link that has run out of space, or has rejected a file for lack of space.
   ///
   /// @param refusedMillis when the link last rejected a file for lack of space
-  /// @param byQuota whether a quota allows less than the link's own limits
+  /// @param byQuota whether a quota allows less than the link's own limits, and those limits
+  ///   haven't been reached
   public record FullLink(Link link, Optional<Long> refusedMillis, boolean byQuota) {}
 
   /// Returns those of the caller's recent upload links that have rejected a file, or that are full

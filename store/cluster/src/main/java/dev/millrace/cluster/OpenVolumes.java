@@ -58,7 +58,7 @@ public final class OpenVolumes implements VolumeLeases {
   private final Map<StoragePolicy, VolumePool> pools = new ConcurrentHashMap<>();
   private volatile @Nullable Count count;
 
-  /// @param nodes the nodes that may hold volumes
+  /// @param nodes the nodes that may hold volumes. Outside tests, that is only this node
   /// @param losses reports which chunks are known to be unreadable
   public OpenVolumes(
       Catalog catalog, List<VolumeService> nodes, LostChunks losses, RandomGenerator random) {

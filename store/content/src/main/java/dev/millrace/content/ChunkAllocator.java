@@ -28,7 +28,8 @@ interface ChunkAllocator {
 
   /// Chooses a destination for a chunk.
   ///
-  /// @param avoid the nodes that have already failed to store this chunk
+  /// @param avoid the nodes that have already failed to store this chunk. If none has, and the
+  ///   chunk is large, these are the nodes that have recently been slow
   /// @throws dev.millrace.base.MillraceException TOO_FEW_COPIES, or any failure to lease a volume
   Placement placement(ChunkPosition position, Set<NodeId> avoid);
 

@@ -91,7 +91,8 @@ public final class ChunkRewriter {
 
   private long nextSearchNanos;
 
-  /// @param bytesPerSecond the rate limit, or 0 for none
+  /// @param bytesPerSecond the limit on the file bytes rewritten per second, however many copies
+  ///   they get, or 0 for none
   /// @param anyNodeBusy tells whether any node is currently busy with user requests
   /// @param onChunksReplaced receives the old chunks after each command. It may block
   public ChunkRewriter(

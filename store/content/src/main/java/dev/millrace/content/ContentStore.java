@@ -45,7 +45,7 @@ public interface ContentStore {
   }
 
   /// Begins to write one piece of a version. Most versions have a single piece, but a version can
-  /// be assembled from several, such as the parts of an upload.
+  /// be assembled from several, such as the parts of a resumable upload.
   ContentWriter write(VersionWriteSpec writeSpec);
 
   /// Begins to write a piece that continues the MD5 of earlier pieces. Don't use `md5` again until

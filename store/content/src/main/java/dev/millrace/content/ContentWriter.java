@@ -4,9 +4,9 @@ import dev.millrace.model.Content;
 import java.util.Optional;
 
 /// Writes one piece of a version's content. Most versions have a single piece, but a version can be
-/// assembled from several, such as the parts of an upload. A bounded number of full chunks are sent
-/// to their volumes while the next chunk is being filled. The caller must end with [#finish] or
-/// [#abort].
+/// assembled from several, such as the parts of a resumable upload. (Each part of an S3 multipart
+/// upload is written as a version of its own.) A bounded number of full chunks are sent to their
+/// volumes while the next chunk is being filled. The caller must end with [#finish] or [#abort].
 public interface ContentWriter {
   /// Declares the exact number of bytes that will be written, and that this is the version's last
   /// piece. Chunks can then be sent while they are still being filled. Optional, but must be called

@@ -48,7 +48,8 @@ public final class DirectFiles implements Files {
   @GuardedBy("this")
   private @Nullable Parts parts;
 
-  /// @param minDirectBytes the smallest transfer that uses a plan
+  /// @param minDirectBytes the smallest transfer that uses a plan, or `Long.MAX_VALUE` if none
+  ///   should. [#openWithStats] ignores it
   public DirectFiles(Files gateway, Plans plans, long minDirectBytes) {
     this.gateway = gateway;
     this.plans = plans;

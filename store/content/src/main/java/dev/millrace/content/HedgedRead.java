@@ -41,7 +41,7 @@ final class HedgedRead {
       new LinkedBlockingQueue<>(); // holds at most one attempt per member
   private final List<MemberFailure> failures = new ArrayList<>();
 
-  /// @param timeoutNanos the timeout for each member
+  /// @param timeoutNanos how long each member may go without progress
   HedgedRead(
       StorageNodes nodes,
       ReplicaSelector replicaSelector,

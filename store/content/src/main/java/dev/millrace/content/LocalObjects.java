@@ -238,9 +238,9 @@ record LocalObjects(
         return copies.stream(reader(version, customerKey), range.resolve(version.sizeBytes()));
       }
 
-      /// Opens the content. A change of storage policy may rewrite the version's chunks during the
-      /// read, so the reader follows such rewrites. A version with a customer key doesn't need
-      /// that, because it is never rewritten.
+      // Opens the content. A change of storage policy may rewrite the version's chunks during the
+      // read, so the reader follows such rewrites. A version with a customer key doesn't need
+      // that, because it is never rewritten.
       private ContentReader reader(StoredVersion version, Optional<Bytes> customerKey) {
         Stored stored = version.stored();
         return customerKey

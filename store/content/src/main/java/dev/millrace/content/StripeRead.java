@@ -76,7 +76,7 @@ final class StripeRead {
   private final long timeoutNanos;
   private final Map<VolumePart, MemberFailure> failures = new ConcurrentHashMap<>();
 
-  /// @param timeoutNanos the timeout for each member
+  /// @param timeoutNanos how long each member may go without progress
   StripeRead(
       StorageNodes nodes,
       ReplicaSelector replicaSelector,

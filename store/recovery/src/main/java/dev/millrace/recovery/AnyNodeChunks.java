@@ -19,8 +19,9 @@ import dev.millrace.wire.restore.RestoreCalls;
 import java.time.Duration;
 import java.util.Optional;
 
-/// Lets a master that is restoring a lost catalog read chunks from whichever storage node has them.
-/// It asks every node, because there is no catalog to say where a chunk is. Thread-safe.
+/// Reads chunks from whichever storage node has them, so that [LostFiles] can recover a version
+/// that only a replaced catalog knows. It asks the nodes in turn, because the current catalog may
+/// not know where the chunks are. Thread-safe.
 public final class AnyNodeChunks implements ChunkService {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
 

@@ -62,8 +62,8 @@ public final class CatalogRecovery {
   private final ContentStore content;
   private final Map<CatalogCopy, String> damaged = new LinkedHashMap<>();
 
-  /// @param clusterLineage the highest generation number that any node of the cluster knows, or 0
-  ///   on a standalone node
+  /// @param clusterLineage the highest generation number that any responding master or storage node
+  ///   knows, or 0 on a standalone node
   /// @param fetchUntaggedCopies fetches the untagged copies onto the disks of `parts`
   public CatalogRecovery(RecoveryParts parts, long clusterLineage, Runnable fetchUntaggedCopies) {
     this.fetchUntaggedCopies = fetchUntaggedCopies;

@@ -166,8 +166,8 @@ public final class ClusterCopies {
     return missing.stream().map(NodeId::brief).collect(Collectors.joining(", "));
   }
 
-  /// Returns the highest generation number of the catalog that any node knows. That number
-  /// increases whenever the cluster's catalog is restored or recovered.
+  /// Returns the highest generation number of the catalog that any responding node knows. That
+  /// number increases whenever the cluster's catalog is restored or recovered.
   public long lineage() {
     return lineage;
   }

@@ -12,8 +12,9 @@ import dev.millrace.net.Catalog;
 import java.util.List;
 import java.util.Optional;
 
-/// A stand-in for the catalog while the real catalog is missing. It reports every volume as being
-/// on this node, which is enough for reading chunks. All other requests fail with UNAVAILABLE.
+/// A stand-in for the catalog, for reading chunks when the real catalog is missing or may not know
+/// their volumes. It reports every volume as being on this node. All other requests fail with
+/// UNAVAILABLE.
 public final class DiskCatalog implements Catalog {
   private final NodeId node;
 

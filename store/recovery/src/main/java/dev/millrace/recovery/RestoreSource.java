@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
 
 /// Serves a node's chunks and their headers to a master that is restoring the catalog (the metadata
 /// database). The master lists the headers page by page, in the order of chunk ids, and passes the
-/// last id that it received as `after`. Thread-safe.
+/// last id that it received as `after`. [AnyNodeChunks] fetches chunks from it too. Thread-safe.
 ///
 /// @param catalog the folder of this node's catalog, which may be missing
 public record RestoreSource(ClusterView view, Disks disks, Path catalog) {

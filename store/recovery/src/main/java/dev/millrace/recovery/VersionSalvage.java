@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// chunk's file and its position in that file.
 ///
 /// A version consists of one or more *pieces*, each written separately by a job's task or as part
-/// of an upload. Each piece is a sequence of chunks, which are called its *extents*.
+/// of a resumable upload. Each piece is a sequence of chunks, which are called its *extents*.
 ///
 /// Chunks may be added in any order. They are sorted in temporary files, and only one version's
 /// extents are in memory at a time.

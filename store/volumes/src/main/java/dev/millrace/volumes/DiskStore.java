@@ -48,7 +48,8 @@ import org.slf4j.LoggerFactory;
 /// ```
 ///
 /// A *volume* is a group of chunks that are stored on the same nodes. Its *epoch* increases
-/// whenever those nodes change. Writes carry an epoch, so that outdated writers can be rejected.
+/// whenever its state or those nodes change. Writes carry an epoch, so that outdated writers can be
+/// rejected.
 ///
 /// A disk whose folder vanishes or is replaced while it is open, for example because it was
 /// unmounted, is marked as *absent*. It isn't used again until the store is reopened.

@@ -5,7 +5,8 @@ import dev.millrace.base.Check;
 
 /// The size limits for a disk.
 ///
-/// @param volumeBytes the size at which a volume stops accepting chunks
+/// @param volumeBytes the size at which a volume stops accepting chunks, except from repairs. Only
+///   the volume's live records on this disk count
 /// @param segmentBytes the size at which a new segment file is started. A larger record gets a
 ///   segment to itself. Compacting a segment moves at most half of this amount
 /// @param headRoomBytes the space that ordinary appends must leave free. [#DEFAULT_HEAD_ROOM] means

@@ -359,8 +359,8 @@ final class VolumeSet {
 
   /// Deletes a volume and all its chunks. Implements [ChunkStore#drop].
   ///
-  /// @param epoch a number that increases whenever the set of nodes that store the volume changes.
-  ///   If the volume already has a later epoch, the request is out of date and deletes nothing
+  /// @param epoch a number that increases with each change to the volume's catalog record. If the
+  ///   volume already has a later epoch, the request is out of date and deletes nothing
   void drop(VolumeId id, long epoch) {
     lock.lock();
     try {

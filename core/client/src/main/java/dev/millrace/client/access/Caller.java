@@ -10,7 +10,7 @@ import java.util.Optional;
 /// authenticated. Don't keep it for longer than one request.
 ///
 /// @param id the account id, which is random and never reused. It is empty for a caller that is not
-///   signed in
+///   signed in. Other callers without an account have ids such as `home` or `client-ID`
 /// @param mayRunCommands whether the caller may run shell commands in jobs
 /// @param grants the permissions on buckets and folders that the account and its groups have
 /// @param address the client machine's address, for throttling and the audit log; empty for an

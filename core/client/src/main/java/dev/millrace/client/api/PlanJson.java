@@ -93,8 +93,8 @@ public final class PlanJson {
         .withObjects("members", holders.passes(), PlanJson::of);
   }
 
-  /// Encodes a pass. `silent` means that the cluster's leader isn't hearing from the node. `proof`
-  /// is the key that authenticates requests made with the token.
+  /// Encodes a pass. `silent` means that the node seems to be unreachable or very slow. `proof` is
+  /// the key that authenticates requests made with the token.
   private static JsonObject of(Plans.Pass pass) {
     return new JsonObject()
         .with("node", pass.node().toString())

@@ -62,7 +62,7 @@ public final class WorkJson {
   }
 
   /// Writes one execution of a task. `epoch` and `number` together are its id, and `local` says
-  /// whether the node that ran it also stores its input.
+  /// whether the node that ran it also stores most of its input.
   private static JsonObject of(TaskAttempt attempt) {
     return new JsonObject()
         .with("index", attempt.index())

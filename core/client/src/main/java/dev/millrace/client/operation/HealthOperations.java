@@ -13,8 +13,9 @@ public final class HealthOperations {
   ///   needs an operator's attention
   /// @param cluster false for a single machine, which keeps one copy of each file
   /// @param domains the number of failure domains (usually machines) that store data, including
-  ///   lost ones
-  /// @param copiesComplete whether all files have their copies, regardless of other problems
+  ///   lost ones but not those that are being drained
+  /// @param copiesComplete whether all files have their copies and all nodes are responding,
+  ///   regardless of other problems
   public record Health(
       boolean healthy,
       boolean cluster,

@@ -32,8 +32,10 @@ public final class MoveOperations {
       boolean merge,
       Optional<String> after) {}
 
-  /// The result of one move call.
+  /// The result of one move call. The link counts cover the whole move, and are 0 until the last
+  /// call.
   ///
+  /// @param files how many files were moved since the previous call
   /// @param links how many active share links followed the files
   /// @param suspendedLinks how many links stopped working, because they would expose other files at
   ///   the new location or their creators may not share there

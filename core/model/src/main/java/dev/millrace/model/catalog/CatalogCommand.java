@@ -344,7 +344,7 @@ public sealed interface CatalogCommand<R>
   /// recorded, or if one of its versions was destroyed. Repeating the command returns the same job.
   /// Fails with NO_SUCH_BUCKET, or with INVALID_KEY if a file's key would be too long.
   ///
-  /// @param result the *result key* to look up: a hash of the program, arguments and inputs
+  /// @param result the *result key* to look up: a hash of the owner, program, arguments and inputs
   /// @param id the new job's id
   /// @param versionId the output's id, from which file ids are derived (`JobVersions.ofGivenFile`)
   /// @param key where to store the output. For files, this is their prefix, without a trailing `/`
@@ -402,7 +402,7 @@ public sealed interface CatalogCommand<R>
   ///
   /// @param nodes the nodes that computed the result
   /// @param parts the parts of the result that later jobs can reuse. They are kept only for the
-  ///   newest [#KEPT_KIN] jobs with the same program and arguments
+  ///   newest [#KEPT_KIN] jobs with the same [AnswerParts#kin]
   /// @param notes remarks for the user, which are stored as [Provenance#notes]
   record PublishJob(
       JobId id,
@@ -414,7 +414,7 @@ public sealed interface CatalogCommand<R>
       VolunteerWork volunteers,
       List<String> notes)
       implements CatalogCommand<StoredVersion> {
-    /// How many jobs with the same program and arguments (a *kin*) have their reusable parts kept.
+    /// How many jobs with the same owner, program and arguments (a *kin*) keep reusable parts.
     public static final int KEPT_KIN = 4;
 
     public PublishJob {

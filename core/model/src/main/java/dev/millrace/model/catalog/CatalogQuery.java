@@ -171,12 +171,12 @@ public sealed interface CatalogQuery<R> {
   /// its version has been destroyed. The query doesn't read the job's inputs, so its cost doesn't
   /// depend on their number.
   ///
-  /// @param result the key, which is derived from the job's program, arguments and inputs
+  /// @param result the key, which is derived from the job's owner, program, arguments and inputs
   record FindResult(Sha256 result) implements CatalogQuery<Optional<RecordedResult>> {}
 
   /// Lists the published jobs whose output parts a new job could reuse, newest first.
   ///
-  /// @param kin a key that is equal for all jobs with the same program and arguments
+  /// @param kin identifies the jobs' owner, program and arguments (see [AnswerParts#kin])
   record FindReusableJobs(Sha256 kin, Optional<JobId> before)
       implements CatalogQuery<Page<ReusableJob>> {}
 

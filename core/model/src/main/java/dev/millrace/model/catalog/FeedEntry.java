@@ -39,7 +39,7 @@ import java.util.Optional;
 /// @param sizeBytes 0 unless a version was created
 /// @param etag empty unless a version was created
 /// @param bucketId distinguishes a bucket from a deleted one of the same name
-/// @param principal the account that made the change (see [FeedOrigin])
+/// @param principal the name of the account that made the change (see [FeedOrigin])
 /// @param address the address of the client that made the change
 public record FeedEntry(
     long position,

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 /// writes the origin as a key-value record, and the second deletes that record again. The catalog
 /// reads the origin from the command, and nothing is left stored.
 ///
-/// @param principal the account that makes the change, or empty if unknown
+/// @param principal the name of the account that makes the change, or empty if unknown
 /// @param address the client's network address
 /// @param creation the type to report for a new version, such as `COPIED` or `POSTED`. If it is
 ///   absent, the version is reported as an ordinary or a multipart upload

@@ -14,7 +14,8 @@ import dev.millrace.model.TaskId;
 /// @param inputOffset the offset of the task's piece in its stage's input
 /// @param slot which of the worker's task slots it runs in, starting at 1, or [#NO_SLOT] until the
 ///   worker has reported one
-/// @param local whether the node stores the piece
+/// @param local whether the node is known to store more than half of the piece. It is always false
+///   after stage 0
 /// @param startedMillis according to the balancer's clock
 /// @param elapsedMillis the time from the start of the attempt to its end, or to the latest report
 ///   about it

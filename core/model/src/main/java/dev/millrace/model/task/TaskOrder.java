@@ -14,12 +14,13 @@ import java.util.Optional;
 /// @param task which of the job's tasks to run
 /// @param tried which try of the task this is
 /// @param inputOffset the offset of the task's piece in its stage's input
-/// @param inputBytes the length of the piece
+/// @param inputBytes the length of the piece, or 0 for a `reduction`
 /// @param parts the input ranges to read, in order. This is empty for a task of a later stage,
 ///   which reads the previous stage's output as recorded in the catalog
-/// @param output how to write the task's output. If the result consists of files, its key is their
-///   prefix
-/// @param mostBytes the maximum number of bytes that the task may write
+/// @param output how to write the task's output, which is part of the job's result or, before the
+///   final stage, intermediate data. If the result consists of files, its key is their prefix
+/// @param mostBytes the maximum number of bytes that the task may write. It is unlimited for a
+///   `reduction`, and for a shell command, whose sandbox enforces the output limit instead
 /// @param last whether this task's output is the last part of the result
 /// @param reduction present if the task computes the result by combining the partial results
 ///   (states) of all pieces

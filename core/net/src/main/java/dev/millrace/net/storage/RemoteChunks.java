@@ -47,7 +47,8 @@ public final class RemoteChunks implements ChunkService, AutoCloseable {
   private volatile boolean takesStreams = true;
 
   /// @param grants supplies the access tokens that requests must carry
-  /// @param tls the TLS context for this node, or empty if the caller isn't a member of the cluster
+  /// @param tls the TLS context for connecting to `node`, or empty if the caller isn't a member of
+  ///   the cluster
   /// @param alwaysTls whether to use TLS even if the node doesn't require it
   public RemoteChunks(
       NodeId node, Endpoint address, Grants grants, Optional<SSLContext> tls, boolean alwaysTls) {

@@ -20,8 +20,9 @@ sealed interface SignedSummary {
   /// 0a1b2c3d 0123456789abcdef`.
   ///
   /// @param detail the value of the `Millrace-Detail` header, or `-` if there is none
-  /// @param bodyBytes the length of the body
-  /// @param crc the CRC32C of the body
+  /// @param bodyBytes the length of the body, or 0 if the request streams a chunk
+  /// @param crc the CRC32C of the body, or 0 if the request streams a chunk. A stream's length and
+  ///   checksum are signed in its `detail` and its [StreamTrailer] instead
   /// @param nonce a random number, which the response repeats
   record OfRequest(String method, ChunkId chunk, String detail, long bodyBytes, int crc, long nonce)
       implements SignedSummary {

@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 /// Runs on a master, and issues the short-lived tokens with which clients and nodes access chunks
 /// on a storage node. Thread-safe.
 ///
-/// Each storage node has its own key for each hour. The key is the HKDF-SHA256 of the masters'
+/// Each storage node has its own key for each hour. The key is the HKDF-SHA256 of the issuer's
 /// secret, with `millrace token v1`, the hour number and the node id as info. A new leader can
 /// therefore issue valid tokens immediately, and one storage node's keys give no access to another
 /// node.
@@ -30,7 +30,9 @@ public final class TokenIssuer {
   private final Bytes secret;
   private final Clock clock;
 
-  /// @param secret 32 random bytes that only the masters know
+  /// @param secret the key that [TokenSecret] derives from the masters' secret. It is the same on
+  ///   every master, and changes when the master key is rotated or the catalog is restored or
+  ///   recovered
   /// @param clock the leader's clock
   public TokenIssuer(Bytes secret, Clock clock) {
     Check.that(secret.length() == Hmac.BYTES, "secret of %d bytes", secret.length());

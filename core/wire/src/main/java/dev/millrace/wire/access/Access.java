@@ -12,7 +12,7 @@ import java.util.Optional;
 /// One operation that a chunk token permits on the chunks of a volume.
 ///
 /// @param epoch the version number of the volume's catalog entry. Storage nodes reject writes that
-///   carry an older one
+///   carry an older one. It matters only for writes
 /// @param only the single chunk to which the permission applies, or absent for any chunk in the
 ///   volume
 /// @param mostBytes the maximum size of the request body

@@ -53,7 +53,8 @@ public final class TransferCalls {
   ///
   /// @param volume the volume to write to, or absent if none currently accepts writes
   /// @param lifetime how long the lease is valid
-  /// @param target the number of copies that the policy requires
+  /// @param target the number of copies or erasure-coded shards that the policy requires, if the
+  ///   volume has fewer members than that. Otherwise its number of members, or 0 without a volume
   /// @param reason why the volume has fewer members than `target`, or why there is no volume
   /// @param logMillis the timestamp of the last entry in the catalog's replicated log that the
   ///   leader has applied

@@ -98,7 +98,8 @@ public record Hello(
   ///
   /// @param generation the number assigned to this start of the node, or 0 for a [Join]
   /// @param secret the secret from which the session key is derived, or empty for a [Join]
-  /// @param format the cluster's active data format version, or 0 if the master is not the leader
+  /// @param format the cluster's active data format version, or 0 in a follower's response to a
+  ///   [Rejoin]. A follower forwards a [Join] to the leader
   public record Welcome(Certificates certificates, int generation, Bytes secret, int format) {}
 
   public Hello {

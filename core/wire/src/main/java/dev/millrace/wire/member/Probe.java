@@ -102,7 +102,7 @@ public record Probe(
   ///
   /// @param generation the number assigned to this start of the node, or 0 until the leader has
   ///   granted it
-  /// @param busy the number of requests in progress
+  /// @param busy the number of chunk requests and tasks in progress on the node, excluding repairs
   public record Report(
       int generation, long clockMillis, int busy, NodeUsage usage, LocalProblems localProblems) {}
 }

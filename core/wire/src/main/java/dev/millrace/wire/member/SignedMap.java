@@ -95,8 +95,8 @@ public record SignedMap(Bytes head, Bytes signature, List<Bytes> entries) {
   ///
   /// @param revision the revision of the registry (the catalog's list of nodes, join tokens and
   ///   keys) from which the map was built
-  /// @param joinUntilMillis the time until which a join token is valid. Until then, masters accept
-  ///   connections from unknown nodes, so that those can join
+  /// @param joinUntilMillis the time until which masters accept connections from unknown nodes, so
+  ///   that those can join: an hour after the last join token expires, or 0 if there are no tokens
   public record Notice(ClusterMap map, long revision, long joinUntilMillis) {}
 
   public SignedMap {

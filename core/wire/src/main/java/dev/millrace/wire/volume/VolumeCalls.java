@@ -46,8 +46,8 @@ public final class VolumeCalls {
 
   /// The volume to which an order applies, and the affected chunks, if any.
   ///
-  /// @param epoch the volume's epoch, which increases whenever the set of nodes that store it
-  ///   changes
+  /// @param epoch the volume's epoch, which increases whenever its catalog entry changes, such as
+  ///   its state or the nodes that store it. It is 0 in [#FREE]
   public record ChunkSelection(VolumeId volume, long epoch, ChunkSet chunks) {}
 
   /// The request of [#PULL].

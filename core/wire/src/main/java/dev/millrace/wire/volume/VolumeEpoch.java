@@ -17,7 +17,8 @@ import java.util.Optional;
 ///  20  u32  CRC32C of bytes 0 to 19
 /// ```
 ///
-/// @param number increases whenever the volume's members change
+/// @param number increases whenever the volume's catalog entry changes, such as its members or its
+///   state
 /// @param open whether the volume accepts writes that carry this epoch
 public record VolumeEpoch(long number, boolean open) {
   /// The epoch of a volume that has no `epoch` file, because it predates epochs.

@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Runs file transfers concurrently, on virtual threads. Larger files count for more against the
 /// limit: up to sixteen small files are transferred at once, but only two large ones, which are
-/// enough to keep the disks busy.
+/// enough to keep the disks busy. Operations that transfer no data through this process, such as
+/// deletions and copies within the store, are started with a size of 0 and count as small files.
 public final class Parallel implements AutoCloseable {
   private static final int PERMITS = 16;
   private static final int MIDDLE_PERMITS = 4;

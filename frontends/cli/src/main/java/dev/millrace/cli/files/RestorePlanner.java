@@ -65,6 +65,9 @@ record RestorePlanner(
   /// 3. The key had no file at that time, but a file that existed elsewhere has since been moved
   ///    here. `planForMovedInFile` handles this case.
   /// 4. Otherwise, the key returns to the version that it had at that time, or to having no file.
+  ///
+  /// In case 2, the gaps of moved-in entries are ignored if the key had a file of its own at that
+  /// time. If it had none, they count, because case 3 may restore the moved-in file.
   List<RestoreStep> planRestoreAt(ObjectKey key, List<Listed> history, Past past, long millis) {
     Optional<Departure> departure = past.departure().filter(Departure::existed);
     if (departure.isPresent()) {
@@ -85,8 +88,8 @@ record RestorePlanner(
     Optional<Listed> versionUnderThisName =
         olderThanRestoreTime.stream().filter(it -> formerName(past, it).isEmpty()).findFirst();
     // If a gap covers the restore time, the version of that time was destroyed (case 2). Check the
-    // gap before each entry that is newer than `versionUnderThisName`. If that is a file rather
-    // than a delete marker, skip the moved-in entries, whose gaps concern a different file.
+    // gap before each entry that is newer than `versionUnderThisName`. If this version is a file
+    // and not a delete marker, skip the moved-in entries, whose gaps concern a different file.
     Optional<HistoryGap> gap =
         history.stream()
             .takeWhile(it -> !versionUnderThisName.equals(Optional.of(it)))
@@ -169,6 +172,9 @@ record RestorePlanner(
   /// If the account moved a file to or from this key, the key is restored to its state at the
   /// restore time. That fails if other accounts have changed the file or the key too. If the
   /// account made no such move, the key returns to the entry before the account's newest changes.
+  ///
+  /// The undo can fail even if this key needs no steps. For example, the account moved a file to
+  /// this key and then away again, and someone else has since changed it under its new name.
   List<RestoreStep> undo(ObjectKey key, List<Listed> history, Past past, AccountChanges changes) {
     changes.markVisited(key);
     if (changes.wasMovedByUser(key, past)) {

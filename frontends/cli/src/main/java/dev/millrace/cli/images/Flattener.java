@@ -80,7 +80,10 @@ final class Flattener {
     this.totalBytes = 2 * layers.stream().mapToLong(Blob::sizeBytes).sum();
   }
 
-  /// Refuses an image by the sizes in its manifest, before any layer is read or downloaded.
+  /// Refuses an image that has too many layers, or whose layers are too large even before they are
+  /// decompressed.
+  ///
+  /// @param layerBytes the size of each layer or, during a download, one total of the bytes so far
   static void checkSizes(List<Long> layerBytes) {
     if (layerBytes.size() > MAX_LAYERS) {
       throw ImageErrors.tooLarge("more than " + MAX_LAYERS + " layers");

@@ -28,8 +28,8 @@ public final class JobText {
     return Printable.word(progress.job().state());
   }
 
-  /// Formats a job's progress as a percentage such as `45%`, or `-` while it is unknown. Only a job
-  /// that has succeeded shows `100%`.
+  /// Formats the progress of a job's current stage as a percentage such as `45%`, or `-` while it
+  /// is unknown. Only a job that has succeeded shows `100%`.
   static String percentDone(JobProgress progress) {
     if (progress.job().state() == JobState.SUCCEEDED) {
       return "100%";
@@ -38,7 +38,8 @@ public final class JobText {
     return total <= 0 ? "-" : Math.min(99, progress.inputBytesDone() * 100 / total) + "%";
   }
 
-  /// Formats the task count, such as `3 of 17 tasks`. Each task processes one *piece* of the input.
+  /// Formats the task count of the job's current stage, such as `3 of 17 tasks`. Each task
+  /// processes one *piece* of that stage's input.
   static String taskCount(JobProgress progress) {
     return progress.piecesDone() + " of " + Printable.count(progress.piecesTotal(), "task");
   }

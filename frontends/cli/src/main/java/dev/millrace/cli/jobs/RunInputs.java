@@ -89,7 +89,7 @@ public final class RunInputs {
   /// @param filter selects among the objects under prefixes, and those that match wildcards
   /// @param useRelativeLabels whether to label inputs with relative paths, such as `a.txt` for
   ///   `logs/a.txt`. This is for jobs that name their outputs after the labels. If false, the label
-  ///   is the argument as typed
+  ///   is the argument as typed, followed for a folder by the file's path within it
   public RunInputs(Session session, KeyFilter filter, boolean useRelativeLabels) {
     this.useRelativeLabels = useRelativeLabels;
     this.local = new LocalInputs(session, filter);

@@ -9,7 +9,8 @@ import java.util.List;
 /// The cores and memory of the cluster's workers. `millrace workflow` uses them to size its steps,
 /// which are the containers that it runs as jobs.
 ///
-/// @param workers the resources of each worker; never empty
+/// @param workers the total resources that each worker offers to commands, estimated from its task
+///   slots if it reports no limit; never empty
 record ClusterSize(List<Resources> workers) {
   /// The minimum resources of a step: 8 MiB and 10 millicores (a hundredth of a core).
   private static final Resources SMALLEST = new Resources(8 * ByteUnits.MIB, 10);

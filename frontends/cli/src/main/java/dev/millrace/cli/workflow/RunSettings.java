@@ -8,7 +8,8 @@ import java.util.Optional;
 /// its steps as jobs on the cluster.
 ///
 /// @param id groups the run's jobs
-/// @param memoryBytes the memory for a step that declares none
+/// @param memoryBytes the memory for a step that declares none, and the minimum for a CWL or WDL
+///   step. If it is empty, [ClusterSize#defaultMemoryBytes] applies
 /// @param variables environment variables for every step, unless the engine sets them
 record RunSettings(
     String id,

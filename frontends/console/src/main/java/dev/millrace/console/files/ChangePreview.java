@@ -142,7 +142,8 @@ public final class ChangePreview {
 
   /// Like the other `respondIfUnconfirmed`, but also serves a restore that undoes a deletion.
   ///
-  /// @param undoneMillis the time of the deletion that is being undone
+  /// @param undoneMillis when the deletion that is being undone began, or empty unless the user
+  ///   chose Undo
   boolean respondIfUnconfirmed(
       String verb,
       BucketName bucket,

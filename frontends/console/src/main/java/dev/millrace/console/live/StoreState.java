@@ -25,8 +25,8 @@ import java.util.stream.Stream;
 /// three components.
 ///
 /// @param singleCopyBuckets the viewer's buckets that keep only one copy of each file
-/// @param backup the time of the last successful backup, which is read only if the store is on a
-///   single machine
+/// @param backup the time of the last successful backup, which is read only if the store has fewer
+///   than two failure domains (usually machines)
 /// @param cluster the cluster's status, or empty on a standalone node
 /// @param ledger the counts of file versions that are lost, at risk or below their target number of
 ///   copies

@@ -18,8 +18,8 @@ import java.util.Optional;
 
 /// Describes the JSON of jobs, their programs and their task attempts for the OpenAPI document.
 /// These records are never instantiated: `JsonSchemas` derives a schema from each, in which every
-/// component is a JSON field. A piece is the part of a job's input that one task processes, and a
-/// step is a workflow container that runs as a job.
+/// component is a JSON field. A job runs in stages, and a piece is the part of a stage's input that
+/// one task processes. A step is a workflow container that runs as a job.
 public final class JobSchemas {
   /// A request to start a job. A client adds a `needsRelease…` field if the request uses a feature
   /// of that release. An older node rejects the unknown field, instead of misreading the request.
@@ -167,7 +167,7 @@ public final class JobSchemas {
 
   record Owner(String id, String name) {}
 
-  /// A job and its progress.
+  /// A job and its progress. The counts of input bytes and pieces refer to the running `stage`.
   ///
   /// @param revision increases with every change
   /// @param stall identifies a task that has read nothing for a minute
@@ -190,6 +190,8 @@ public final class JobSchemas {
       Optional<Spread> spread,
       Optional<List<String>> notes) {}
 
+  /// One page of the list of jobs.
+  ///
   /// @param last whether this is the last page
   public record JobList(List<Progress> jobs, Optional<Boolean> last) {}
 

@@ -88,7 +88,8 @@ final class SignatureV2 {
 
   /// Rebuilds the text that the client signed, and verifies the signature against it.
   ///
-  /// @param time the text's date line: a presigned URL's `Expires` value, or the `Date` header
+  /// @param time the text's date line: a presigned URL's `Expires` value, or else the `Date`
+  ///   header, which is replaced by an empty string if the request has `x-amz-date`
   private static void verifyRequest(S3Request sent, String time, String secret, String signature) {
     // A presigned URL can carry headers in its query. They are signed like real headers.
     S3Request request = QueryHeaders.merge(sent);

@@ -135,7 +135,7 @@ public final class CallAccess {
   }
 
   /// Whether deleting the request's object would leave nothing behind. For the key `a`, this means
-  /// that `a` has no other version, and that no key starts with `a/`.
+  /// that the bucket's versioning is off (not just suspended), and that no key starts with `a/`.
   public boolean isSingleVersionWithoutChildren() {
     var _ = call.permittedAction();
     return access.isPlainObject(call.bucket(), call.key().value());

@@ -141,8 +141,8 @@ public final class S3Call {
     return request.parameter(name);
   }
 
-  /// Returns whether the request may carry a secret, because it arrived over HTTPS or from this
-  /// machine.
+  /// Returns whether the request may carry a secret, because it arrived over HTTPS, or from this
+  /// machine without a proxy.
   public boolean isConfidential() {
     return exchange.confidential();
   }

@@ -81,8 +81,8 @@ public sealed interface Packet {
   /// Asks the volunteer to run a program on one piece of a job's input.
   ///
   /// @param attempt numbers the tasks of this connection, from 1
-  /// @param task the task's number within the job
-  /// @param inputs the number of inputs that the job has
+  /// @param task the task's number within its stage of the job, from 0
+  /// @param inputs the number of inputs that the job has, including those outside this piece
   /// @param library the fingerprint of the gateway's compression library, if the task uses one
   record Task(
       long attempt,

@@ -26,8 +26,8 @@ record Capacity(int slots, int places) {
   /// reduced so that one waiting task still fits, but never below one. There are as many places as
   /// tasks fit into memory, up to three for each slot.
   ///
-  /// @param process the number of slots that this process's cores and heap allow, which is a
-  ///   further upper limit
+  /// @param process this process's cores and heap, whose default number of slots is a further upper
+  ///   limit on the slots
   /// @throws MillraceException INVALID_ARGUMENT when not even one task fits
   static Capacity of(VolunteerLimits limits, Slots process) {
     long tasksFittingInMemory = (limits.memoryBytes() - PROCESS_BYTES) / TASK_BYTES;

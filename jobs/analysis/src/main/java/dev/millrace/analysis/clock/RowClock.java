@@ -6,7 +6,7 @@ import java.util.Optional;
 ///
 /// @param format the name of a [TimeFormat], or a date pattern
 /// @param perSecond the sampling rate, which is used if times are derived by counting: for the
-///   basis `ROWS`, or the format `samples`
+///   basis `ROWS`, or the format `samples`. It is the stated rate, or 0 if none is stated
 /// @param start the date and time from which elapsed times count, in a form whose field order is
 ///   unambiguous
 /// @param utc whether times without an offset are in UTC, regardless of `zone`

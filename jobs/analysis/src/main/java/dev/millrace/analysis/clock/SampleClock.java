@@ -14,7 +14,8 @@ import java.util.stream.IntStream;
 /// timestamp have different values, so each row counts as a sample: `perSecond` is 250, and
 /// `stepMicros` is 10,000. A single step of 50 ms is a gap, and is left out of the estimate.
 ///
-/// @param perSecond the sampling rate, or 0 if the table has fewer than two distinct timestamps
+/// @param perSecond the sampling rate, or 0 if the table has fewer than two distinct timestamps. If
+///   the rows are only numbered samples, this is the stated rate rather than an estimate
 /// @param stepMicros the median step
 /// @param shared the fraction of timestamps that are shared by rows with different values, or 0 if
 ///   there are fewer than three such timestamps

@@ -82,10 +82,11 @@ public final class TimeFormatDetector {
 
   /// Information from the rest of the table that helps to interpret its times.
   ///
-  /// @param unit the unit as written in the header, or empty
+  /// @param unit the unit in the time column's heading. If there is none, this is the rest of the
+  ///   column's name, such as `ms` for `elapsedtimems`, which may be empty or not a unit at all
   /// @param plainName whether the column has a name such as `time`, which usually counts seconds
-  /// @param waves whether any column is named like a waveform, which needs 50 or more samples per
-  ///   second
+  /// @param waves whether the table has a waveform, which needs 50 or more samples per second: the
+  ///   template names an ECG lead, or a frequently changing column is named like a waveform
   /// @param perSecond the sampling rate that the table's title or the analysis template states
   /// @param tickSeconds the length of one tick, if the header gives the unit as a fraction of a
   ///   second, as in `time [s/256]`

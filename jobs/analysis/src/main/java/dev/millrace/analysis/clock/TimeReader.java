@@ -112,7 +112,8 @@ public final class TimeReader {
 
   /// Returns the time of the next row of a series, or [DateText#NONE] if it is invalid.
   ///
-  /// @param series a key that is equal for all rows of one person, or of one channel of a person
+  /// @param series a key that is equal for the rows that have the same person, channel and key
+  ///   columns (such as the device), as far as the table has these columns
   /// @param line the row's line number, for use in a question to the user
   /// @throws AmbiguousFileException if the order of the rows does not determine the day or the hour
   public long read(long stamp, Object series, long line) {

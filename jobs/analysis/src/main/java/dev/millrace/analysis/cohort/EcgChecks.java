@@ -17,7 +17,7 @@ import java.util.Optional;
 /// A *finding* is something abnormal, such as a pause or a fast run of beats. It is mild, moderate
 /// or severe, and its weight ranks it among findings of the same severity, highest first. A *data
 /// problem*, such as noise, prevents the conclusion that all is normal. Data problems are ranked by
-/// their `share`, which is the affected fraction of the data.
+/// their `share`, which is nominally the affected fraction of the data: 1 ranks first, and 0 last.
 ///
 /// `docs/analysis-cohort.md` gives the source of each threshold.
 final class EcgChecks {

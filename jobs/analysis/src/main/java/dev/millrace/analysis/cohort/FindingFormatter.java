@@ -25,7 +25,8 @@ public final class FindingFormatter {
   private final RecordingClock clock;
   private final boolean withDate;
 
-  /// @param seconds the length of the recording. If it exceeds a day, times include their date
+  /// @param seconds the length of one person's part of the recording, or 0 if it is unknown. If it
+  ///   exceeds a day, times include their date
   public FindingFormatter(RecordingClock clock, double seconds) {
     this.clock = clock;
     this.withDate = seconds > DAY_SECONDS;

@@ -87,8 +87,8 @@ final class ReviewAssessor {
   /// empty. If the analysis failed, the failure is recorded as an obstacle instead. The report's
   /// `doubts` are questions that the user must answer before the analysis can succeed.
   ///
-  /// @param scriptChanged whether the lab's own analysis script has changed since the report was
-  ///   written
+  /// @param scriptChanged whether the lab's own analysis script, or its software environment, has
+  ///   been replaced or deleted since the report was written
   static ReviewAssessor of(Report report, Optional<Report.Person> person, boolean scriptChanged) {
     double seconds =
         person
@@ -143,8 +143,8 @@ final class ReviewAssessor {
 
   /// Records a problem that prevents part of the data from being judged.
   ///
-  /// @param share the affected fraction of the data, from 0 to 1, which determines the order of the
-  ///   obstacles
+  /// @param share orders the data problems: 1 ranks first, and 0 last. It is nominally the affected
+  ///   fraction of the data, but many callers pass a fixed value
   void addDataProblem(double share, String text) {
     obstacles.add(new Ranked<>(POOR_DATA + Math.clamp(share, 0, 1), text));
   }

@@ -34,8 +34,8 @@ public final class Summaries {
 
   /// Summarizes a report.
   ///
-  /// @param scriptChanged whether the lab's analysis script has changed since the report was
-  ///   written
+  /// @param scriptChanged whether the lab's analysis script, or its software environment, has been
+  ///   replaced or deleted since the report was written
   public static RecordingSummary of(Report report, boolean scriptChanged) {
     List<PersonSummary> persons =
         report.persons().isEmpty()

@@ -50,7 +50,8 @@ final class RhythmResults {
   /// The time of the last beat that was written, or NaN before the first.
   private double lastSeconds = Double.NaN;
 
-  /// @param leads the names of the leads
+  /// @param leads the names of the leads that are searched for beats, or a single name for a list
+  ///   of RR intervals or beat times
   /// @param hertz the sampling rate, or 0 if the beats do not come from a sampled signal
   /// @param timeFormatter formats a time that is given in seconds since the recording's start
   RhythmResults(

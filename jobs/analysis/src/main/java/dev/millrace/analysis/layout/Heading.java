@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 
 /// The name of a column in a file, and its unit.
 ///
-/// @param written the whole text of the cell
+/// @param written the text of the cell, including any unit, cut to 200 characters
 record Heading(String written, String name, Optional<String> unit) {
   private static final int MAX_CHARS = 200;
   private static final Pattern WITH_UNIT = Pattern.compile("(.+?) ?[\\[(]([^\\[(]*)[\\])]");

@@ -2,9 +2,10 @@ package dev.millrace.analysis.report;
 
 import java.util.Optional;
 
-/// Accumulates the statistics of one channel (a vital sign or an ECG lead) for a report: the count,
-/// minimum, maximum and mean of its values. It also counts the values that are *missing* from the
-/// file, *dropped* as unusable, or *flagged* (kept although out of range). Not thread-safe.
+/// Accumulates the statistics of one channel (a vital sign, an ECG lead or another waveform) for a
+/// report: the count, minimum, maximum and mean of its values. It also counts the values that are
+/// *missing* from the file, *dropped* as unusable, or *flagged* (kept although out of range). Not
+/// thread-safe.
 public final class ChannelCounter {
   private final String unit;
   private long count;

@@ -7,7 +7,8 @@ import java.util.Optional;
 /// The results of analysing an ECG or a list of RR intervals (the times between heartbeats). A
 /// statistic is absent if there are too few beats to compute it.
 ///
-/// @param lead the lead from which most beats were taken
+/// @param lead the lead from which most beats were taken. For a list of intervals, this is the name
+///   of their column, or `beats` if the table lists the times of the beats
 /// @param samplesPerSecond 0 for a list of intervals
 /// @param earlyBeats the number of premature beats
 /// @param meanRate beats per minute, computed from the mean RR interval
@@ -134,7 +135,7 @@ public record EcgSummary(
     }
   }
 
-  /// A run of consecutive fast beats.
+  /// A run of consecutive fast beats, or of ventricular beats at any rate.
   ///
   /// @param rate the run's mean rate, timed at its start
   public record Run(long beats, double seconds, Report.Point rate) {

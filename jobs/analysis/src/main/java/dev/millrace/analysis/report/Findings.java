@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /// Collects the results while one medical recording is being analysed: row counts, warnings,
-/// persons, charts, and statistics for each *channel* (vital sign or ECG lead). At the end,
+/// persons, charts, and statistics for each *channel* (vital sign or waveform). At the end,
 /// `report` turns them into a `Report`. Not thread-safe.
 ///
 /// Every input row is counted once: as kept, as a duplicate, or as rejected.

@@ -26,7 +26,8 @@ import java.util.Optional;
 ///   user must answer them first
 /// @param conflicts the number of rejected rows that have the same key as a kept row but a
 ///   different value
-/// @param channels the statistics of each vital sign or ECG lead, by name
+/// @param channels the statistics of each vital sign, ECG lead or other waveform, by name. They
+///   cover all persons together
 /// @param start the date and time of second 0 in the charts, if the recording has calendar dates
 /// @param persons sorted by name; a single unnamed person if no column identifies persons
 /// @param notice the disclaimer [#NOTICE]
@@ -107,8 +108,8 @@ public record Report(
   /// @param news2 the National Early Warning Scores (NEWS2), which add up points for seven clinical
   ///   parameters; absent if the template asks for no score
   /// @param from the time of the first row, formatted as in the analysis's CSV result files
-  /// @param seconds the time from the first row until the last value is no longer considered
-  ///   current
+  /// @param seconds the time from the person's first row to the last, plus the shortest measurement
+  ///   interval of any sign. If the clock was set back, the sections are measured and added up
   /// @param frozen the longest period in which no vital sign changes, if that suggests a device
   ///   fault
   /// @param zeros for each vital sign that reads 0, the worst period in which it does

@@ -10,7 +10,7 @@ import java.util.Optional;
 /// @param file the stored version of the script that ran
 /// @param environment the stored version of the software environment in which it ran
 /// @param runs one result for each person in the report, or a single unnamed result if there are no
-///   persons
+///   persons. Some persons have none if the script was given up after its first runs all failed
 public record ScriptReport(ObjectRef file, Optional<ObjectRef> environment, List<Run> runs) {
   /// The script's result for one person. A failed run has no figures, findings or pictures.
   ///

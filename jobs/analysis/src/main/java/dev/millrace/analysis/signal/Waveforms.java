@@ -71,8 +71,8 @@ final class Waveforms implements SignalReader.Frames {
   private int rowsInBatch;
 
   /// @param roles classifies each channel as an ECG lead, a vital sign or another waveform
-  /// @param vitalSigns the statistics of the vital signs, or an empty map if they could not be
-  ///   analysed
+  /// @param vitalSigns the statistics of the vital signs, or an empty map if there are none or they
+  ///   could not be analysed
   Waveforms(
       SignalReader reader,
       ChannelRoles roles,

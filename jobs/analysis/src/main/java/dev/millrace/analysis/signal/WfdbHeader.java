@@ -47,7 +47,8 @@ record WfdbHeader(
   /// The specification of one signal.
   ///
   /// @param skew the number of frames in the file before the signal's first one
-  /// @param offset the number of bytes in the file before the samples
+  /// @param offset the number of bytes in the file before the samples or, for a FLAC format, the
+  ///   number of samples to skip in each channel
   /// @param gain ADC steps per physical unit
   /// @param baseline the sample value that corresponds to 0 physical units
   /// @param unit [Channel#ADC_UNIT] if the header has no gain

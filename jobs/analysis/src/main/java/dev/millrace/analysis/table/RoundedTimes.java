@@ -10,8 +10,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Distinguishes duplicate rows from samples that happen to be equal, in a high-rate table whose
-/// timestamps may be rounded. Not thread-safe. See `docs/design/analysis.md`.
+/// Distinguishes duplicate rows from samples that happen to be equal, in a table whose timestamps
+/// may be rounded. Not thread-safe. See `docs/design/analysis.md`.
 ///
 /// If timestamps are rounded, several genuine samples can have the same time and the same value.
 /// Such a row can be told from a duplicate only by counting rows. Each timestamp covers the
@@ -85,8 +85,8 @@ final class RoundedTimes implements ExternalSort.Sink {
   /// The number of consecutive timestamps after which the surplus was at least one.
   private int ties;
 
-  /// @param steadyRate whether the sampling rate is steady. If not, only rows from a different part
-  ///   of the file count as duplicates
+  /// @param steadyRate whether the sampling rate is steady and high enough for a waveform. If not,
+  ///   only rows from a different part of the file count as duplicates
   RoundedTimes(SampleClock clock, boolean steadyRate, Duplicates duplicates) {
     this.steadyRate = steadyRate;
     this.clock = clock;

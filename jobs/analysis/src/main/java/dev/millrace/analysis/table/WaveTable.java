@@ -66,7 +66,7 @@ final class WaveTable implements Algorithm {
   /// Prepares a counter and a chart for each waveform column, and the ECG analysis if there are
   /// leads.
   ///
-  /// @param timeFormatter formats seconds since the first row as a time in the table's format
+  /// @param timeFormatter formats seconds since the earliest row as a time for the result files
   WaveTable(
       Layout layout,
       SampleClock sampling,

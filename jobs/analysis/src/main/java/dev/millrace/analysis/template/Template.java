@@ -43,8 +43,8 @@ public record Template(
   /// Which column holds the time of a row, and how it is written.
   ///
   /// @param date the column with the date, if `column` has only the time of day
-  /// @param rate for a table without times: the rows per second, which may be a fraction such as
-  ///   `1/60`, or [#BEATS]
+  /// @param rate the rows per second, which may be a fraction such as `1/60`, or [#BEATS]. Used if
+  ///   the table has no times or its times are sample numbers, and to infer a missing time unit
   public record Timing(
       Optional<String> column,
       Optional<String> date,

@@ -130,7 +130,8 @@ final class DataGaps {
   /// below 80% for 60 seconds", an SpO2 of 75% before a two-minute gap is recorded. Only the first
   /// such value is kept.
   ///
-  /// @param unseenMicros the length of the period without values
+  /// @param unseenMicros the time from that value to the next one, or `Long.MAX_VALUE` if it is the
+  ///   last value
   void addValueBeforeGap(long micros, double value, long unseenMicros) {
     if (abnormalValueBeforeGap.isEmpty()
         && Threshold.isReached(

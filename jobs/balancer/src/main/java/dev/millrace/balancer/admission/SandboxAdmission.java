@@ -20,10 +20,10 @@ import java.util.stream.Stream;
 /// weakest to strongest, the levels are none, restricted, watched and full, and only the last two
 /// use Linux namespaces. Thread-safe. See decision 213.
 ///
-/// A job gets the weakest level that it may use, so that all permitted workers can take part.
-/// However, a shell command runs without namespaces only if no worker has them. For example, with a
-/// full, a watched and a restricted worker, a query runs on all three and a command on the first
-/// two.
+/// A job's level is a minimum, which workers with a stronger sandbox also meet. The job gets the
+/// weakest level that it may use, so that all permitted workers can take part. However, a shell
+/// command runs without namespaces only if no worker has them. For example, with a full, a watched
+/// and a restricted worker, a query runs on all three and a command on the first two.
 public final class SandboxAdmission {
   private static final String NO_SANDBOX =
       "warning: this job has no sandbox, so it can read and change all your files, including the store's keys: see 'millrace doctor'";
@@ -81,7 +81,9 @@ public final class SandboxAdmission {
     require(spec.program(), spec.options().requiredSandbox());
   }
 
-  /// Adds a warning to the notes of a job that runs without a sandbox although it didn't ask to.
+  /// Adds a warning to the notes of a job that runs without a sandbox although it didn't ask to. A
+  /// job that asked with `--unsandboxed` gets no warning, because it has no recorded level and
+  /// `requiredSandbox()` then returns the strictest one.
   public static JobProgress withWarning(JobProgress progress) {
     return progress.job().spec().options().requiredSandbox().level() == SandboxLevel.NONE
         ? progress.withNotes(

@@ -66,7 +66,7 @@ public final class LearnedCosts {
   /// @param startNanos the startup time of a piece, which is never negative
   private record Cost(double startNanos, double nanosPerByte) {}
 
-  /// Learns from a finished piece.
+  /// Learns from a finished piece of a job's first stage. Later stages aren't measured.
   ///
   /// @param program identifies the program, including its arguments and owner
   public void learn(String program, long bytes, long elapsedNanos) {

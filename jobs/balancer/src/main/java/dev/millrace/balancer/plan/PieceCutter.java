@@ -71,6 +71,8 @@ public final class PieceCutter {
   private final boolean withinRuns;
   private final int packedInputs;
 
+  /// @param layout the inputs to cut. A main input and its companion files count as one input, and
+  ///   so do all inputs of a program that reads them together
   /// @param split where the program allows its input to be cut
   /// @param slots how many tasks can run at once
   /// @param sizes the preferred piece sizes, which are raised to the split's minimum

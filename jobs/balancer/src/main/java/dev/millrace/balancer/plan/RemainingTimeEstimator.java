@@ -29,11 +29,12 @@ public final class RemainingTimeEstimator {
 
   /// Estimates the remaining time.
   ///
-  /// @param remainingBytes the bytes not yet read
-  /// @param paces the speeds of pieces that have finished or have been running for at least a
-  ///   second
-  /// @param pieces the number of pieces in the job. If there are fewer than three, that many
-  ///   samples are enough
+  /// @param remainingBytes the bytes that the current stage has yet to read, plus an estimate for
+  ///   any later stages
+  /// @param paces the speeds of the stage's pieces that finished most recently, or have been
+  ///   running for at least a second. At first, this includes the speed known from earlier jobs
+  /// @param pieces the number of tasks in the current stage, or 1 if the speed is known from
+  ///   earlier jobs. If it is below three, that many samples are enough
   /// @param usableSlots the number of slots that can work on the remaining input at once
   /// @return empty while there is too little data
   public static Optional<Remaining> remaining(

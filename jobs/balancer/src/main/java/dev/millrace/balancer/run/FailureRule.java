@@ -22,7 +22,7 @@ import java.util.Set;
 ///   outputs can be lost
 /// @param maxWorkerDeaths how many workers may die while running a task before the task is set
 ///   aside
-/// @param noProgramRetry whether to skip the retry when a task's program fails
+/// @param noProgramRetry whether to skip the retry when a task's program fails or hits a limit
 public record FailureRule(boolean clustered, int maxWorkerDeaths, boolean noProgramRetry) {
   static final FailureRule ONE_MACHINE =
       new FailureRule(/* clustered= */ false, Integer.MAX_VALUE, /* noProgramRetry= */ false);

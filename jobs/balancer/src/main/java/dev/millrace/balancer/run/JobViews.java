@@ -99,7 +99,8 @@ public final class JobViews {
 
   /// Returns the error for a failed job whose finished tasks are kept.
   ///
-  /// @param first the error of the first task that failed
+  /// @param first the error with which the job stopped. That is normally the error of the first
+  ///   task that was set aside, or of the last one if too many were set aside
   static ErrorMessage tasksFailedError(JobId id, StageRun stage, ErrorMessage first) {
     String text =
         "job %s: %s of %s tasks failed: %s, then run 'millrace retry %s --failed' to rerun only those tasks"
@@ -132,7 +133,7 @@ public final class JobViews {
 
   /// Returns the error for a failed job of which nothing is kept.
   ///
-  /// @param first the error of the first task that failed
+  /// @param first the error with which the job stopped, as in [#tasksFailedError]
   static ErrorMessage failed(JobId id, ErrorMessage first) {
     return first.reworded(first.text() + ", and see 'millrace job " + id + "'");
   }
@@ -146,7 +147,7 @@ public final class JobViews {
   /// fault is unknown, so the failure covers the first range of input that isn't finished.
   ///
   /// @param done the results of the job's finished tasks
-  /// @param inputBytes the job's total input size
+  /// @param inputBytes the total size of the job's inputs that still exist
   public static TaskFailure suspectedCrashFailure(
       List<TaskResult> done, long inputBytes, NodeId node, ErrorMessage why) {
     List<TaskResult> pieces =

@@ -16,7 +16,8 @@ import java.util.Set;
 /// @param losses the number of attempts that failed through no fault of the program, for example
 ///   because a node was unavailable
 /// @param programFailures the number of attempts whose program failed or hit a limit
-/// @param deaths the number of workers that died while running the task
+/// @param deaths the number of worker deaths for which the task is currently blamed. The loss of a
+///   volunteer PC doesn't count
 /// @param failedOn the workers that ran the failed attempts
 public record RetryHistory(
     Try currentTry,

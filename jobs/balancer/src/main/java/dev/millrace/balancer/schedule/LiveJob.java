@@ -122,8 +122,8 @@ final class LiveJob {
   /// An attempt whose result was accepted.
   record AcceptedAttempt(AttemptId attempt, TaskResult result) {}
 
-  /// The results of later stages that were recorded before this node started. When such a stage
-  /// begins, its tasks that have a result here are not run again.
+  /// The results of later stages that were recorded before the job began to run here. When such a
+  /// stage begins, its tasks that have a result here are not run again.
   private final List<TaskResult> recorded;
 
   /// Whether the output of the latest stage is the job's result.
@@ -137,7 +137,8 @@ final class LiveJob {
   private long seenRevision = -1;
   private long seenRevisionNanos;
 
-  /// @param recorded the results of later stages that were recorded before the node started
+  /// @param recorded the results of later stages that were recorded before the job began to run
+  ///   here. Empty for a job that uses volunteers, whose later stages are always rerun
   LiveJob(
       Job job,
       JobRun run,

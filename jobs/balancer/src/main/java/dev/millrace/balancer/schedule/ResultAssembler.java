@@ -28,8 +28,11 @@ import java.util.Optional;
 final class ResultAssembler {
   private ResultAssembler() {}
 
-  /// Returns the `VersionWriteSpec` that tells a worker where to store one piece of the job's
+  /// Returns the `VersionWriteSpec` that tells a worker where to store one task's part of the job's
   /// result, and with which key.
+  ///
+  /// @param piece the task's number in the last stage. A reduction, which writes the entire result,
+  ///   gets the number of first-stage tasks instead
   static VersionWriteSpec resultWriteSpec(Job job, int piece, boolean isEntireResult) {
     return writeSpec(job, JobVersions.resultVersionId(job.id()), piece, isEntireResult);
   }

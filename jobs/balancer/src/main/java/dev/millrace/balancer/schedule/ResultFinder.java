@@ -21,7 +21,7 @@ public final class ResultFinder {
   /// The longest wait in one call. It is short, so that a gateway soon notices a silent balancer.
   private static final Duration WAIT = Duration.ofSeconds(1);
 
-  /// The maximum number of pieces returned by one call.
+  /// The maximum number of task outputs returned by one call.
   private static final int MAX_PIECES = 64;
 
   private final LiveJobs jobs;

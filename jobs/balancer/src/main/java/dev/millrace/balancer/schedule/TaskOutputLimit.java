@@ -17,8 +17,8 @@ final class TaskOutputLimit {
 
   /// Returns the most bytes that one task of the job may write.
   ///
-  /// @param readBytes the bytes that the task reads. For a later stage, pass the total of all its
-  ///   tasks, because one task may write most of the output
+  /// @param readBytes in stage 0, the size of the task's input. In a later stage, the size of the
+  ///   job's whole original input, because one task may write most of the output
   static long of(JobSpec spec, long readBytes) {
     return switch (spec.program()) {
       case Program.Instruction _ -> ofInstruction(spec.options().limits(), readBytes);

@@ -61,9 +61,9 @@ record SortLimits(
     return 2 * (longestBytes + 1) + stepBytes;
   }
 
-  /// The minimum memory for sorting a block from an input of `inputBytes`. It must hold the longest
-  /// possible line with its line break, two of the [Entries] that index a block's lines, and the
-  /// padding after the last line.
+  /// The minimum memory for sorting a block, if the task's share of the input has `inputBytes`. It
+  /// must hold the longest possible line with its line break, two of the [Entries] that index a
+  /// block's lines, and the padding after the last line.
   int minBlockBytes(long inputBytes) {
     int longest = (int) Math.min(longestLineBytes, inputBytes);
     return longest + 1 + 2 * Entries.BYTES + LineEnds.SPARE_BYTES;

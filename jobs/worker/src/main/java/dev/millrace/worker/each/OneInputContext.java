@@ -27,11 +27,12 @@ final class OneInputContext implements TaskContext {
   private final Map<String, Long> counters = new HashMap<>();
 
   /// @param delegate the context of the real task, which may process many inputs
-  /// @param folder the input's output folder
+  /// @param folder the input's output folder, which is used only if the program produces files.
+  ///   Empty after the first stage
   /// @param task the task number that the program sees, which isn't the real task's. A program may
   ///   have several stages, which all run inside the real task. Each numbers its tasks from 0
   /// @param inputGroup the input followed by its companions (related files, such as an index), each
-  ///   with its label; empty if it has no companions
+  ///   with its label; empty if it has no companions, and after the first stage
   OneInputContext(
       TaskContext delegate,
       String folder,

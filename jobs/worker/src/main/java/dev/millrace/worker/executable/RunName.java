@@ -13,7 +13,8 @@ import java.util.Map;
 /// Identifies one execution of a job's shell command, both to the command itself and in error
 /// messages.
 ///
-/// @param input the value of `MILLRACE_INPUT`, or empty if the input has no name
+/// @param input the value of `MILLRACE_INPUT`, which is the name of the run's first input. Empty
+///   for a reducer, or if that input has no name
 /// @param subject how a failure's message begins, such as `mapper over 'a.txt'`
 /// @param details the error details that identify the run's inputs
 record RunName(String input, String subject, Map<String, String> details) {

@@ -129,7 +129,7 @@ final class Shell {
 
   /// Runs one command until it ends.
   ///
-  /// @param input the name of the command's input, or empty if it has none
+  /// @param input the name of the run's first input; empty for a reducer or an unnamed input
   /// @throws MillraceException PROGRAM_FAILED, LIMIT_HIT, SANDBOX_INCOMPLETE, CANCELLED, and any
   ///   error from reading the input or writing the output
   void run(

@@ -40,7 +40,7 @@ final class GuardedPiece implements Piece {
   private final TaskContext context;
   private final List<Segment> segments;
 
-  /// The number of inputs in the whole job.
+  /// The number of inputs in the whole job, or 1 with `--each`.
   private final int inputs;
 
   /// When the last full check ran. It starts in the past, so that the first `check` is a full one.

@@ -101,8 +101,8 @@ public final class SliceGate {
   /// Returns whether the task must now yield its slot by calling [#yieldSlot]. If not, and its
   /// quantum (time slice) is over, another quantum begins.
   ///
-  /// @param cpuNanos the CPU time used since the task's last report. If empty, its time in the slot
-  ///   counts instead
+  /// @param cpuNanos the CPU time that the task's thread and its external processes have used since
+  ///   its last report. If empty, its time in the slot counts instead
   boolean mustYield(SlotHandle handle, OptionalLong cpuNanos) {
     lock.lock();
     try {

@@ -9,7 +9,8 @@ import java.util.OptionalInt;
 /// @param electionTimeout the minimum time without a leader before a master starts an election
 /// @param lostAfter how long a node can be unresponsive before it is considered lost
 /// @param repairAfter how long a node can be lost before its copies are rebuilt elsewhere
-/// @param repairBytesPerSecond the repair rate limit per node, or 0 for no limit
+/// @param repairBytesPerSecond the rate limit for what repairs and drains copy to each node, and
+///   for the leader's `ChunkRewriter`, or 0 for no limit
 /// @param cachePercent the share of the home's file system that may cache popular files
 /// @param dataTls whether chunks are transferred over TLS, or empty to decide from the node's
 ///   address

@@ -11,7 +11,8 @@ import java.util.Optional;
 
 /// The settings of a node. [ConfigKey] describes each of them.
 ///
-/// @param apiHost the address that `millrace up` binds to
+/// @param apiHost the address that a standalone node's API binds to. A cluster node uses
+///   `ClusterConfig.Listen.apiBind` instead
 /// @param apiPort the API's port, or 0 for any free port
 /// @param disks folders for stored data, in addition to the one in the node's data directory
 /// @param headRoomBytes the space to keep free on every disk, or 0 for the default fraction of the
@@ -25,8 +26,10 @@ import java.util.Optional;
 /// @param sandboxFolders folders that commands can read
 /// @param environmentCacheBytes the maximum size of unused local copies of software environments
 /// @param scrubEvery the period in which every chunk is verified once
-/// @param scrubBytesPerSecond the rate of that verification
-/// @param keepResults how long objects in `.results` and `.inputs` are kept
+/// @param scrubBytesPerSecond the rate of that verification on each disk. It is exceeded if
+///   necessary to finish within the period
+/// @param keepResults how long each download keeps a version in `.results`, `.inputs` or a bucket
+///   whose keep rule counts downloads. Such a version is kept for at least one period
 /// @param backupEvery the interval at which new catalog log entries are copied into volumes
 /// @param storeSettings the values of the [StoreSettings] that are set, by key
 public record NodeConfig(

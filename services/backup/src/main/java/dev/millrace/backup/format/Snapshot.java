@@ -35,6 +35,12 @@ public record Snapshot(
     Optional<String> foreignErasures) {
 
   /// The totals that are shown in a [SnapshotSummary].
+  ///
+  /// @param versions the number of file versions, excluding delete markers and system buckets
+  /// @param sizeBytes the total size of those versions
+  /// @param addedBytes the bytes that the run had written to the target before the snapshot's own
+  ///   file, including second copies
+  /// @param missingChunks the number of chunks that the target lacked and the store couldn't read
   public record Totals(long versions, long sizeBytes, long addedBytes, long missingChunks) {}
 
   public MasterKeys keys() {

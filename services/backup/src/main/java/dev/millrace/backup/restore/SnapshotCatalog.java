@@ -24,8 +24,8 @@ final class SnapshotCatalog {
 
   /// Reads all readable rows, and returns failure messages for what is lost.
   ///
-  /// @param progress is called for each page with the number of bytes of file versions read so far,
-  ///   which is 0 during the general pages
+  /// @param progress is called for each page with the size in bytes of the version rows (not the
+  ///   files' contents) read so far, which is 0 during the general pages
   static List<String> read(
       Snapshot snapshot, PageReader pages, CatalogImport catalog, LongConsumer progress) {
     boolean generalRowsComplete = true;

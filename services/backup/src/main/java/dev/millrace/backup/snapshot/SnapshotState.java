@@ -7,7 +7,8 @@ import java.util.Optional;
 ///
 /// @param summary the summary as it was written; empty if the snapshot's file can't be read
 /// @param absentParts the number of pages, rows and chunks that the target can't supply, including
-///   those that it never received
+///   those that it never received. An unreadable page or snapshot file counts as one part, because
+///   its contents are unknown
 /// @param traced whether all the snapshot's pages (its lists of rows and chunks) were read, so that
 ///   all its parts are known
 public record SnapshotState(

@@ -66,8 +66,9 @@ public final class Expiry {
   /// @param clock must ignore a brief forward jump of the system clock, which would otherwise
   ///   destroy versions too early
   /// @param period how long one download keeps a version
-  /// @param inUse supplies the inputs of unfinished jobs, which are kept. It is called only when
-  ///   something is due
+  /// @param inUse supplies the versions that must be kept: every file that an unfinished job reads,
+  ///   and the extra files that automation rules' commands need, such as shipped scripts. It is
+  ///   called only when something is due
   public Expiry(
       Catalog catalog, Clock clock, IdSource ids, Duration period, Supplier<Set<VersionId>> inUse) {
     this.catalog = catalog;

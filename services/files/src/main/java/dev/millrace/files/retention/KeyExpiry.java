@@ -69,7 +69,9 @@ final class KeyExpiry {
   private @Nullable Set<VersionId> inUse;
 
   /// @param periodMillis how long each download keeps a version, if the rule counts downloads
-  /// @param inputsOfJobs returns the versions that jobs are reading. It is called at most once
+  /// @param inputsOfJobs returns the versions that must be kept: every file that an unfinished job
+  ///   reads, and the extra files that automation rules' commands need, such as shipped scripts. It
+  ///   is called at most once
   KeyExpiry(
       Catalog catalog,
       IdSource ids,

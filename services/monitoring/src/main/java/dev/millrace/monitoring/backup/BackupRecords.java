@@ -31,7 +31,8 @@ public final class BackupRecords {
   /// @param owner the owner id that this store expects to find in the marker that is stored in the
   ///   target. It is empty in a restored store, until that store takes over the target
   /// @param addedMillis when the target was added to this store
-  /// @param attemptMillis when the last backup to this target started
+  /// @param attemptMillis when the last scheduled backup to this target started. Manual backups
+  ///   don't update it
   /// @param lastGoodMillis the time of the last complete snapshot; empty if there is none
   /// @param failure the message of the last recorded failure, which a successful backup clears
   /// @param cleanMillis the time up to which deletions have reached the target: no data that was

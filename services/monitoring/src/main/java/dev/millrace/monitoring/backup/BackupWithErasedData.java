@@ -9,9 +9,10 @@ import java.util.Optional;
 
 /// A backup target, or one of its rotating disks, that may still contain the data of erased files.
 ///
+/// @param target the target's address, or `disk 'NAME' of ADDRESS` for a rotating disk
 /// @param untilMillis the latest time by which scheduled backups will have pruned the data,
-///   provided that they succeed. Empty if there is no schedule, or if the target has rotating disks
-///   or snapshots that are never pruned
+///   provided that they succeed. Empty if there is no schedule, or if the target has rotating
+///   disks, has snapshots that are never pruned, or hasn't been taken over since a restore
 public record BackupWithErasedData(String target, Optional<Long> untilMillis) {
 
   /// Returns the targets that may still contain data erased at the given time. Targets that have

@@ -149,7 +149,7 @@ public final class Audit implements AutoCloseable {
   /// Records that a caller was denied access.
   ///
   /// @param attempt the attempted action, such as `read`
-  /// @param path `BUCKET/KEY`
+  /// @param path `BUCKET/KEY`, or a name such as `mc admin` if the attempt concerns no bucket
   public synchronized void recordDenial(Caller caller, String attempt, String path) {
     long hour = TimeUnit.MILLISECONDS.toHours(clock.currentMillis());
     if (hour != refusalsHour) {

@@ -11,8 +11,9 @@ import java.util.List;
 ///
 /// @param subject the issuer's stable id for the user
 /// @param groups the Millrace groups that the user has joined through a group mapping
-/// @param confirmedMillis when the user last signed in at the provider, or was rejected by it. For
-///   a directory, when the link was created
+/// @param confirmedMillis when the user last signed in at the provider (updated at most every ten
+///   minutes), or was rejected by it. Until then, and always for a directory, when the link was
+///   created
 /// @param suspended whether the directory or provider no longer admits the user. Unlike disabling,
 ///   suspension is lifted automatically
 record ExternalLink(

@@ -35,7 +35,9 @@ public final class PasswordThrottle {
   /// Runs a password check, unless there have been too many wrong attempts. Only wrong attempts are
   /// counted.
   ///
-  /// @param name identifies the account or other resource that the password protects
+  /// @param name the key under which wrong attempts are counted: an account's name (or the typed
+  ///   name, if it is unknown), `link ID` for a share link's password, or `approval ACCOUNT_ID` for
+  ///   the login approval codes that one user enters
   /// @return the result of `check`
   /// @throws MillraceException TOO_MANY_REQUESTS
   public boolean attempt(String name, String address, BooleanSupplier check) {

@@ -14,7 +14,8 @@ import dev.millrace.rights.quotas.StoredQuotas;
 import java.io.OutputStream;
 import java.util.Optional;
 
-/// Writes audit log entries for one caller's actions.
+/// Writes audit log entries for one caller's actions. Recording the creation of a bucket also
+/// charges that bucket to the quota of the caller's account.
 record AuditTrail(Caller caller, Audit audit, StoredQuotas quotas) {
   /// Identifies the caller in buckets' change feeds.
   FeedOrigin origin() {

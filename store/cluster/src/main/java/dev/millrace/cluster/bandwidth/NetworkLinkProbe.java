@@ -112,7 +112,8 @@ public final class NetworkLinkProbe {
   private long nextMeasurementNanos;
   private int busySteps;
 
-  /// @param activeChunkRequests supplies the number of chunk requests that this node is serving
+  /// @param activeChunkRequests supplies the number of chunk requests that this node is serving,
+  ///   excluding those of repairs
   public NetworkLinkProbe(
       ClusterView view,
       Peers peers,

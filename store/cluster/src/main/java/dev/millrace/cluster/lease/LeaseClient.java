@@ -53,7 +53,8 @@ public final class LeaseClient implements AutoCloseable {
   /// Sends one request, and returns the pause before the next. A response with epoch 0 means that
   /// this node doesn't hold the lease.
   ///
-  /// @param idle whether this node has no jobs, so that the lease may pass to a better candidate
+  /// @param idle whether this node's balancer is running and has no jobs, so that the lease may
+  ///   pass to a better candidate
   /// @param refusedReports how many worker reports the balancer has rejected in its epoch. It is
   ///   passed to the leader for status displays
   /// @param workerProblems problems with workers, which `millrace health` should report

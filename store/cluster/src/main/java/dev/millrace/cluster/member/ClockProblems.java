@@ -23,7 +23,7 @@ public final class ClockProblems {
 
   /// Reports the clocks that differ from those of most nodes, which may include the leader's.
   ///
-  /// @param ahead how far each node's clock is ahead of `leaderMillis`
+  /// @param ahead how far each live node's clock was ahead of the leader's at its last response
   static List<Problem> of(Map<Member, Duration> ahead, long leaderMillis) {
     // Clocks that show an impossibly early date, as after a dead battery, can't form the majority.
     Duration majorityOffset =

@@ -49,7 +49,8 @@ import org.slf4j.LoggerFactory;
 /// It runs on the cluster's leader. Thread-safe, but only one thread may call [#step].
 ///
 /// 1. Gateways (the nodes that serve clients) report downloads through share links, and learn in
-///    return where the file is cached. A file is *popular* from its second such download on.
+///    return where the file is cached. A download counts only if a gateway sends the file's first
+///    byte. A file is *popular* from its second such download on.
 /// 2. A *placement* divides the popular files into *parts* (short ranges of their encrypted bytes),
 ///    and assigns the parts to nodes.
 /// 3. Each node is regularly sent an *order*, which lists the parts that it should cache. It

@@ -15,7 +15,8 @@ import java.util.Set;
 /// @param settledEpoch the volume's epoch before the scan, if the volume was settled by then
 ///   ([CensusResult#settled]). No writer can commit another chunk to a settled volume, so this
 ///   proves that the scan missed no version
-/// @param lost whether a user's version is missing a chunk from this volume
+/// @param lost whether a version, other than a backup of the catalog, has a chunk in this volume
+///   with too few copies or shards left
 record RedundancyDemand(
     Set<StoragePolicy> policies,
     Set<StoragePolicy> userBucketPolicies,

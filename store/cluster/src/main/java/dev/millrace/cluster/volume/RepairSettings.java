@@ -6,8 +6,8 @@ import java.time.Duration;
 /// When and how fast lost copies are replaced.
 ///
 /// @param after how long a node must be lost before its copies are replaced
-/// @param bytesPerSecond the maximum rate at which a node sends, and at which it receives, or 0 for
-///   no limit
+/// @param bytesPerSecond the maximum rate at which each node sends, and at which it receives, data
+///   for repairs, drains, rebalancing and conversions of volumes, or 0 for no limit
 public record RepairSettings(Duration after, long bytesPerSecond) {
   public RepairSettings {
     Check.that(

@@ -192,7 +192,7 @@ final class StorageHosts {
   }
 
   /// Returns the highest epoch that any node reports for a volume, or 0 if none has the volume. The
-  /// epoch is a number that increases whenever the volume's members change.
+  /// epoch is a number that increases with each change to the volume's catalog record.
   long highestEpoch(VolumeId volume) {
     return parts(volume).stream()
         .flatMap(part -> holding(part).stream())

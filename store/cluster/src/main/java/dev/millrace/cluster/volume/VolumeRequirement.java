@@ -25,7 +25,7 @@ record VolumeRequirement(
   /// Works out the requirements. Nodes that are in `avoid`, or that have recently stopped
   /// responding, are used only if a copy would be missing without them.
   ///
-  /// @param avoid the nodes on which the caller's writes have just failed
+  /// @param avoid the nodes on which the caller's writes have just failed, or have been slow
   /// @throws MillraceException DISK_FULL or UNAVAILABLE if not even the policy's minimum is
   ///   possible
   static VolumeRequirement of(StoragePolicy policy, Set<NodeId> avoid, StorageHosts hosts) {
