@@ -160,7 +160,8 @@ public final class Erasures implements AutoCloseable {
   /// more. The `EraseOrder` is stored first, so that an interrupted erasure can be finished later.
   ///
   /// Two kinds of finding are only reported: other places from which the data could be recovered
-  /// (`elsewhere`), and copies of job results whose inputs are unknown (`untraced`).
+  /// (`elsewhere`, listed with the kept items), and copies of job results whose inputs are unknown
+  /// (`untraced`, listed with the remaining data).
   ///
   /// The returned `Erasure` lists what was or would be destroyed, the related items that were kept,
   /// and the places where data may remain. Its last component says whether the erasure is complete.
@@ -260,8 +261,9 @@ public final class Erasures implements AutoCloseable {
     }
   }
 
-  /// Returns whether an order should still be applied to backups although the store has nothing
-  /// left to erase. This depends on `upTo`, the most distantly related items that it destroys:
+  /// Returns whether the target should be added to the [ErasedList], which keeps a restore from
+  /// bringing it back, although the store has nothing left to erase. This depends on `upTo`, the
+  /// most distantly related items that it destroys:
   ///
   /// - `OWN` (items that derive only from the target): never.
   /// - `MIXED` (also items that derive from other files too): only if an earlier erasure already

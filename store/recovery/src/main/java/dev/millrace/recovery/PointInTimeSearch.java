@@ -58,7 +58,7 @@ final class PointInTimeSearch {
     }
   }
 
-  /// Returns the best position, or empty if the requested time is before all entries.
+  /// Returns the best position, or empty if the best position is before the first entry.
   Optional<Place> bestPosition() {
     return best;
   }

@@ -11,8 +11,9 @@ import dev.millrace.model.ObjectRef;
 import java.util.List;
 import java.util.Optional;
 
-/// Previews of bulk changes, and the cutoff that limits a change to what its preview showed. Files
-/// that the caller may not read are left out of all responses. See decision 222.
+/// Previews of bulk changes, and the cutoff that limits a change to what its preview showed. A
+/// preview lists what a change would destroy or lock, and who would gain access. Files that the
+/// caller may not read are left out of all responses. See decision 222.
 public final class PreviewOperations {
   /// The maximum number of files in one request.
   public static final int MAX_FILES = 1000;
@@ -37,8 +38,8 @@ public final class PreviewOperations {
 
   /// The files that a copy or a restore would put in one bucket.
   ///
-  /// @param undoneMillis the time of the deletion, if the request undoes one. Access to the files
-  ///   that already existed at that time isn't reported as new
+  /// @param undoneMillis the time of the deletion, if the request undoes one. Access that someone
+  ///   already had at that time isn't reported as new
   public record Arrivals(BucketName bucket, List<Arrival> files, Optional<Long> undoneMillis) {}
 
   /// The results that a job or a rule would store.

@@ -20,8 +20,12 @@ import java.util.zip.CRC32C;
 /// up to 4,096 zero bytes, which show that the writer is alive
 /// the byte 1
 /// the length of the recovery header (4 bytes, big-endian), and that header
-/// the signature (64 hex digits) of: END, chunk, detail, that length, CRC, request nonce
+/// the signature (64 hex digits)
 /// ```
+///
+/// The signature is that of a [SignedSummary]. It covers the word `END`, the chunk id, the
+/// request's `Millrace-Detail` header, the recovery header's length, the CRC and the request's
+/// nonce.
 ///
 /// The CRC32C covers the encrypted frames and then the header. Each storage node thus verifies its
 /// bytes against the writer's, even if another node forwarded them.

@@ -31,7 +31,8 @@ public final class ChannelCounter {
     addToSum(value);
   }
 
-  /// Adds the first `length` values, with the same result as adding them one by one.
+  /// Adds the first `length` values, with the same result as adding them one by one, except that a
+  /// minimum or maximum of zero may have the other sign.
   public void addAll(double[] values, int length) {
     double total = sum;
     double lost = kahanCompensation;
