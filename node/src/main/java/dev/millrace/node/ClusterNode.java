@@ -216,7 +216,11 @@ final class ClusterNode implements AutoCloseable {
   ///
   /// The final `true` passed to `newService` means "in a cluster". The one passed to
   /// `DutyListing.of` means that a node is running. `PopularReads` serves share link downloads, and
-  /// `volunteers` is the endpoint for volunteers' PCs that run tasks.
+  /// `volunteers` is the endpoint for volunteers' PCs that run tasks. The network switch is
+  /// disabled, because only a standalone node can change its network access while it runs.
+  ///
+  /// Commands on this machine connect to `host`, and other machines to `advertised`. Both are the
+  /// node's usual host, unless the API has its own bind address. A wildcard is never advertised.
   private ApiListener openGateway(KeyHolder keys) {
     var store =
         new ServiceAssembly.Store(keys.catalog(), keys.content(), keys.leases(), keys.masterKeys());
@@ -263,7 +267,6 @@ final class ClusterNode implements AutoCloseable {
         service.handlers(),
         service.volunteers().records(),
         () -> membership().map().with(Role.GATEWAY));
-    // Only a standalone node can switch network access on and off while it runs.
     var disabledSwitch = new NetworkSwitch(context.home().folder(), false, List::of);
     new NetworkAccessHandlers(disabledSwitch, () -> Optional.ofNullable(api), publicUrl)
         .addTo(service);
@@ -273,8 +276,6 @@ final class ClusterNode implements AutoCloseable {
         gateway.add(assembly.newVolunteerEndpoint(service, workers.proxyWorkers(context.clock())));
     Listeners listeners = context.listeners();
     Addresses ownAddresses = listeners.addresses();
-    // Commands on this machine connect to `host`, and other machines to `advertised`. Both are the
-    // node's usual host, unless the API has its own bind address. A wildcard is never advertised.
     String host =
         listeners.apiBind().equals(listeners.bind()) ? ownAddresses.host() : listeners.apiBind();
     String advertised = Listeners.isWildcard(listeners.apiBind()) ? ownAddresses.host() : host;
