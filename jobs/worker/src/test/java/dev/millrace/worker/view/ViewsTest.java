@@ -251,10 +251,10 @@ final class ViewsTest {
     String command =
         """
         for f in /input/{0,1,2}; do if [ -e $f ]; then stat -c '%n %s' $f; fi; done
-        ls /input; cat {}; echo " $$"
+        ls /input; cat {}; echo " $(cut -d' ' -f22 /proc/1/stat)"
         """;
     var random = new Random(Long.getLong("millrace.seed", 1));
-    Set<String> processIds = new HashSet<>();
+    Set<Long> startTimes = new HashSet<>();
     for (int i = 0; i < 40; i++) {
       name = Integer.toString(random.nextInt(3));
       shift = i;
@@ -263,11 +263,11 @@ final class ViewsTest {
           "/input/%s %d\n%s\n%s ".formatted(name, size, name, new String(bytes(0, size), UTF_8));
       String output = run(command, size);
       assertThat(output).startsWith(expected);
-      processIds.add(output.substring(expected.length()));
+      startTimes.add(Long.parseLong(output.substring(expected.length()).strip()));
     }
-    assertThat(processIds)
-        .as("a new sandbox starts with the same process id")
-        .hasSizeGreaterThan(1);
+    assertThat(startTimes)
+        .as("the start times of process 1, which repeat when a sandbox is reused")
+        .hasSizeLessThan(30);
   }
 
   @ParameterizedTest

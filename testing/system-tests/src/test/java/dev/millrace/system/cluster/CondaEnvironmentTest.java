@@ -105,7 +105,7 @@ final class CondaEnvironmentTest {
               "--exec",
               "f2py -v >&2; python -c 'import sys; print(2 * int(sys.argv[1]))' \"$dose\"");
       assertThat(sweep.out()).as(sweep.err()).isEqualTo("6\n2\n4\n");
-      Cluster.ends(anna, 0, "get", "anna/environments/lab", "lab.tar.gz");
+      Cluster.ends(anna, 0, "get", "anna/environments/lab", "-o", "lab.tar.gz");
       local.stop();
     }
     runWithoutBubblewrap(work);
