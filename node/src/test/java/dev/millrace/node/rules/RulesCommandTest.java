@@ -6,6 +6,7 @@ import dev.millrace.node.fixture.HomeCommands;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -17,6 +18,43 @@ final class RulesCommandTest {
 
   private String run(int status, String line) {
     return HomeCommands.run(folder, line, status);
+  }
+
+  @Test
+  @Tag("needs:sandbox")
+  void theOptionsThatShowPrintsRecreateTheProgram() throws IOException {
+    Files.writeString(folder.resolve("tool.sh"), "cat\n");
+    run(0, "mb lab");
+    run(0, "put tool.sh mr://lab/ref");
+    run(0, "rules add r mr://lab/in/ -o mr://lab/out/ --exec cat");
+    assertThat(run(0, "rules show r")).doesNotContain("options");
+
+    for (String options :
+        List.of(
+            "--env=A=b=c --ok-status=1,2 --unpack --with=mr://lab/ref --output-extension=txt",
+            "--keep-braces --environment=lab/ref --ship=tool.sh --files --priority=low",
+            "--memory=200MiB --processes=9 --cores=0.5 --scratch=2GiB --time=90s",
+            "--memory=123456789 --scratch=0B --max-output=1.50GiB --time=1500ms")) {
+      run(0, "rules edit r --exec cat " + options);
+      assertThat(run(0, "rules show r")).contains("program options: " + options + "\n");
+    }
+  }
+
+  @Test
+  @Tag("needs:sandbox")
+  void anEditWarnsAboutExactlyTheOptionsThatItDrops() {
+    run(0, "mb lab");
+    run(0, "rules add r mr://lab/in/ -o mr://lab/out/ --exec cat --unpack --env A=1 --env B=*");
+
+    assertThat(run(0, "rules edit r --prune")).doesNotContain("warning");
+    assertThat(run(0, "rules edit r --exec tac --env A=2 --time 2h"))
+        .contains("may change its results: '--env=B=*' --unpack. ");
+    assertThat(run(0, "rules edit r --exec tac --env A=3 --time 3h --unpack"))
+        .doesNotContain("warning");
+    assertThat(run(0, "rules edit r mr://lab/in/ --unpack sort"))
+        .contains("may change its results: --env=A=3 --time=3h. ");
+    assertThat(run(0, "rules edit r mr://lab/in/ sort"))
+        .contains("may change its results: --unpack. ");
   }
 
   @Test

@@ -126,11 +126,20 @@ public final class RulesCommand implements Command {
     var change =
         new RuleChange(
             name, Optional.of(next).filter(it -> !it.equals(present)), arguments.value("--owner"));
+    RuleStatus status = session.call(RuleOperations.EDIT_RULE, change);
+    // Options belong to the program, so an edit that gives the program again replaces all of them.
+    RuleProgramOptions.of(present)
+        .missingFrom(RuleProgramOptions.of(next))
+        .text()
+        .map(dropped ->
+            "warning: rule %s no longer has these options, which may change its results: %s. If you still need them, repeat this command with those options added"
+                .formatted(name, dropped))
+        .ifPresent(session::printNotice);
     reportChange(
         change.definition().isPresent() || change.owner().isPresent()
             ? "changed"
             : "nothing to change in",
-        session.call(RuleOperations.EDIT_RULE, change),
+        status,
         session);
   }
 
@@ -291,6 +300,9 @@ public final class RulesCommand implements Command {
         .definition()
         .options()
         .ifPresent(it -> session.line("options:" + asCommandLineOptions(it)));
+    RuleProgramOptions.of(details.definition())
+        .text()
+        .ifPresent(it -> session.line("program options: " + it));
     details.jobs().forEach(job -> session.line("running: job " + job));
     for (var file : details.incomplete()) {
       session.line(Printable.of("waiting: " + file.key() + ": " + file.reason()));
