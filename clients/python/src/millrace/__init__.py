@@ -10,7 +10,7 @@ from ._logs import LogLine
 from ._names import StoredPath
 from ._sql import Result
 
-__version__ = "0.7.0"
+__version__ = "0.8.0"
 __all__ = [
     "Analysis",
     "Client",

@@ -52,11 +52,14 @@ public final class FeatureFormat {
   /// Adds the features of release 0.7, such as jobs that publish only if their output is unchanged.
   public static final int RELEASE_07 = 13;
 
+  /// Adds the features of release 0.8.
+  public static final int RELEASE_08 = 14;
+
   private FeatureFormat() {}
 
   /// The highest format that this release supports. Entries in older formats are read and executed
   /// with their original behaviour.
   public static int newest() {
-    return RELEASE_07;
+    return RELEASE_08;
   }
 }
