@@ -32,6 +32,9 @@ jobs:
       run:
         shell: bash
     steps:
+      # Ubuntu's AppArmor denies them to ordinary users, which also applies inside this container.
+      - name: Allow user namespaces
+        run: echo 0 > /proc/sys/kernel/apparmor_restrict_unprivileged_userns
       - name: Install git, Maven and Python
         run: apt-get -qq update && apt-get -qq install -y --no-install-recommends ca-certificates curl bzip2 git maven python3 zstd
       - uses: actions/checkout@v6

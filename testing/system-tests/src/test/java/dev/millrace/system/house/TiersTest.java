@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -59,6 +60,21 @@ final class TiersTest {
 
     assertThat(lacking.status()).isOne();
     assertThat(lacking.err()).contains("needs: zstd: not found: install zstd");
+  }
+
+  @Test
+  @Tag("needs:sandbox")
+  void aBubblewrapThatWorksOnlyForRootDoesNotMeetTheNeedForASandbox() throws Exception {
+    copyScript("needs");
+    String probe =
+        """
+        mkdir -p bin; printf '#!/bin/sh\\n%s' > bin/bwrap; chmod 755 . bin bin/bwrap
+        PATH=bin:$PATH testing/needs require sandbox
+        """;
+
+    assertThat(shell(probe.formatted("true")).status()).isZero();
+    assertThat(shell(probe.formatted("test $(id -u) = 0")).err())
+        .contains("user namespaces for ordinary users");
   }
 
   @ParameterizedTest
