@@ -30,9 +30,10 @@ public final class Assets {
           "js", "text/javascript; charset=utf-8",
           "svg", "image/svg+xml");
 
-  /// Matches indentation, and comments that begin a line. They are removed from our stylesheet,
-  /// which every first view downloads.
-  private static final Pattern CSS_LAYOUT = Pattern.compile("(?ms)^ */\\*.*?\\*/|^ +");
+  /// Matches indentation, and comments that begin a line. They are removed from our stylesheet and
+  /// scripts, which every first view downloads. Only the text of a multi-line template literal
+  /// could be affected, and `AssetsTest` forbids those.
+  private static final Pattern LAYOUT = Pattern.compile("(?m)^ *(?:/\\*(?s:.*?)\\*/|//.*)|^ +");
 
   private record WebJarFile(String artifact, String path) {}
 
@@ -89,8 +90,8 @@ public final class Assets {
       WebJarFile file = WEB_JARS.get(name);
       byte[] plain =
           read(name, file == null ? "/dev/millrace/console/assets/" + name : locate(name, file));
-      if (file == null && name.endsWith(".css")) {
-        plain = CSS_LAYOUT.matcher(new String(plain, UTF_8)).replaceAll("").getBytes(UTF_8);
+      if (file == null && !name.endsWith(".svg")) {
+        plain = LAYOUT.matcher(new String(plain, UTF_8)).replaceAll("").getBytes(UTF_8);
       }
       ByteArrayOutputStream gzipped = new ByteArrayOutputStream();
       try (GZIPOutputStream out = new GZIPOutputStream(gzipped)) {
