@@ -33,6 +33,7 @@
     <module>testing/testkit</module>
     <module>core/client</module>
     <module>core/s3client</module>
+    <module>core/local</module>
     <module>store/volumes</module>
     <module>store/catalog</module>
     <module>store/cluster</module>
@@ -64,6 +65,7 @@
     <module>frontends/volunteers</module>
     <module>frontends/gateway</module>
     <module>frontends/s3</module>
+    <module>frontends/sync</module>
     <module>frontends/console</module>
     <module>frontends/cli</module>
     <module>process/home</module>
@@ -207,6 +209,8 @@
       <dependency><groupId>dev.millrace</groupId><artifactId>millrace-s3</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.millrace</groupId><artifactId>millrace-s3client</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.millrace</groupId><artifactId>millrace-imports</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.millrace</groupId><artifactId>millrace-local</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.millrace</groupId><artifactId>millrace-sync</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.millrace</groupId><artifactId>millrace-console</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.millrace</groupId><artifactId>millrace-cli</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.millrace</groupId><artifactId>millrace-home</artifactId><version>${project.version}</version></dependency>

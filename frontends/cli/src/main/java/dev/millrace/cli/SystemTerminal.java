@@ -4,7 +4,7 @@ import dev.millrace.base.Platform;
 import dev.millrace.cli.command.ExitStatus;
 import dev.millrace.cli.command.NodeAccess;
 import dev.millrace.cli.command.Terminal;
-import dev.millrace.cli.local.RawArguments;
+import dev.millrace.local.RawArguments;
 import java.io.Console;
 import java.io.FileDescriptor;
 import java.io.FileInputStream;

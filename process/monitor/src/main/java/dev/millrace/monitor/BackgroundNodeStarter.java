@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.millrace.base.MillraceException;
 import dev.millrace.cli.command.Terminal;
-import dev.millrace.cli.local.StopSignal;
 import dev.millrace.home.HomeFiles;
 import dev.millrace.home.log.LogSetup;
+import dev.millrace.local.StopSignal;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

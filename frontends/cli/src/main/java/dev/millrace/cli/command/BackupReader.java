@@ -1,8 +1,8 @@
 package dev.millrace.cli.command;
 
-import dev.millrace.cli.local.StopSignal;
 import dev.millrace.client.operation.BackupOperations.BackupReport;
 import dev.millrace.client.operation.BackupOperations.SnapshotList;
+import dev.millrace.local.StopSignal;
 import dev.millrace.model.FileAttributes;
 import dev.millrace.model.ObjectInfo;
 import dev.millrace.model.ObjectKey;

@@ -2,12 +2,12 @@ package dev.millrace.cli.command;
 
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
-import dev.millrace.cli.local.StopSignal;
 import dev.millrace.client.Admin;
 import dev.millrace.client.LinkPlan;
 import dev.millrace.client.Millrace;
 import dev.millrace.client.operation.BackupOperations.SealedTarget;
 import dev.millrace.http.client.ClientSocket;
+import dev.millrace.local.StopSignal;
 import dev.millrace.model.InstructionInfo;
 import dev.millrace.model.VolunteerLimits;
 import dev.millrace.model.cluster.Role;

@@ -2,8 +2,8 @@ package dev.millrace.cli.command;
 
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
-import dev.millrace.cli.local.LookaheadIterator;
 import dev.millrace.client.Files;
+import dev.millrace.local.LookaheadIterator;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.KeyFilter;
 import dev.millrace.model.KeyPattern;

@@ -1,12 +1,13 @@
 package dev.millrace.cli.command;
 
 import dev.millrace.base.Limits;
-import dev.millrace.cli.local.LookaheadIterator;
 import dev.millrace.client.Files;
+import dev.millrace.local.LookaheadIterator;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.KeySelection;
 import dev.millrace.model.ListRequest;
 import dev.millrace.model.Listed;
+import dev.millrace.sync.StoredListing;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;

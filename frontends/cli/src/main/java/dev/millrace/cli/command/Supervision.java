@@ -1,6 +1,6 @@
 package dev.millrace.cli.command;
 
-import dev.millrace.cli.local.StopSignal;
+import dev.millrace.local.StopSignal;
 import dev.millrace.model.cluster.Member;
 import java.net.URI;
 import java.nio.file.Path;

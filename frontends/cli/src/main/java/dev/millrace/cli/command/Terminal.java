@@ -1,6 +1,6 @@
 package dev.millrace.cli.command;
 
-import dev.millrace.cli.local.PathArguments;
+import dev.millrace.local.PathArguments;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Path;

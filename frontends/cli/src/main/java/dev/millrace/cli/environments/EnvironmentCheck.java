@@ -6,7 +6,7 @@ import dev.millrace.base.ByteUnits;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import dev.millrace.cli.images.Compression;
-import dev.millrace.cli.local.StopSignal;
+import dev.millrace.local.StopSignal;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

@@ -4,13 +4,13 @@ import dev.millrace.base.Digests;
 import dev.millrace.base.EncryptedTempFile;
 import dev.millrace.base.Text;
 import dev.millrace.cli.command.Session;
-import dev.millrace.cli.files.Uploads;
-import dev.millrace.cli.local.LocalErrors;
 import dev.millrace.cli.show.Progress;
+import dev.millrace.local.LocalErrors;
 import dev.millrace.model.ObjectInfo;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.catalog.Precondition;
 import dev.millrace.model.image.ImageInfo;
+import dev.millrace.sync.Uploads;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.security.DigestOutputStream;
@@ -73,7 +73,7 @@ final class EnvironmentUpload implements AutoCloseable {
       return before.get();
     }
     try (Progress progress = session.progress("store", false)) {
-      return new Uploads(session, false)
+      return new Uploads(session.files(), session.stop(), false)
           .uploadStream(
               archive.input(),
               name.bucket(),

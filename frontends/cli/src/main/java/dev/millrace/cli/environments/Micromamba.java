@@ -5,7 +5,7 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.base.Waits;
 import dev.millrace.cli.command.Session;
 import dev.millrace.cli.command.Terminal;
-import dev.millrace.cli.local.PathNames;
+import dev.millrace.local.PathNames;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

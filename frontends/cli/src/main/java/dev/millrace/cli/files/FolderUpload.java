@@ -1,18 +1,21 @@
 package dev.millrace.cli.files;
 
 import dev.millrace.base.MillraceException;
-import dev.millrace.cli.command.Parallel;
 import dev.millrace.cli.command.Session;
-import dev.millrace.cli.command.StoredListing;
-import dev.millrace.cli.local.LocalFile;
-import dev.millrace.cli.local.LocalTree;
-import dev.millrace.cli.local.PathNames;
+import dev.millrace.local.LocalFile;
+import dev.millrace.local.LocalTree;
+import dev.millrace.local.PathNames;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.FileAttributes;
 import dev.millrace.model.KeyFilter;
 import dev.millrace.model.Listed;
 import dev.millrace.model.ObjectInfo;
 import dev.millrace.model.ObjectKey;
+import dev.millrace.sync.FolderDiff;
+import dev.millrace.sync.LocalFileComparison;
+import dev.millrace.sync.Parallel;
+import dev.millrace.sync.StoredListing;
+import dev.millrace.sync.Uploads;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.Consumer;

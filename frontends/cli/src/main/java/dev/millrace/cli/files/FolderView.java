@@ -2,15 +2,15 @@ package dev.millrace.cli.files;
 
 import dev.millrace.base.Limits;
 import dev.millrace.cli.command.SelectedObjects;
-import dev.millrace.cli.command.StoredListing;
-import dev.millrace.cli.command.StoredListing.Item;
 import dev.millrace.cli.command.UsageException;
-import dev.millrace.cli.local.LookaheadIterator;
 import dev.millrace.client.Files;
+import dev.millrace.local.LookaheadIterator;
 import dev.millrace.model.KeySelection;
 import dev.millrace.model.KeySelection.Reach;
 import dev.millrace.model.ListRequest;
 import dev.millrace.model.Listed;
+import dev.millrace.sync.StoredListing;
+import dev.millrace.sync.StoredListing.Item;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Iterator;

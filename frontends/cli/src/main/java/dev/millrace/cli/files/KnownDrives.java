@@ -2,8 +2,8 @@ package dev.millrace.cli.files;
 
 import dev.millrace.base.MillraceException;
 import dev.millrace.cli.command.Session;
-import dev.millrace.cli.local.Drives;
-import dev.millrace.cli.local.PathNames;
+import dev.millrace.local.Drives;
+import dev.millrace.local.PathNames;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;

@@ -2,8 +2,8 @@ package dev.millrace.cli.files;
 
 import dev.millrace.cli.command.Arguments;
 import dev.millrace.cli.command.Syntax;
-import dev.millrace.cli.local.LocalFile;
-import dev.millrace.cli.local.SymlinkMode;
+import dev.millrace.local.LocalFile;
+import dev.millrace.local.SymlinkMode;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;

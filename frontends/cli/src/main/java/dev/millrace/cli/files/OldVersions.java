@@ -2,12 +2,12 @@ package dev.millrace.cli.files;
 
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
-import dev.millrace.cli.command.Parallel;
 import dev.millrace.cli.command.SelectedObjects;
 import dev.millrace.cli.command.Session;
 import dev.millrace.client.operation.RetentionOperations;
 import dev.millrace.client.operation.RetentionOperations.OldVersion;
 import dev.millrace.model.Listed;
+import dev.millrace.sync.Parallel;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;

@@ -9,12 +9,13 @@ import dev.millrace.cli.command.SelectionOptions;
 import dev.millrace.cli.command.Session;
 import dev.millrace.cli.command.Syntax;
 import dev.millrace.cli.command.UsageException;
-import dev.millrace.cli.local.LocalFile;
-import dev.millrace.cli.local.LocalTree;
-import dev.millrace.cli.local.PathNames;
-import dev.millrace.cli.local.SymlinkMode;
+import dev.millrace.local.LocalFile;
+import dev.millrace.local.LocalTree;
+import dev.millrace.local.PathNames;
+import dev.millrace.local.SymlinkMode;
 import dev.millrace.model.KeyFilter;
 import dev.millrace.model.ObjectKey;
+import dev.millrace.sync.Uploads;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -129,7 +130,7 @@ public final class PutCommand implements Command {
     }
 
     private Uploads uploads() {
-      return new Uploads(session, requireFull);
+      return new Uploads(session.files(), session.stop(), requireFull);
     }
 
     // Resolves the sources that the user typed. One that can't be read is reported, and the others

@@ -4,18 +4,21 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Platform;
 import dev.millrace.cli.command.ObjectName;
-import dev.millrace.cli.command.Parallel;
 import dev.millrace.cli.command.Session;
-import dev.millrace.cli.command.StoredListing;
-import dev.millrace.cli.local.KeyFolder;
-import dev.millrace.cli.local.LocalErrors;
-import dev.millrace.cli.local.LocalFile;
-import dev.millrace.cli.local.LocalNames;
-import dev.millrace.cli.local.LocalTree;
-import dev.millrace.cli.local.PathNames;
-import dev.millrace.cli.local.SymlinkMode;
+import dev.millrace.local.KeyFolder;
+import dev.millrace.local.LocalErrors;
+import dev.millrace.local.LocalFile;
+import dev.millrace.local.LocalNames;
+import dev.millrace.local.LocalTree;
+import dev.millrace.local.PathNames;
+import dev.millrace.local.SymlinkMode;
 import dev.millrace.model.Listed;
 import dev.millrace.model.NotFoundErrors;
+import dev.millrace.sync.FolderDiff;
+import dev.millrace.sync.LocalFileComparison;
+import dev.millrace.sync.Parallel;
+import dev.millrace.sync.StoredListing;
+import dev.millrace.sync.Uploads;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.DirectoryNotEmptyException;
@@ -77,7 +80,10 @@ final class Sync {
         TransferReport.ofSync(session, TransferReport.Direction.UPLOAD, settings.dryRun())) {
       var _ =
           new FolderUpload(
-                  session, new Uploads(session, /* requireAllCopies= */ false), report, settings)
+                  session,
+                  new Uploads(session.files(), session.stop(), /* requireAllCopies= */ false),
+                  report,
+                  settings)
               .run(
                   first,
                   target.bucket(),

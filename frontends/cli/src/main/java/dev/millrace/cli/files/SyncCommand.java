@@ -9,7 +9,7 @@ import dev.millrace.cli.command.SelectionOptions;
 import dev.millrace.cli.command.Session;
 import dev.millrace.cli.command.Syntax;
 import dev.millrace.cli.command.UsageException;
-import dev.millrace.cli.local.SymlinkMode;
+import dev.millrace.local.SymlinkMode;
 import dev.millrace.model.KeyFilter;
 import java.nio.file.Files;
 import java.nio.file.Path;

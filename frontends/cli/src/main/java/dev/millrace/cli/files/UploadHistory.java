@@ -6,9 +6,9 @@ import dev.millrace.base.Digests;
 import dev.millrace.base.PrivateFile;
 import dev.millrace.base.Text;
 import dev.millrace.cli.command.ObjectName;
-import dev.millrace.cli.local.LocalErrors;
-import dev.millrace.cli.local.LocalFile;
-import dev.millrace.cli.local.PathNames;
+import dev.millrace.local.LocalErrors;
+import dev.millrace.local.LocalFile;
+import dev.millrace.local.PathNames;
 import dev.millrace.model.Listed;
 import java.io.IOException;
 import java.net.URLDecoder;
@@ -54,7 +54,7 @@ final class UploadHistory {
   /// @param etag the ETag (content hash) of the uploaded version
   /// @param remainingChecks how many more times the watcher will read the file after its upload, to
   ///   verify that the content hasn't changed
-  /// @param drive the drive that held the file, as [dev.millrace.cli.local.Drives] identifies it
+  /// @param drive the drive that held the file, as [dev.millrace.local.Drives] identifies it
   record Entry(
       Stage stage,
       long sizeBytes,

@@ -7,21 +7,23 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Limits;
 import dev.millrace.base.MillraceException;
 import dev.millrace.cli.command.ObjectName;
-import dev.millrace.cli.command.Parallel;
 import dev.millrace.cli.command.Session;
-import dev.millrace.cli.command.StoredListing;
 import dev.millrace.cli.files.UploadHistory.Entry;
 import dev.millrace.cli.files.UploadHistory.Stage;
 import dev.millrace.cli.files.WatchedFiles.Due;
-import dev.millrace.cli.local.Drives;
-import dev.millrace.cli.local.FileDigest;
-import dev.millrace.cli.local.KeyOrder;
-import dev.millrace.cli.local.LocalFile;
-import dev.millrace.cli.local.PathNames;
+import dev.millrace.local.Drives;
+import dev.millrace.local.FileDigest;
+import dev.millrace.local.KeyOrder;
+import dev.millrace.local.LocalFile;
+import dev.millrace.local.PathNames;
 import dev.millrace.model.Listed;
 import dev.millrace.model.ObjectInfo;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
+import dev.millrace.sync.LocalFileComparison;
+import dev.millrace.sync.Parallel;
+import dev.millrace.sync.StoredListing;
+import dev.millrace.sync.Uploads;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -115,7 +117,10 @@ final class WatchUploads {
     this.listener = listener;
     this.upload =
         new FolderUpload(
-            session, new Uploads(session, /* requireAllCopies= */ false), report, options.upload());
+            session,
+            new Uploads(session.files(), session.stop(), /* requireAllCopies= */ false),
+            report,
+            options.upload());
   }
 
   /// Uploads files in parallel, oldest first. The newest file of each folder is the exception,

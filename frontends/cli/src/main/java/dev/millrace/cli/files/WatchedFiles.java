@@ -1,6 +1,6 @@
 package dev.millrace.cli.files;
 
-import dev.millrace.cli.local.LocalFile;
+import dev.millrace.local.LocalFile;
 import dev.millrace.model.KeyFilter;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;

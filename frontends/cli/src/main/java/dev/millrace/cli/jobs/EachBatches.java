@@ -3,7 +3,6 @@ package dev.millrace.cli.jobs;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.millrace.base.ByteUnits;
-import dev.millrace.cli.command.StoredListing;
 import dev.millrace.cli.command.UsageException;
 import dev.millrace.cli.command.ValueParser;
 import dev.millrace.client.Files;
@@ -13,6 +12,7 @@ import dev.millrace.model.CompanionRule;
 import dev.millrace.model.EachNames;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.catalog.CatalogCommand.PublishFiles;
+import dev.millrace.sync.StoredListing;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

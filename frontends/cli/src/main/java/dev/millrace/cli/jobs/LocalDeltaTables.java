@@ -2,7 +2,7 @@ package dev.millrace.cli.jobs;
 
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
-import dev.millrace.cli.local.PathNames;
+import dev.millrace.local.PathNames;
 import dev.millrace.model.DeltaNames;
 import java.nio.file.Files;
 import java.nio.file.Path;

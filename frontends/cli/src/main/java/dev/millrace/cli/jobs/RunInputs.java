@@ -11,22 +11,19 @@ import dev.millrace.base.RawText;
 import dev.millrace.base.SpellingSuggestion;
 import dev.millrace.base.Text;
 import dev.millrace.cli.command.ObjectName;
-import dev.millrace.cli.command.Parallel;
 import dev.millrace.cli.command.SelectedObjects;
 import dev.millrace.cli.command.SelectionOptions;
 import dev.millrace.cli.command.Session;
-import dev.millrace.cli.command.StoredListing;
 import dev.millrace.cli.command.Syntax;
-import dev.millrace.cli.files.Uploads;
-import dev.millrace.cli.local.FileDigest;
-import dev.millrace.cli.local.LocalErrors;
-import dev.millrace.cli.local.LocalFile;
-import dev.millrace.cli.local.LocalTree;
-import dev.millrace.cli.local.PathNames;
-import dev.millrace.cli.local.SpecialFiles;
 import dev.millrace.cli.show.Progress;
 import dev.millrace.client.Files;
 import dev.millrace.client.Jobs.PrefixInput;
+import dev.millrace.local.FileDigest;
+import dev.millrace.local.LocalErrors;
+import dev.millrace.local.LocalFile;
+import dev.millrace.local.LocalTree;
+import dev.millrace.local.PathNames;
+import dev.millrace.local.SpecialFiles;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.CompanionRule;
 import dev.millrace.model.EachNames;
@@ -36,6 +33,9 @@ import dev.millrace.model.KeySelection.Reach;
 import dev.millrace.model.ObjectInfo;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
+import dev.millrace.sync.Parallel;
+import dev.millrace.sync.StoredListing;
+import dev.millrace.sync.Uploads;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
@@ -366,7 +366,7 @@ public final class RunInputs {
   }
 
   private ObjectInfo storeStandardInput(Progress progress) {
-    return new Uploads(session, /* requireAllCopies= */ false)
+    return new Uploads(session.files(), session.stop(), /* requireAllCopies= */ false)
         .uploadStream(
             session.terminal().in(),
             BucketName.INPUTS,
@@ -389,7 +389,7 @@ public final class RunInputs {
     if (known != null && known.sizeBytes() == file.sizeBytes() && !files.isLost(known.ref())) {
       return known;
     }
-    return new Uploads(session, /* requireAllCopies= */ false)
+    return new Uploads(session.files(), session.stop(), /* requireAllCopies= */ false)
         .uploadFileOrFail(file, BucketName.INPUTS, key, sent);
   }
 

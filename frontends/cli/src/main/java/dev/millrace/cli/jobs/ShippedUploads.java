@@ -8,19 +8,19 @@ import dev.millrace.base.Failures;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import dev.millrace.cli.command.Session;
-import dev.millrace.cli.files.Uploads;
-import dev.millrace.cli.local.FileDigest;
-import dev.millrace.cli.local.LocalErrors;
-import dev.millrace.cli.local.LocalFile;
-import dev.millrace.cli.local.LocalTree;
-import dev.millrace.cli.local.PathNames;
 import dev.millrace.cli.show.Progress;
+import dev.millrace.local.FileDigest;
+import dev.millrace.local.LocalErrors;
+import dev.millrace.local.LocalFile;
+import dev.millrace.local.LocalTree;
+import dev.millrace.local.PathNames;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.KeyFilter;
 import dev.millrace.model.ObjectInfo;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.Program.Shipped;
+import dev.millrace.sync.Uploads;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -128,6 +128,6 @@ final class ShippedUploads {
   }
 
   private Uploads uploads() {
-    return new Uploads(session, false);
+    return new Uploads(session.files(), session.stop(), false);
   }
 }

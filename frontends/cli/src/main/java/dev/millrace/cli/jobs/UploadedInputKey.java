@@ -3,7 +3,7 @@ package dev.millrace.cli.jobs;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.millrace.base.Limits;
-import dev.millrace.cli.local.PathNames;
+import dev.millrace.local.PathNames;
 import dev.millrace.model.ObjectKey;
 import java.nio.file.Path;
 

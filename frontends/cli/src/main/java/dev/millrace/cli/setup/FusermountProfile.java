@@ -1,7 +1,7 @@
 package dev.millrace.cli.setup;
 
 import dev.millrace.base.MillraceException;
-import dev.millrace.cli.local.LocalErrors;
+import dev.millrace.local.LocalErrors;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;

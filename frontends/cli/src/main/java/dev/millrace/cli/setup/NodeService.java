@@ -3,7 +3,7 @@ package dev.millrace.cli.setup;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
-import dev.millrace.cli.local.LocalErrors;
+import dev.millrace.local.LocalErrors;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;

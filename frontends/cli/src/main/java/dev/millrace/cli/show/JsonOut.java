@@ -4,7 +4,7 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.millrace.base.MillraceException;
-import dev.millrace.cli.local.LocalErrors;
+import dev.millrace.local.LocalErrors;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;

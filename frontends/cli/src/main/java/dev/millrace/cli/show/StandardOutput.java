@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.millrace.base.BlockOutput;
 import dev.millrace.base.ByteUnits;
 import dev.millrace.base.MillraceException;
-import dev.millrace.cli.local.LocalErrors;
+import dev.millrace.local.LocalErrors;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Optional;
@@ -34,8 +34,8 @@ public final class StandardOutput extends BlockOutput {
     }
   }
 
-  /// The failure of a write, if any. Its cause is [dev.millrace.cli.local.BrokenPipe] when the
-  /// reader has closed the output.
+  /// The failure of a write, if any. Its cause is [dev.millrace.local.BrokenPipe] when the reader
+  /// has closed the output.
   public Optional<MillraceException> failure() {
     return failure.map(StandardOutput::toError);
   }

@@ -2,8 +2,8 @@ package dev.millrace.cli.workflow;
 
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
-import dev.millrace.cli.local.LocalErrors;
 import dev.millrace.cli.workflow.ContainerRequest.Volume;
+import dev.millrace.local.LocalErrors;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;

@@ -7,7 +7,7 @@ import static java.nio.file.StandardOpenOption.WRITE;
 
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Waits;
-import dev.millrace.cli.local.LocalErrors;
+import dev.millrace.local.LocalErrors;
 import dev.millrace.model.JobId;
 import java.io.BufferedReader;
 import java.io.IOException;

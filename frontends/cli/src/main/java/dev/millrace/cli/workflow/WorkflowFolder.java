@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import dev.millrace.cli.command.ObjectName;
-import dev.millrace.cli.local.LocalErrors;
+import dev.millrace.local.LocalErrors;
 import dev.millrace.mount.BucketTree;
 import dev.millrace.mount.Entry;
 import dev.millrace.mount.Errno;

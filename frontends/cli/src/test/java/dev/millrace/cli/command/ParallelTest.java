@@ -2,7 +2,8 @@ package dev.millrace.cli.command;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.millrace.cli.local.StopSignal;
+import dev.millrace.local.StopSignal;
+import dev.millrace.sync.Parallel;
 import org.junit.jupiter.api.Test;
 
 final class ParallelTest {

@@ -90,7 +90,7 @@ final class ArchitectureTest {
   @Test
   void frontendsKnowNoKeysAndNoPlacesOfBytes() {
     for (String frontend :
-        List.of("client", "gateway", "s3client", "s3", "imports", "console", "cli")) {
+        List.of("client", "gateway", "s3client", "s3", "imports", "sync", "console", "cli")) {
       for (String type : List.of("WrappedKey", "Content", "Stored", "Job")) {
         RULES.doesNotKnow(frontend, "model." + type).check(classes);
       }

@@ -1,0 +1,53 @@
+package dev.millrace.sync;
+
+import dev.millrace.base.MillraceException;
+import dev.millrace.local.FileDigest;
+import dev.millrace.local.LocalFile;
+import dev.millrace.local.StopSignal;
+import dev.millrace.model.FileAttributes;
+import dev.millrace.model.Listed;
+
+/// Compares a local file with a stored one.
+public final class LocalFileComparison {
+  private LocalFileComparison() {}
+
+  /// Whether the local and stored files have the same content and the same file type.
+  ///
+  /// @param byTime whether equal size and modification time are enough. If not, or if the times
+  ///   differ, the local file is hashed
+  public static boolean sameBytes(LocalFile file, Listed stored, boolean byTime, StopSignal stop) {
+    return sameSizeAndKind(file, stored)
+        && ((byTime && sameTime(file, stored)) || sameDigest(file, stored.etag(), stop));
+  }
+
+  public static boolean sameSizeAndKind(LocalFile file, Listed stored) {
+    return stored.sizeBytes() == file.sizeBytes()
+        && stored.file().kind() == file.attributes().kind();
+  }
+
+  /// Whether the file has the stored time and mode, if they are stored.
+  public static boolean sameAttributes(LocalFile file, Listed stored) {
+    FileAttributes localAttributes = file.attributesComparableTo(stored.file());
+    FileAttributes storedAttributes = stored.file();
+    return (storedAttributes.modified().isEmpty()
+            || storedAttributes.modified().equals(localAttributes.modified()))
+        && (storedAttributes.mode().isEmpty()
+            || storedAttributes.mode().equals(localAttributes.mode()));
+  }
+
+  public static boolean sameTime(LocalFile file, Listed stored) {
+    return stored.file().modified().isPresent()
+        && stored.file().modified().equals(file.attributesComparableTo(stored.file()).modified());
+  }
+
+  // If the file can't be hashed, it counts as different. It is then transferred again, and the
+  // transfer reports the problem.
+  private static boolean sameDigest(LocalFile file, String etag, StopSignal stop) {
+    try {
+      return etag.equals(FileDigest.md5(file, stop));
+    } catch (MillraceException e) {
+      stop.check();
+      return false;
+    }
+  }
+}

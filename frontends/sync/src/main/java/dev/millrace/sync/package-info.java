@@ -1,0 +1,7 @@
+/// Compares local folders with the store, and uploads their files. Start with `FolderDiff`, which
+/// merges a local tree with a `StoredListing` in one pass, and so requires both to be in key order.
+/// `Uploads` stores one file, and `Parallel` limits how many transfers run at once.
+@NullMarked
+package dev.millrace.sync;
+
+import org.jspecify.annotations.NullMarked;
