@@ -66,6 +66,7 @@
     <module>frontends/gateway</module>
     <module>frontends/s3</module>
     <module>frontends/sync</module>
+    <module>frontends/workflow</module>
     <module>frontends/console</module>
     <module>frontends/cli</module>
     <module>process/home</module>
@@ -211,6 +212,7 @@
       <dependency><groupId>dev.millrace</groupId><artifactId>millrace-imports</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.millrace</groupId><artifactId>millrace-local</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.millrace</groupId><artifactId>millrace-sync</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.millrace</groupId><artifactId>millrace-workflow</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.millrace</groupId><artifactId>millrace-console</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.millrace</groupId><artifactId>millrace-cli</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.millrace</groupId><artifactId>millrace-home</artifactId><version>${project.version}</version></dependency>

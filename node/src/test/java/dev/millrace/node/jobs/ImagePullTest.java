@@ -16,6 +16,7 @@ import dev.millrace.node.fixture.EachShell;
 import dev.millrace.testkit.TestImages;
 import dev.millrace.testkit.TestTar;
 import dev.millrace.testkit.Tool;
+import dev.millrace.workflow.images.StoredImage;
 import java.io.BufferedReader;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -223,7 +224,7 @@ final class ImagePullTest {
         var threads = Executors.newVirtualThreadPerTaskExecutor()) {
       var images = new StoredImages(session);
       assertThat(images.find(reference)).isEmpty();
-      Callable<StoredImages.Image> step = () -> images.findOrPull(reference);
+      Callable<StoredImage> step = () -> images.findOrPull(reference);
       assertThat(
               threads.invokeAll(Collections.nCopies(8, step)).stream()
                   .map(Future::resultNow)

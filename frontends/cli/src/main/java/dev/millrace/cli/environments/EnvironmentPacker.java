@@ -4,11 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.millrace.base.Platform;
 import dev.millrace.cli.command.Session;
-import dev.millrace.cli.images.Compression;
 import dev.millrace.cli.show.Progress;
 import dev.millrace.local.PathNames;
 import dev.millrace.model.EachNames;
 import dev.millrace.model.ProgramFiles;
+import dev.millrace.workflow.images.Compression;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

@@ -10,7 +10,6 @@ import dev.millrace.cli.command.ObjectName;
 import dev.millrace.cli.command.Passwords;
 import dev.millrace.cli.command.Session;
 import dev.millrace.cli.command.Syntax;
-import dev.millrace.cli.images.ImageImport;
 import dev.millrace.cli.show.JsonViews;
 import dev.millrace.cli.show.Printable;
 import dev.millrace.cli.show.Table;
@@ -23,6 +22,7 @@ import dev.millrace.model.catalog.Precondition;
 import dev.millrace.model.image.ImageInfo;
 import dev.millrace.model.image.ImageReference;
 import dev.millrace.sync.StoredListing;
+import dev.millrace.workflow.images.ImageImport;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -123,7 +123,8 @@ public final class EnvironmentsCommand implements Command {
       arguments.rejectIfPresent(
           List.of("--image"), "%s works only with an archive: remove the option");
       ImageInfo image =
-          new ImageImport(session, platform)
+          new SessionFeedback(session)
+              .imageImport(platform)
               .pull(ImageReference.parse(source), login(arguments, session), archive);
       return Optional.of(withReferences(image, references));
     }
@@ -143,9 +144,10 @@ public final class EnvironmentsCommand implements Command {
             Printable.of(source)
                 + ": it is a pipe or a device, but it must be read more than once: save it to a file first");
       }
-      if (ImageImport.isImage(path, session.stop())) {
+      if (ImageImport.isImage(path, new SessionFeedback(session))) {
         ImageInfo image =
-            new ImageImport(session, platform)
+            new SessionFeedback(session)
+                .imageImport(platform)
                 .read(source, path, arguments.value("--image"), archive);
         return Optional.of(withReferences(image, references));
       }

@@ -8,8 +8,6 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import dev.millrace.cli.command.ObjectName;
 import dev.millrace.cli.command.Session;
-import dev.millrace.cli.images.ImageConfig;
-import dev.millrace.cli.images.ImageImport;
 import dev.millrace.client.Files;
 import dev.millrace.model.ByteRange;
 import dev.millrace.model.ObjectInfo;
@@ -19,6 +17,10 @@ import dev.millrace.model.image.ImageInfo;
 import dev.millrace.model.image.ImageReference;
 import dev.millrace.model.image.ImageSettings;
 import dev.millrace.sync.StoredListing;
+import dev.millrace.workflow.images.ImageConfig;
+import dev.millrace.workflow.images.ImageImport;
+import dev.millrace.workflow.images.ImageStore;
+import dev.millrace.workflow.images.StoredImage;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
@@ -34,41 +36,22 @@ import java.util.function.Predicate;
 /// Finds a container image by a reference such as `debian:12`, and pulls it if it is missing.
 /// Images are kept as *environments*: archives in the caller's own folder in the store, in which a
 /// job's commands can run. An environment is an image if its metadata contains an [ImageInfo].
-///
-/// Thread-safe. Once an instance has resolved a name, it always returns the same image for that
-/// name, so all steps of a workflow use one version even if the image is updated meanwhile.
-public final class StoredImages {
+public final class StoredImages implements ImageStore {
   private static final int MAX_NAME_CHARS = 100;
   private static final int HASH_CHARS = 12;
-
-  /// A stored image.
-  ///
-  /// @param archive the exact version of its file
-  /// @param info the image's ID and origin, from the file's metadata
-  /// @param config the image's configuration, from the start of the archive
-  /// @param sizeBytes the compressed size
-  public record Image(ObjectRef archive, ImageInfo info, ImageConfig config, long sizeBytes) {
-    public ImageSettings settings() {
-      return config.settings();
-    }
-
-    /// One element of the array that `docker image inspect` prints.
-    public Map<String, Object> inspect() {
-      return config.inspect(info, sizeBytes);
-    }
-  }
 
   private final Session session;
   private final Files files;
 
   /// The first image that was returned for each name.
-  private final Map<String, Image> pinned = new ConcurrentHashMap<>();
+  private final Map<String, StoredImage> pinned = new ConcurrentHashMap<>();
 
   /// A cache of [#stat] results for the listed versions.
   private final Map<ObjectRef, Optional<ObjectInfo>> versions = new ConcurrentHashMap<>();
 
   /// The running and successful pulls. A failed pull is removed, so that it can be tried again.
-  private final Map<ImageReference, CompletableFuture<Image>> pulls = new ConcurrentHashMap<>();
+  private final Map<ImageReference, CompletableFuture<StoredImage>> pulls =
+      new ConcurrentHashMap<>();
 
   public StoredImages(Session session) {
     this.session = session;
@@ -92,17 +75,14 @@ public final class StoredImages {
     }
   }
 
-  /// Looks for an image without pulling it. If several environments match, the newest is used.
-  ///
-  /// @param word a reference, an image ID, `mr://BUCKET/KEY`, or the name of an environment
-  public Optional<Image> find(String word) {
+  @Override
+  public Optional<StoredImage> find(String word) {
     return Optional.ofNullable(pinned.get(word))
         .or(() -> search(word).map(file -> pin(word, load(file))));
   }
 
-  /// Looks for an image as [#find] does, and otherwise pulls and stores it. Concurrent callers
-  /// share one pull, and its failure.
-  public Image findOrPull(String word) {
+  @Override
+  public StoredImage findOrPull(String word) {
     // Singularity (SIF) images aren't supported.
     ImageImport.refuseSif(word);
     return find(word)
@@ -118,7 +98,7 @@ public final class StoredImages {
         });
   }
 
-  private Image pin(String word, Image image) {
+  private StoredImage pin(String word, StoredImage image) {
     return pinned.computeIfAbsent(word, _ -> image);
   }
 
@@ -145,7 +125,7 @@ public final class StoredImages {
                 .findFirst());
   }
 
-  /// Lists all of the caller's images.
+  @Override
   public List<ImageInfo> all() {
     return environments(EnvironmentNames.callersFolder(session)).stream()
         .flatMap(file -> ImageInfo.in(file.metadata()).stream())
@@ -173,7 +153,7 @@ public final class StoredImages {
     return file -> ImageInfo.in(file.metadata()).filter(test).isPresent();
   }
 
-  private Image load(ObjectInfo file) {
+  private StoredImage load(ObjectInfo file) {
     // The configuration is at the start of the archive. The first, shorter length is enough for
     // nearly every image, and the second is always enough.
     for (long length : new long[] {ImageSettings.HEAD_BYTES, ImageConfig.HEAD_BYTES}) {
@@ -183,7 +163,7 @@ public final class StoredImages {
           ImageConfig.readFromStoredImage(new ByteArrayInputStream(head.toByteArray()));
       Optional<ImageInfo> info = ImageInfo.in(file.metadata());
       if (config.isPresent() && info.isPresent()) {
-        return new Image(file.ref(), info.get(), config.get(), file.sizeBytes());
+        return new StoredImage(file.ref(), info.get(), config.get(), file.sizeBytes());
       }
     }
     throw MillraceException.invalid(
@@ -191,9 +171,9 @@ public final class StoredImages {
             .formatted(Text.printable(file.bucket() + "/" + file.key())));
   }
 
-  private Image pullOnce(ImageReference reference) {
-    var newPull = new CompletableFuture<Image>();
-    CompletableFuture<Image> running = pulls.putIfAbsent(reference, newPull);
+  private StoredImage pullOnce(ImageReference reference) {
+    var newPull = new CompletableFuture<StoredImage>();
+    CompletableFuture<StoredImage> running = pulls.putIfAbsent(reference, newPull);
     if (running != null) {
       try {
         return running.join();
@@ -202,7 +182,7 @@ public final class StoredImages {
       }
     }
     try {
-      Image image = load(pull(reference));
+      StoredImage image = load(pull(reference));
       newPull.complete(image);
       return image;
     } catch (RuntimeException | Error e) {
@@ -219,7 +199,8 @@ public final class StoredImages {
     session.printNotice("pulling %s into the environment %s".formatted(reference, word));
     try (var upload = new EnvironmentUpload(session)) {
       ImageInfo image =
-          new ImageImport(session, Optional.empty())
+          new SessionFeedback(session)
+              .imageImport(Optional.empty())
               .pull(reference, Optional.empty(), upload.output());
       // Another process may be pulling the same image. If it stores the image first, use its
       // version, because replacing that version could break its jobs.

@@ -90,7 +90,16 @@ final class ArchitectureTest {
   @Test
   void frontendsKnowNoKeysAndNoPlacesOfBytes() {
     for (String frontend :
-        List.of("client", "gateway", "s3client", "s3", "imports", "sync", "console", "cli")) {
+        List.of(
+            "client",
+            "gateway",
+            "s3client",
+            "s3",
+            "imports",
+            "sync",
+            "workflow",
+            "console",
+            "cli")) {
       for (String type : List.of("WrappedKey", "Content", "Stored", "Job")) {
         RULES.doesNotKnow(frontend, "model." + type).check(classes);
       }

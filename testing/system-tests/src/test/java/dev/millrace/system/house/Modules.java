@@ -52,7 +52,11 @@ final class Modules {
           Map.entry("imports", Set.of("s3client")),
           Map.entry("console", Set.of("client", "http", "analysis", "sql", "sandbox")),
           Map.entry("mount", Set.of("client")),
-          Map.entry("cli", Set.of("client", "analysis", "sql", "mount", "imports")),
+          Map.entry("local", Set.of("client")),
+          Map.entry("sync", Set.of("local")),
+          Map.entry("workflow", Set.of("local", "mount")),
+          Map.entry(
+              "cli", Set.of("client", "analysis", "sql", "mount", "imports", "sync", "workflow")),
           Map.entry("home", Set.of("gateway", "cluster", "signin")),
           Map.entry("monitor", Set.of("home", "cli")),
           Map.entry(

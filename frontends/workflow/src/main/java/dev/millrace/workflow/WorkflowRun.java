@@ -1,0 +1,209 @@
+package dev.millrace.workflow;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.base.Waits;
+import dev.millrace.workflow.Containers.Container;
+import dev.millrace.workflow.images.ImageStore;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/// Runs a workflow engine in a mounted folder until it exits. Meanwhile it serves the calls of the
+/// *stand-ins*, the scripts that replace `docker` and similar tools on the engine's `PATH`, by
+/// running each container as a job (a *step*).
+public final class WorkflowRun {
+  /// Singularity's exit status for its own failures.
+  private static final int SINGULARITY_FAILED = 255;
+
+  /// The exit status after Ctrl-C.
+  private static final int INTERRUPTED = 130;
+
+  /// How many steps that run on this PC are announced. Further ones are only counted.
+  private static final int MAX_NOTICES = 3;
+
+  /// The shell command that changes into the mount (`$1`), and then runs the remaining arguments as
+  /// the engine. `millrace` is only the shell's name (`$0`).
+  ///
+  /// A shell is needed because this process serves the mount, and so must not access the mount
+  /// itself. If it were killed during such an access, it could not exit.
+  private static final List<String> LAUNCHER =
+      List.of("/bin/sh", "-c", "cd \"$1\" && shift && exec \"$@\"", "millrace");
+
+  private final WorkflowHost host;
+  private final RunSettings run;
+  private final StandIns standIns;
+  private final Path mount;
+  private final EngineSetup setup;
+  private final Map<String, String> variables;
+  private final Containers containers = new Containers();
+  private final StepRunner steps;
+  private final DockerCommands docker;
+  private final SingularityCommands singularity;
+  private final AtomicInteger localSteps = new AtomicInteger();
+
+  /// The exit status to return after an interrupt, or 0 if there has been none.
+  private volatile int interruptedStatus;
+
+  public WorkflowRun(WorkflowHost host, RunSettings run, WorkflowFolder folder, StandIns standIns) {
+    this.host = host;
+    this.run = run;
+    this.standIns = standIns;
+    this.mount = folder.root();
+    this.setup = new EngineSetup(run, standIns, folder.root());
+    this.variables = setup.variables(host.variables());
+    ImageStore images = host.images();
+    run.defaultImage().ifPresent(images::findOrPull);
+    var nextflow = new NextflowTasks(folder, this::noteLocalStep);
+    folder.tree().onCreate(nextflow::fileCreated);
+    this.steps =
+        new StepRunner(host.millrace(), run, folder, standIns, images, containers, nextflow);
+    this.docker = new DockerCommands(steps, containers, images, folder);
+    this.singularity = new SingularityCommands(steps, images, folder, variables);
+  }
+
+  /// Starts the engine.
+  public RunningEngine start(List<String> engineCommand) throws IOException {
+    standIns.serve(this::handle);
+    List<String> command = new ArrayList<>(LAUNCHER);
+    command.add(mount.toString());
+    command.addAll(setup.command(engineCommand));
+    var builder = new ProcessBuilder(command).inheritIO();
+    builder.environment().clear();
+    builder.environment().putAll(variables);
+    Process engine = builder.start();
+    standIns.engineStarted(engine.pid());
+    return new RunningEngine(engine);
+  }
+
+  /// An engine that has been started. Thread-safe.
+  public final class RunningEngine {
+    private final Process engine;
+    private final EngineProcesses processes;
+
+    private RunningEngine(Process engine) {
+      this.engine = engine;
+      this.processes = new EngineProcesses(engine, run.id());
+    }
+
+    /// Returns the engine's exit status when none of its steps is running any more.
+    public int await() {
+      Waits.uninterrupted(engine::waitFor);
+      stopSteps().forEach(container -> container.exit().join());
+      if (interruptedStatus != 0) {
+        processes.stopRemaining();
+      }
+      standIns.engineEnded();
+      return interruptedStatus == 0 ? engine.exitValue() : interruptedStatus;
+    }
+
+    /// Handles Ctrl-C.
+    public void interrupt() {
+      WorkflowRun.this.interrupt(processes, INTERRUPTED);
+    }
+
+    /// Handles SIGTERM or SIGHUP.
+    public void terminate() {
+      WorkflowRun.this.interrupt(processes, Containers.TERMINATED);
+    }
+
+    /// Kills the engine without letting it save its state.
+    public void kill() {
+      WorkflowRun.this.kill(processes);
+    }
+  }
+
+  /// Handles an interrupt by cancelling the steps and asking the engine to exit. The mount is kept
+  /// until the engine has saved its state. Ctrl-C after an earlier interrupt kills the engine.
+  ///
+  /// @param status the exit status for the signal: `INTERRUPTED` for Ctrl-C, or
+  ///   `Containers.TERMINATED` for SIGTERM
+  private void interrupt(EngineProcesses processes, int status) {
+    if (interruptedStatus != 0 && status == INTERRUPTED) {
+      kill(processes);
+      return;
+    }
+    interruptedStatus = status;
+    host.feedback()
+        .notice(
+            "cancelling the running steps, and waiting for the engine to exit: interrupt again to kill it");
+    processes.askEngineToExit(status == INTERRUPTED);
+    stopSteps();
+    if (run.engine() == RunSettings.Engine.CWLTOOL) {
+      // With --parallel, cwltool deadlocks after a signal. It has no state to save.
+      processes.killAll();
+    }
+  }
+
+  private void kill(EngineProcesses processes) {
+    interruptedStatus = INTERRUPTED;
+    processes.killAll();
+  }
+
+  private List<Container> stopSteps() {
+    List<Container> running = containers.close();
+    running.forEach(container -> container.stop(Containers.TERMINATED));
+    return running;
+  }
+
+  /// Serves one call of a stand-in, and returns its exit status. The `LOCAL_STEP` stand-in replaces
+  /// no tool: the engine calls it to report a step that runs on this PC.
+  private int handle(StandInCall call) {
+    boolean likeDocker = call.tool().matches("docker|podman");
+    try {
+      if (call.tool().equals(StandIns.LOCAL_STEP)) {
+        noteLocalStep(StepNames.shorten(String.join(" ", call.arguments())));
+        return 0;
+      }
+      return likeDocker ? docker.run(call) : singularity.run(call);
+    } catch (UncheckedIOException e) {
+      throw e;
+    } catch (RuntimeException e) {
+      String why =
+          e instanceof MillraceException
+              ? host.addMachineNames().apply(String.valueOf(e.getMessage()))
+              : "internal error: " + e + ": please report it";
+      try {
+        call.err().write(("millrace: " + call.tool() + ": " + why + "\n").getBytes(UTF_8));
+      } catch (IOException _) {
+        // The exit status still reports the failure.
+      }
+      // Exit as the real tool would after a failure of its own. `docker run` has a special status
+      // for that, and Docker's other commands use 1.
+      if (!likeDocker) {
+        return SINGULARITY_FAILED;
+      }
+      return call.arguments().contains("run") ? StepRunner.NOT_RUN : 1;
+    }
+  }
+
+  private void noteLocalStep(String name) {
+    if (localSteps.incrementAndGet() <= MAX_NOTICES) {
+      host.feedback()
+          .notice(
+              "the step '%s' has no container image, so it runs on this PC: %s"
+                  .formatted(Text.printable(name), remedy()));
+    }
+  }
+
+  private String remedy() {
+    return run.defaultImage().isPresent()
+        ? "name an image in the pipeline to run it on the cluster"
+        : "enable containers in the pipeline, or add --default-image";
+  }
+
+  public int clusterStepCount() {
+    return steps.submittedCount();
+  }
+
+  /// The steps that are known to have run on this PC.
+  public int localStepCount() {
+    return localSteps.get();
+  }
+}
