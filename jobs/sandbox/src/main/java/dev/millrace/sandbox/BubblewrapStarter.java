@@ -1,6 +1,7 @@
 package dev.millrace.sandbox;
 
 import dev.millrace.base.SandboxLevel;
+import dev.millrace.base.Waits;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -65,16 +66,33 @@ final class BubblewrapStarter implements ProgramStarter {
             .start(List.of(tools.bubblewrap().toString(), "--help"), Map.of(), Path.of("/"));
     String usage = new String(help.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     this.unsupportedOptions =
-        BwrapOptions.OPTIONAL.stream()
-            .filter(option -> !usage.isEmpty() && !usage.contains(option + " "))
+        Stream.concat(
+                BwrapOptions.OPTIONAL.stream()
+                    .filter(option -> !usage.isEmpty() && !usage.contains(option + " ")),
+                Stream.of(BwrapOptions.OVERLAY)
+                    .filter(option -> !usage.contains(option) || !canMountOverlay()))
             .collect(Collectors.toSet());
+  }
+
+  /// Tries to mount an overlay, because that also depends on the kernel and on the file system that
+  /// holds the images.
+  private boolean canMountOverlay() {
+    String folder = PythonSite.folder(exposedFiles).toString();
+    List<String> words = bubblewrap();
+    words.addAll(List.of("--unshare-user", "--ro-bind", "/", "/", "--overlay-src", folder));
+    words.addAll(List.of(BwrapOptions.OVERLAY, folder, shell().toString(), "-c", ":"));
+    Process trial = resources.starter().start(words, Map.of(), Path.of("/"));
+    Waits.uninterrupted(trial::waitFor);
+    return trial.exitValue() == 0;
   }
 
   /// Returns `FULL` if cgroups enforce the limits and this version of bubblewrap supports all
   /// optional flags. Otherwise, returns `WATCHED`, at which the limits are enforced by polling.
   @Override
   public SandboxLevel level() {
-    return unsupportedOptions.isEmpty() && hasCgroups() ? SandboxLevel.FULL : SandboxLevel.WATCHED;
+    return BwrapOptions.OPTIONAL.stream().allMatch(this::supports) && hasCgroups()
+        ? SandboxLevel.FULL
+        : SandboxLevel.WATCHED;
   }
 
   boolean hasCgroups() {
@@ -240,9 +258,8 @@ final class BubblewrapStarter implements ProgramStarter {
     }
   }
 
-  /// Returns the full command line: `setpriv` if needed, `bwrap`, and then `command`. `--args`
-  /// makes bubblewrap read its options from a file descriptor, separated by NUL bytes.
-  private List<String> wrapped(List<String> command) {
+  /// Returns the start of a command line: `setpriv` if needed, and `bwrap`.
+  private List<String> bubblewrap() {
     List<String> words = new ArrayList<>();
     tools
         .setpriv()
@@ -252,6 +269,13 @@ final class BubblewrapStarter implements ProgramStarter {
           words.addAll(List.of("--clear-groups", "--no-new-privs"));
         });
     words.add(tools.bubblewrap().toString());
+    return words;
+  }
+
+  /// Returns the command line that runs `command` in a sandbox. `--args` makes bubblewrap read its
+  /// options from a file descriptor, separated by NUL bytes.
+  private List<String> wrapped(List<String> command) {
+    List<String> words = bubblewrap();
     words.addAll(List.of("--args", Integer.toString(BwrapOptions.OPTIONS_DESCRIPTOR), "--"));
     words.addAll(command);
     return words;

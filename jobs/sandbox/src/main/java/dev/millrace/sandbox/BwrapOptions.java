@@ -50,6 +50,9 @@ final class BwrapOptions {
   /// use replaces `--size`, and starting with an empty environment replaces `--clearenv`.
   static final Set<String> OPTIONAL = Set.of("--disable-userns", "--size", "--perms", "--clearenv");
 
+  /// Mounts an overlay whose changes are discarded. It needs bubblewrap 0.11 and Linux 5.11.
+  static final String OVERLAY = "--tmp-overlay";
+
   private BwrapOptions() {}
 
   /// Returns the options for a request.
@@ -60,8 +63,8 @@ final class BwrapOptions {
   /// @param files the paths at which bubblewrap can open the files of `request`, in the same order
   /// @param onDisk the folder for `/tmp`, or empty if `/tmp` is in memory
   /// @param extraOptions additional options, which can add files
-  /// @param unsupportedOptions the options in [#OPTIONAL] that this version of bubblewrap doesn't
-  ///   support
+  /// @param unsupportedOptions the options that don't work on this machine: [#OVERLAY], and any in
+  ///   [#OPTIONAL]
   static List<String> of(
       HostView view,
       ExposedFiles exposedFiles,
@@ -77,7 +80,9 @@ final class BwrapOptions {
     add(options, "--hostname sandbox --uid " + RunAs.SANDBOX_ID + " --gid " + RunAs.SANDBOX_ID);
     Optional<ImageMounts> image = request.image().map(root -> new ImageMounts(root, request));
     options.addAll(
-        image.map(ImageMounts::rootOptions).orElseGet(() -> hostFiles(view, exposedFiles)));
+        image
+            .map(mounts -> mounts.rootOptions(!unsupportedOptions.contains(OVERLAY)))
+            .orElseGet(() -> hostFiles(view, exposedFiles)));
     add(options, "--proc /proc --dev /dev");
     long scratch = request.limits().scratchBytes();
     addTemporary(unsupportedOptions, options, "/dev/shm", request.limits().memoryBytes());

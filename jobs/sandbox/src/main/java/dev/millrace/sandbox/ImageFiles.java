@@ -15,6 +15,8 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /// The files of an unpacked container image, as the worker sees them from outside the sandbox.
 ///
@@ -29,6 +31,9 @@ public record ImageFiles(Path root) {
   static final Path PRELOAD = Path.of("/etc/ld.so.preload");
 
   static final Path ROOT_PATH = Path.of("/");
+
+  private static final Path PASSWD = Path.of("/etc/passwd");
+  private static final int HOME_FIELD = 5;
 
   /// The kernel's limit on the symbolic links followed in one path.
   private static final int MAX_LINKS = 40;
@@ -53,7 +58,7 @@ public record ImageFiles(Path root) {
   /// Adds what container runtimes provide and programs rely on: an account for the sandbox's user,
   /// the names of the loopback address, and a writable `/var/tmp`. Idempotent.
   public void prepare() throws IOException {
-    String users = withEntry(text(Path.of("/etc/passwd")), ExposedFiles.PASSWD);
+    String users = withEntry(text(PASSWD), ExposedFiles.PASSWD);
     String groups = withEntry(text(Path.of("/etc/group")), ExposedFiles.GROUP);
     Path etc = writableFolder(ROOT_PATH.resolve("etc"));
     write(etc.resolve("passwd"), users);
@@ -66,6 +71,43 @@ public record ImageFiles(Path root) {
         deleteAndReturn(etc.resolve(Path.of(PythonSite.SANDBOX_PATH).getFileName())));
     Path temporary = deleteAndReturn(writableFolder(ROOT_PATH.resolve("var")).resolve("tmp"));
     Files.createSymbolicLink(temporary, Path.of(ImageRoot.SCRATCH));
+  }
+
+  /// An entry of the image's `/etc/passwd`.
+  public record Account(String name, String home) {}
+
+  /// Looks up a user by name or numeric id.
+  public Optional<Account> account(String user) throws IOException {
+    // A line is `name:password:id:group:comment:home:shell`.
+    return text(PASSWD)
+        .lines()
+        .map(line -> line.split(":", -1))
+        .filter(fields ->
+            fields.length > HOME_FIELD && (fields[0].equals(user) || fields[2].equals(user)))
+        .map(fields -> new Account(fields[0], fields[HOME_FIELD]))
+        .findFirst();
+  }
+
+  /// Gives the sandbox's user the name and home of `account`, for programs such as Java that ignore
+  /// `HOME`. Idempotent.
+  public void assignSandboxUser(Account account) throws IOException {
+    String entry =
+        "%s:x:%d:%2$d::%s:/bin/sh\n".formatted(account.name(), RunAs.SANDBOX_ID, account.home());
+    String users = text(PASSWD);
+    if (!users.startsWith(entry)) {
+      write(writableFolder(ROOT_PATH.resolve("etc")).resolve("passwd"), entry + users);
+    }
+  }
+
+  /// Whether a folder of the image has an entry whose name isn't one of `ignored`.
+  public boolean hasEntriesBesides(Path pathInImage, Set<String> ignored) throws IOException {
+    Optional<Path> folder = resolveFolder(pathInImage);
+    if (folder.isEmpty()) {
+      return false;
+    }
+    try (Stream<Path> entries = Files.list(onHost(folder.get()))) {
+      return entries.anyMatch(entry -> !ignored.contains(String.valueOf(entry.getFileName())));
+    }
   }
 
   /// Follows links as they would be followed inside the sandbox.

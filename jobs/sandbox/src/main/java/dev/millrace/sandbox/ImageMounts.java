@@ -34,6 +34,10 @@ import java.util.stream.Stream;
 /// `/bin/tool`, and that the image's `/bin` is a link to `usr/bin`. Then `/bin` becomes a folder
 /// that contains one link for each entry: `/bin/ls` points to `/usr/bin/ls`, and so on. As a
 /// result, the path to a mount point never passes through a link of the image.
+///
+/// A writable folder of the image becomes an overlay file system. If the machine has no overlays,
+/// or the folder contains a mount point, the folder is rebuilt in a temporary file system instead.
+/// The program can then add entries, but the existing ones stay read-only.
 final class ImageMounts {
   /// bubblewrap accepts 9,000 arguments, and each entry takes three.
   private static final int MAX_ENTRIES = 2_000;
@@ -55,6 +59,7 @@ final class ImageMounts {
   private final ImageFiles files;
 
   private final Map<Path, Need> mountPoints = new TreeMap<>();
+  private final Set<Path> writableFolders = new TreeSet<>();
   private final boolean createsWorkingFolder;
 
   /// The number of entries in all the folders rebuilt so far, which `MAX_ENTRIES` limits.
@@ -78,11 +83,16 @@ final class ImageMounts {
     for (Bind bind : image.binds()) {
       mountPoints.put(bind.path(), bind.folder() ? Need.FOLDER : Need.FILE);
     }
+    // Any other mount at or above a writable folder replaces it.
+    image.writableFolders().stream()
+        .filter(folder -> mountPoints.keySet().stream().noneMatch(folder::startsWith))
+        .forEach(writableFolders::add);
     Path working = Path.of(image.workingFolder());
     this.createsWorkingFolder = isMissing(working);
     if (createsWorkingFolder) {
       mountPoints.put(working, Need.FOLDER);
     }
+    writableFolders.forEach(folder -> mountPoints.put(folder, Need.FOLDER));
   }
 
   /// Whether the sandbox must create the working folder.
@@ -102,11 +112,24 @@ final class ImageMounts {
 
   /// The options that mount the image's files. They come before all other mounts.
   ///
+  /// @param hasOverlays whether bubblewrap can mount overlay file systems on this machine
   /// @throws MillraceException INVALID_ARGUMENT, IO_ERROR
-  List<String> rootOptions() {
+  List<String> rootOptions(boolean hasOverlays) {
     List<String> options = new ArrayList<>();
     try {
       rebuild(ImageFiles.ROOT_PATH, options);
+      for (Path folder : writableFolders) {
+        requireExactName(folder.toString());
+        if (hasOverlays
+            && has(folder, Need.FOLDER)
+            && mountPointsBelow(folder).findAny().isEmpty()) {
+          options.addAll(List.of("--overlay-src", files.onHost(folder).toString()));
+          options.addAll(List.of(BwrapOptions.OVERLAY, folder.toString()));
+        } else {
+          options.addAll(List.of("--tmpfs", folder.toString()));
+          rebuild(folder, options);
+        }
+      }
     } catch (IOException | UncheckedIOException e) {
       throw new MillraceException(
           ErrorCode.IO_ERROR, "image in " + image.host() + ": " + e + ": check the disk", e);
@@ -141,7 +164,9 @@ final class ImageMounts {
     Optional<Path> real = files.resolveFolder(folder);
     if (real.isPresent()) {
       for (Path name : names(real.get())) {
-        if (!leadingToMountPoints.contains(folder.resolve(name))) {
+        // A read-only cache is worse than none, because programs couldn't add to it.
+        boolean cache = writableFolders.contains(folder) && name.toString().equals(".cache");
+        if (!cache && !leadingToMountPoints.contains(folder.resolve(name))) {
           options.addAll(mountOptions(real.get().resolve(name), folder.resolve(name)));
         }
       }
@@ -163,7 +188,8 @@ final class ImageMounts {
   }
 
   private Stream<Path> mountPointsBelow(Path folder) {
-    return mountPoints.keySet().stream().filter(point -> point.startsWith(folder));
+    return mountPoints.keySet().stream()
+        .filter(point -> point.startsWith(folder) && !point.equals(folder));
   }
 
   private boolean imageHasMountPoint(Path point) {

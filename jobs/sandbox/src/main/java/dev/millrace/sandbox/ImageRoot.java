@@ -18,8 +18,14 @@ import java.util.List;
 ///   unless it is inside a bind
 /// @param supervisor a command of [HostTools] that runs the program, or an empty list. It receives
 ///   the program's command line as further arguments, and doesn't have the program's variables
+/// @param writableFolders the folders of the image, such as its volumes, that the program may
+///   change. Their paths must not contain links. The changes are kept in memory until it ends
 public record ImageRoot(
-    Path host, List<Bind> binds, String workingFolder, List<String> supervisor) {
+    Path host,
+    List<Bind> binds,
+    String workingFolder,
+    List<String> supervisor,
+    List<Path> writableFolders) {
   static final String SCRATCH = "/tmp";
 
   private static final int MAX_BINDS = 256;
@@ -28,6 +34,7 @@ public record ImageRoot(
   public ImageRoot {
     binds = List.copyOf(binds);
     supervisor = List.copyOf(supervisor);
+    writableFolders = List.copyOf(writableFolders);
     var _ = normalPath("working folder", workingFolder);
     if (binds.size() > MAX_BINDS) {
       throw MillraceException.invalid(
@@ -47,19 +54,23 @@ public record ImageRoot(
 
   /// Creates a root without binds, in which the program starts in its scratch folder.
   public ImageRoot(Path host) {
-    this(host, List.of(), SCRATCH, List.of());
+    this(host, List.of(), SCRATCH, List.of(), List.of());
   }
 
   public ImageRoot withBinds(List<Bind> others) {
-    return new ImageRoot(host, others, workingFolder, supervisor);
+    return new ImageRoot(host, others, workingFolder, supervisor, writableFolders);
   }
 
   public ImageRoot withWorkingFolder(String other) {
-    return new ImageRoot(host, binds, other, supervisor);
+    return new ImageRoot(host, binds, other, supervisor, writableFolders);
   }
 
   public ImageRoot withSupervisor(List<String> other) {
-    return new ImageRoot(host, binds, workingFolder, other);
+    return new ImageRoot(host, binds, workingFolder, other, writableFolders);
+  }
+
+  public ImageRoot withWritableFolders(List<Path> others) {
+    return new ImageRoot(host, binds, workingFolder, supervisor, others);
   }
 
   /// Whether the program works in its scratch folder and has `/out`, like a program without an

@@ -62,12 +62,13 @@ final class SandboxPool {
   }
 
   /// Whether a request can run in a reused sandbox. It can't if it allows more scratch space than
-  /// memory, writes to its environment, uses an image that lacks the standard folders, or sets one
-  /// of the shell's special variables.
+  /// memory, writes to its environment or image, uses an image that lacks the standard folders, or
+  /// sets one of the shell's special variables.
   private static boolean canShare(SandboxRequest request) {
     return request.limits().scratchBytes() <= request.limits().memoryBytes()
         && request.software().filter(EnvironmentFolder::writable).isEmpty()
-        && request.image().map(ImageRoot::usesDefaultLayout).orElse(true)
+        && request.image().stream()
+            .allMatch(image -> image.usesDefaultLayout() && image.writableFolders().isEmpty())
         && request.environment().keySet().stream().noneMatch(SHELL_VARIABLE.asMatchPredicate());
   }
 

@@ -47,6 +47,9 @@ public record ImageSettings(
   /// The number of bytes at the start of an archive that always include its settings.
   public static final int HEAD_BYTES = 2 * MAX_BYTES;
 
+  /// The maximum size of the image's original configuration.
+  public static final int MAX_CONFIG_BYTES = (int) (4 * ByteUnits.MIB);
+
   /// The field with which the encoded settings must begin.
   private static final String FORMAT = "format=1\0";
 
@@ -75,8 +78,7 @@ public record ImageSettings(
       if (!image) {
         return Optional.empty();
       }
-      // A tar header starts with the entry's name, and stores the entry's size in octal.
-      long size = Long.parseLong(header, TAR_SIZE_OFFSET, TAR_SIZE_OFFSET + TAR_SIZE_DIGITS, 8);
+      long size = entrySize(header);
       byte[] encoded = tar.readNBytes(Math.clamp(size, 0, MAX_BYTES));
       if (encoded.length != size) {
         throw unreadable();
@@ -88,6 +90,30 @@ public record ImageSettings(
       }
       return Optional.empty();
     }
+  }
+
+  /// Reads the image's original configuration, which follows its settings.
+  ///
+  /// @param head the first [#HEAD_BYTES] plus [#MAX_CONFIG_BYTES] of an archive that [#inArchive]
+  ///   has recognized
+  /// @throws IOException if the archive has no configuration
+  public static byte[] configInArchive(byte[] head) throws IOException {
+    try (InputStream tar = new GZIPInputStream(new ByteArrayInputStream(head))) {
+      long settingsBytes = entrySize(new String(tar.readNBytes(TAR_HEADER_BYTES), US_ASCII));
+      tar.skipNBytes(Math.ceilDiv(settingsBytes, TAR_HEADER_BYTES) * TAR_HEADER_BYTES);
+      String header = new String(tar.readNBytes(TAR_HEADER_BYTES), US_ASCII);
+      if (header.length() < TAR_HEADER_BYTES || !header.startsWith(CONFIG_ENTRY + "\0")) {
+        throw new IOException("the image has no configuration");
+      }
+      return tar.readNBytes(Math.clamp(entrySize(header), 0, MAX_CONFIG_BYTES));
+    } catch (NumberFormatException e) {
+      throw new IOException("the size of the image's configuration is damaged", e);
+    }
+  }
+
+  /// A tar header starts with the entry's name, and stores the entry's size in octal.
+  private static long entrySize(String header) {
+    return Long.parseLong(header, TAR_SIZE_OFFSET, TAR_SIZE_OFFSET + TAR_SIZE_DIGITS, 8);
   }
 
   /// Encodes the settings, or fails with INVALID_ARGUMENT if they are too long or contain a NUL.

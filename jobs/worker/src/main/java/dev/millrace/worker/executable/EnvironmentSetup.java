@@ -293,7 +293,7 @@ final class EnvironmentSetup {
         context);
     try {
       new ImageFiles(folder.resolve(ImageSettings.ROOT)).prepare();
-      return image(name, image, folder);
+      return image(name, archive, image, folder);
     } catch (IOException | UncheckedIOException | InvalidPathException e) {
       throw refused(
           name,
@@ -308,15 +308,16 @@ final class EnvironmentSetup {
     try {
       return settings.isEmpty()
           ? Optional.empty()
-          : Optional.of(image(name, settings.get(), folder));
+          : Optional.of(image(name, archive, settings.get(), folder));
     } catch (IOException | UncheckedIOException _) {
       return Optional.empty();
     }
   }
 
-  private static Unpacked image(ObjectRef name, ImageSettings settings, Path folder)
-      throws IOException {
-    UnpackedImage image = UnpackedImage.of(folder.resolve(ImageSettings.ROOT), settings);
+  private static Unpacked image(
+      ObjectRef name, StoredFile archive, ImageSettings settings, Path folder) throws IOException {
+    UnpackedImage image =
+        UnpackedImage.of(folder.resolve(ImageSettings.ROOT), settings, ImageUser.read(archive));
     return new Unpacked(
         new EnvironmentFolder(folder, List.of(), Access.READ),
         image.variables(),

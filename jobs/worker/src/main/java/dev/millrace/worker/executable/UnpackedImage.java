@@ -14,8 +14,8 @@ import java.util.stream.Stream;
 
 /// A container image that has been unpacked on a worker, and is ready to run commands.
 ///
-/// @param variables the image's `Env`, with Docker's default `PATH` if it sets none. Names that a
-///   shell can't export are left out
+/// @param variables the image's `Env`, with Docker's default `PATH` if it sets none, and its user's
+///   `HOME`. Names that a shell can't export are left out
 /// @param shell the path of the image's `bash`, or else of its `sh`
 public record UnpackedImage(
     ImageRoot root,
@@ -32,14 +32,20 @@ public record UnpackedImage(
   /// shell that doesn't support `pipefail` from exiting on that option.
   private static final String STRICT_MODE = "set -eu; command set -o pipefail 2> /dev/null || :; ";
 
-  /// Describes an unpacked image, and finds its shell.
+  /// Describes an unpacked image, finds its shell, and makes the image's user that of the sandbox.
   ///
   /// @param root the folder with the image's files, after [ImageFiles#prepare]
-  static UnpackedImage of(Path root, ImageSettings settings) throws IOException {
+  static UnpackedImage of(Path root, ImageSettings settings, ImageUser user) throws IOException {
     var files = new ImageFiles(root);
     Map<String, String> variables = new HashMap<>(settings.variables());
     variables.keySet().removeIf(name -> !SandboxRequest.isVariableName(name));
     String path = variables.computeIfAbsent("PATH", _ -> DEFAULT_PATH);
+    Optional<ImageFiles.Account> account = user.accountWithHome(files);
+    if (account.isPresent()) {
+      files.assignSandboxUser(account.get());
+      variables.putIfAbsent("HOME", account.get().home());
+    }
+    List<Path> writable = user.writableFolders(files, Optional.ofNullable(variables.get("HOME")));
     // The sandbox hides the image's /etc/ld.so.preload, so the libraries in that file are listed in
     // LD_PRELOAD instead. Unlike the file, the variable affects only the image's own programs.
     for (String library : files.preloadedLibraries()) {
@@ -54,7 +60,7 @@ public record UnpackedImage(
             .filter(files::hasProgram)
             .findFirst();
     return new UnpackedImage(
-        new ImageRoot(root),
+        new ImageRoot(root).withWritableFolders(writable),
         Map.copyOf(variables),
         settings.entrypoint(),
         settings.command(),

@@ -213,6 +213,50 @@ final class ImagesTest {
     assertThat(run(usual, command)).isEqualToNormalizingWhitespace(output);
   }
 
+  /// Stores an image with the given `USER`, and the volumes `/data` and `/missing/volume`.
+  private ObjectRef imageWithUser(String user) throws IOException {
+    String config =
+        "{'config':{'User':'%s','Volumes':{'/data/':{},'/missing/volume':{},'/tmp':{}}}}"
+            .formatted(user);
+    return store(
+        withBusybox(
+                settings(TestImages.ARCHITECTURE, Map.of())
+                    .file(ImageSettings.CONFIG_ENTRY, config.replace('\'', '"')))
+            .symlink("rootfs/usr/bin/sh", "busybox")
+            .file(
+                "rootfs/etc/passwd", "root:x:0:0::/root:\nu:x:1000:0::/u:\napp:x:57:57::/home/app:")
+            .file("rootfs/root/.bashrc", "")
+            .file("rootfs/home/app/.local/package", "new")
+            .file("rootfs/data/seed", "seed"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"app, /home/app app", "57:57, /home/app app", "'', /tmp u", "4711, /tmp u"})
+  void theHomeIsThatOfTheImagesUser(String user, String expected) throws IOException {
+    assertThat(run(imageWithUser(user), "echo $HOME $(busybox id -un)")).isEqualTo(expected);
+  }
+
+  @Test
+  void theHomeAndVolumesAreWritableAndFreshForEachRun() throws IOException {
+    ObjectRef image = imageWithUser("app");
+    String command =
+        "for d in ~ /data /missing/volume; do echo -n x >> $d/f; done;"
+            + " busybox cat ~/f ~/.local/package /data/f /data/seed /missing/volume/f";
+    assertThat(List.of(run(image, command), run(image, command))).containsOnly("xnewxseedx");
+    // A mount inside the home takes the path for machines without overlays.
+    var inner = new Bind(outside(), "/home/app/work", true, true);
+    assertThat(
+            execute(
+                    image,
+                    root -> root.withBinds(List.of(inner)),
+                    Map.of("HOME", "/home/app"),
+                    "sh",
+                    "-ec",
+                    command)
+                .out())
+        .isEqualTo("xnewxseedx");
+  }
+
   @Test
   void runsShareASandboxButNoFiles() {
     String shared = "grep -c /dev/sh /proc/1/cmdline";
