@@ -10,8 +10,6 @@ import dev.millrace.client.Millrace;
 import dev.millrace.client.PublicLinks;
 import dev.millrace.client.operation.AccessKeyOperations.IssuedAccessKey;
 import dev.millrace.client.operation.AnalysisOperations;
-import dev.millrace.client.operation.AuditOperations;
-import dev.millrace.client.operation.AuditOperations.ReadAudit;
 import dev.millrace.client.operation.CohortOperations;
 import dev.millrace.client.operation.LinkOperations;
 import dev.millrace.client.operation.LinkOperations.CreateLink;
@@ -25,6 +23,7 @@ import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.Program;
 import dev.millrace.model.ProgramSettings;
+import dev.millrace.node.fixture.AuditHistory;
 import dev.millrace.node.fixture.Lab;
 import dev.millrace.node.rules.AbstractRulesTest;
 import dev.millrace.node.s3.AbstractS3LabTest;
@@ -40,19 +39,7 @@ final class FileAuditTest extends AbstractS3LabTest {
 
   /// Oldest first.
   private List<String> history(String file) {
-    var request =
-        new ReadAudit(
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            2,
-            Optional.of(file),
-            Optional.empty());
-    Millrace home = lab.asHome();
-    return AuditOperations.entries(request, it -> home.call(AuditOperations.READ_AUDIT, it))
-        .map(it -> it.user() + " " + it.action() + it.via().map(via -> ": " + via).orElse(""))
-        .toList()
-        .reversed();
+    return AuditHistory.of(lab.asHome(), file);
   }
 
   @Test

@@ -13,6 +13,7 @@ import dev.millrace.model.KeyPaths;
 import dev.millrace.model.KeyScope;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.ProgramFiles;
+import dev.millrace.model.Step;
 import dev.millrace.model.VersionId;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.MoveRecord;
@@ -118,9 +119,7 @@ record JobTrace(
     private Optional<TracedJob> traceInputs() {
       JobSpec spec = job.spec();
       List<Optional<Derivation>> inputs =
-          table.isPresent()
-              ? List.of(derivation(table.get()))
-              : spec.inputs().stream().map(this::derivation).toList();
+          table.isPresent() ? List.of(derivation(table.get())) : inputDerivations();
       List<Optional<Derivation>> furtherFileDerivations = new ArrayList<>();
       for (ObjectRef ref : SourceRecords.furtherFiles(spec.program())) {
         Optional<Derivation> derivation = derivation(ref);
@@ -159,6 +158,16 @@ record JobTrace(
                 byPath,
                 byInputIndex);
           });
+    }
+
+    private List<Optional<Derivation>> inputDerivations() {
+      Optional<Step> step = job.spec().program().settings().step();
+      if (step.isEmpty() || job.files().isPresent()) {
+        return job.spec().inputs().stream().map(this::derivation).toList();
+      }
+      return List.of(
+          step.get().stdin().flatMap(this::derivation),
+          new UncommittedStep(catalog, scope, results, job, step.get()).closestInput());
     }
 
     /// Returns the derivation of each output of an `--each` job, keyed by the index of the output's

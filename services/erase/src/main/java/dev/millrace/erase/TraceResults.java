@@ -12,6 +12,8 @@ import dev.millrace.model.ObjectLock;
 import dev.millrace.model.StoredVersion;
 import dev.millrace.model.VersionId;
 import dev.millrace.model.catalog.SourceRecords.Source;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -287,6 +289,11 @@ final class TraceResults {
 
   List<TracedJob> jobs() {
     return List.copyOf(jobs.values());
+  }
+
+  /// The found versions, including those that an earlier round has destroyed.
+  Collection<TracedVersion> all() {
+    return Collections.unmodifiableCollection(versions.values());
   }
 
   /// The versions that exist, and are not spared.

@@ -79,7 +79,7 @@ public record VersionAuthors(Catalog catalog, PermissionCheck rights, Audit audi
     String id = "@" + file.id();
     String name = " " + file.bucket() + "/" + file.key();
     return log.findNear(file.storedMillis(), it -> writtenVersion(it).endsWith(id))
-        .map(AuditEntry::user)
+        .map(VersionAuthors::actor)
         .or(() ->
             log.findNear(
                     file.storedMillis(),
@@ -122,6 +122,10 @@ public record VersionAuthors(Catalog catalog, PermissionCheck rights, Audit audi
     return log.findNear(
             marker.storedMillis(),
             it -> it.action().equals("delete") && ids.stream().anyMatch(it.subject()::endsWith))
-        .map(AuditEntry::user);
+        .map(VersionAuthors::actor);
+  }
+
+  private static String actor(AuditEntry entry) {
+    return entry.job().isPresent() ? "a job of " + entry.user() : entry.user();
   }
 }

@@ -81,12 +81,14 @@ final class AttemptTable {
   /// may crash this balancer too. Its order is held back until the attempt has been saved in the
   /// catalog, so that the next balancer knows that the task was running. The order isn't held back
   /// if the attempt is too short to be worth saving, or if the job's attempt log is full.
+  ///
+  /// A step's order is held back too, because the audit log must know of each of its attempts.
   void start(TaskPlacement.Choice choice, long now) {
     LiveAttempt attempt = add(new AttemptId(epoch, ++lastNumber), choice, now);
     LiveJob job = choice.live();
     var start =
         new WorkerDirective.Start(choice.worker().node(), job.order(attempt.id, choice.piece()));
-    if (job.run.rule().unconfined()
+    if ((job.run.rule().unconfined() || job.job.spec().program().isStep())
         && job.run
             .attempts()
             .requestImmediateSave(attempt.id, job.run.stage().isShortPiece(choice.piece()))) {

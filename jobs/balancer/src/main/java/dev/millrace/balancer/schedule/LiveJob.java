@@ -356,4 +356,12 @@ final class LiveJob {
     }
     return now - seenRevisionNanos;
   }
+
+  /// Wakes the driver if an order is held back until its attempt is saved. Another job's event may
+  /// have freed the slot, and that wakes only the other job's driver.
+  void wakeDriverIfSaveDue() {
+    if (!run.attempts().announced().isEmpty()) {
+      changed.signalAll();
+    }
+  }
 }

@@ -194,14 +194,13 @@ public final class LiveJobs implements AutoCloseable {
   /// Starts any tasks for which the workers now have capacity.
   private void schedule(JobTable jobs) {
     jobs.place(clock.nanoTime());
+    jobs.all().forEach(LiveJob::wakeDriverIfSaveDue);
   }
 
   /// Queues a message, unless the worker is lost. A returning worker must drop its attempts anyway.
   private void send(WorkerDirective directive) {
-    Worker worker = connected.get(directive.worker());
-    if (worker != null) {
-      outbox.add(() -> tell(worker, directive));
-    }
+    Optional.ofNullable(connected.get(directive.worker()))
+        .ifPresent(worker -> outbox.add(() -> tell(worker, directive)));
   }
 
   private void tell(Worker worker, WorkerDirective directive) {

@@ -28,12 +28,12 @@ import dev.millrace.records.Kind;
 import dev.millrace.records.Records;
 import dev.millrace.records.Row;
 import dev.millrace.records.UncheckedVersionLookup;
-import dev.millrace.records.audit.Event;
 import dev.millrace.records.move.Move;
 import dev.millrace.records.move.MoveParticipant;
 import dev.millrace.rights.accounts.DenyCheck;
 import dev.millrace.rights.accounts.PermissionCheck;
 import dev.millrace.wire.FeatureFormat;
+import dev.millrace.wire.catalog.AuditEvent;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -258,7 +258,7 @@ public final class Moves {
         MoveOrder.KIND.create(id, precheck.order(request)),
         MoveState.KIND.create(
             id, new MoveState(caller.id(), 0, Optional.empty(), progress, Optional.empty())));
-    move.renames().forEach(it -> parts.audit().record(caller, Event.move(it.from(), it.to())));
+    move.renames().forEach(it -> parts.audit().record(caller, AuditEvent.move(it.from(), it.to())));
     return advanceBriefly(id);
   }
 

@@ -9,7 +9,6 @@ import dev.millrace.base.LruMap;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import dev.millrace.client.access.Caller;
-import dev.millrace.client.api.JsonObject;
 import dev.millrace.client.operation.AuditOperations.AuditEntry;
 import dev.millrace.model.catalog.RecordChange;
 import dev.millrace.net.Registration;
@@ -19,9 +18,9 @@ import dev.millrace.net.duty.DutyRun;
 import dev.millrace.net.duty.Wakeup;
 import dev.millrace.records.Kind;
 import dev.millrace.records.Records;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Deque;
+import dev.millrace.wire.catalog.AuditBatch;
+import dev.millrace.wire.catalog.AuditBatch.Entry;
+import dev.millrace.wire.catalog.AuditEvent;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -44,14 +43,6 @@ public final class Audit implements AutoCloseable {
   /// counted as lost.
   private static final int MAX_BUFFERED_ENTRIES = 50_000;
 
-  /// The number of characters at which a batch is full, so that it fits into one catalog record. A
-  /// character takes at most six bytes in JSON.
-  private static final int BATCH_CHARS = 8_000;
-
-  /// The overhead of an entry's field names, time and count, expressed as a number of characters
-  /// for comparison with `BATCH_CHARS`.
-  private static final int ENTRY_CHARS = 32;
-
   private static final int BATCHES_PER_COMMAND = 16;
 
   /// How many denials are logged per user and hour; the rest are only counted. Denied requests cost
@@ -61,16 +52,16 @@ public final class Audit implements AutoCloseable {
   /// Entries from about the same time, oldest first. The batches' keys sort newest first.
   record Batch(List<AuditEntry> entries) {}
 
-  static final Kind<Batch> BATCHES = new Kind<>("audit", Batch.class, Kind.Access.NONE);
+  static final Kind<Batch> BATCHES = new Kind<>(AuditBatch.KIND, Batch.class, Kind.Access.NONE);
 
   /// Who did what, and from which network address. Buffered entries with equal actions are merged.
-  private record Action(String user, String address, Event event) {}
+  private record Action(String user, String address, AuditEvent event) {
+    static Action of(Entry entry) {
+      return new Action(entry.user(), entry.address(), entry.event());
+    }
+  }
 
   private static final int MAX_REMEMBERED_HOURLY_ACTIONS = 1_000;
-
-  /// A buffered entry. Identical events from the same caller are merged, and `count` says how many
-  /// there were.
-  private record RepeatedAction(Action action, long firstMillis, int count) {}
 
   private final Records records;
   private final Clock clock;
@@ -89,7 +80,7 @@ public final class Audit implements AutoCloseable {
   private final LruMap<Action, Long> recordedHours = new LruMap<>(MAX_REMEMBERED_HOURLY_ACTIONS);
 
   @GuardedBy("this")
-  private final Map<Action, RepeatedAction> buffered = new LinkedHashMap<>();
+  private final Map<Action, Entry> buffered = new LinkedHashMap<>();
 
   /// The number of denials for each user name during `refusalsHour`.
   @GuardedBy("this")
@@ -129,20 +120,20 @@ public final class Audit implements AutoCloseable {
   /// @param action in lower case with hyphens
   /// @param subject the object of the action; never a secret
   public void record(Caller caller, String action, String subject) {
-    record(caller, Event.of(action, subject));
+    record(caller, AuditEvent.of(action, subject));
   }
 
-  public void record(Caller caller, Event event) {
+  public void record(Caller caller, AuditEvent event) {
     add(newEntry(caller, event));
   }
 
   /// Records an event, unless the same caller has already caused it in the current hour.
-  public synchronized void recordHourly(Caller caller, Event event) {
-    RepeatedAction repeatedAction = newEntry(caller, event);
-    long hour = TimeUnit.MILLISECONDS.toHours(repeatedAction.firstMillis);
-    if (!recordedHours.get(repeatedAction.action).equals(Optional.of(hour))) {
-      recordedHours.put(repeatedAction.action, hour);
-      add(repeatedAction);
+  public synchronized void recordHourly(Caller caller, AuditEvent event) {
+    Entry entry = newEntry(caller, event);
+    long hour = TimeUnit.MILLISECONDS.toHours(entry.timeMillis());
+    if (!recordedHours.get(Action.of(entry)).equals(Optional.of(hour))) {
+      recordedHours.put(Action.of(entry), hour);
+      add(entry);
     }
   }
 
@@ -166,30 +157,35 @@ public final class Audit implements AutoCloseable {
 
   /// Returns an entry as a record change, to be committed together with the change that it reports.
   public RecordChange entryAsChange(Caller caller, String action, String subject) {
-    return batch(List.of(newEntry(caller, Event.of(action, subject))));
+    return batch(List.of(newEntry(caller, AuditEvent.of(action, subject))));
   }
 
-  private RepeatedAction newEntry(Caller caller, Event event) {
-    return new RepeatedAction(
-        new Action(caller.name(), caller.address(), event), clock.currentMillis(), /* count= */ 1);
+  private Entry newEntry(Caller caller, AuditEvent event) {
+    return new Entry(clock.currentMillis(), caller.name(), caller.address(), event, /* count= */ 1);
   }
 
   /// Buffers an entry, and starts the background writer on first use. If the buffer is full and has
   /// no identical entry to merge with, the entry is only counted, under `entries-lost`.
-  private synchronized void add(RepeatedAction repeatedAction) {
-    Action action =
-        (buffered.size() < MAX_BUFFERED_ENTRIES || buffered.containsKey(repeatedAction.action))
-            ? repeatedAction.action
-            : new Action(
+  private synchronized void add(Entry entry) {
+    Entry kept =
+        (buffered.size() < MAX_BUFFERED_ENTRIES || buffered.containsKey(Action.of(entry)))
+            ? entry
+            : new Entry(
+                entry.timeMillis(),
                 /* user= */ "",
                 /* address= */ "",
-                Event.of("entries-lost", "the catalog did not take them"));
+                AuditEvent.of("entries-lost", "the catalog did not take them"),
+                entry.count());
     buffered.merge(
-        action,
-        new RepeatedAction(action, repeatedAction.firstMillis, repeatedAction.count),
+        Action.of(kept),
+        kept,
         (a, b) ->
-            new RepeatedAction(
-                a.action, Math.min(a.firstMillis, b.firstMillis), a.count + b.count));
+            new Entry(
+                Math.min(a.timeMillis(), b.timeMillis()),
+                a.user(),
+                a.address(),
+                a.event(),
+                a.count() + b.count()));
     if (writer == null && !closed) {
       writer =
           duties.start(
@@ -206,83 +202,43 @@ public final class Audit implements AutoCloseable {
   public void flush() {
     writing.lock();
     try {
-      Deque<RepeatedAction> entries = take();
-      while (!entries.isEmpty()) {
-        write(entries);
-      }
+      write(AuditBatch.split(take()));
     } finally {
       writing.unlock();
     }
   }
 
-  private synchronized Deque<RepeatedAction> take() {
-    Deque<RepeatedAction> entries = new ArrayDeque<>(buffered.values());
+  private synchronized List<Entry> take() {
+    List<Entry> entries = List.copyOf(buffered.values());
     buffered.clear();
     return entries;
   }
 
-  /// Removes as many entries from `entries` as fit into one catalog command, and writes them. If
-  /// the write fails, they and all remaining entries go back into the buffer.
-  private void write(Deque<RepeatedAction> entries) {
-    List<RepeatedAction> taken = new ArrayList<>();
-    List<RecordChange> batches = new ArrayList<>();
-    while (!entries.isEmpty() && batches.size() < BATCHES_PER_COMMAND) {
-      // Fill one batch. Its entries are those in `taken` from the index `first` on.
-      int first = taken.size();
-      for (int chars = 0; chars < BATCH_CHARS && !entries.isEmpty(); ) {
-        RepeatedAction next = entries.remove();
-        taken.add(next);
-        chars +=
-            ENTRY_CHARS
-                + next.action.user.length()
-                + next.action.address.length()
-                + next.action.event.chars();
-      }
-      batches.add(batch(taken.subList(first, taken.size())));
-    }
-    try {
-      records.change(batches);
-    } catch (MillraceException e) {
-      taken.addAll(entries);
-      entries.clear();
-      taken.forEach(this::add);
+  /// Writes batches, several in each catalog command. If a write fails, its entries and all
+  /// remaining ones go back into the buffer.
+  private void write(List<List<Entry>> batches) {
+    for (int first = 0; first < batches.size(); first += BATCHES_PER_COMMAND) {
+      List<List<Entry>> rest = batches.subList(first, batches.size());
+      try {
+        records.change(rest.stream().limit(BATCHES_PER_COMMAND).map(this::batch).toList());
+      } catch (MillraceException e) {
+        rest.forEach(batch -> batch.forEach(this::add));
 
-      // If this is the background task, mark its run as failed. The exception isn't rethrown.
-      DutyRun.failed(e);
+        // If this is the background task, mark its run as failed. The exception isn't rethrown.
+        DutyRun.failed(e);
+        return;
+      }
     }
   }
 
-  /// Encodes a [Batch] as JSON without Jackson's mapper, whose loading would double the running
-  /// time of a short command.
-  private RecordChange batch(List<RepeatedAction> entries) {
-    long newest = entries.stream().mapToLong(RepeatedAction::firstMillis).max().orElseThrow();
-    // The key is the inverted time, followed by an id that makes it unique. The id grows with time
-    // and is inverted too, so that batches with the same time also sort newest first.
+  private RecordChange batch(List<Entry> entries) {
+    // The id makes the key unique. It grows with time and is inverted, so that batches with the
+    // same time also sort newest first.
     Id128 id = ids.timeOrdered();
     return RecordChange.put(
         BATCHES.name(),
-        keyOf(newest) + Text.hex(~id.high()) + Text.hex(~id.low()),
-        Bytes.copyOf(new JsonObject().withObjects("entries", entries, Audit::json).bytes()));
-  }
-
-  private static JsonObject json(RepeatedAction repeatedAction) {
-    Event event = repeatedAction.action.event;
-    JsonObject json =
-        new JsonObject()
-            .with("timeMillis", repeatedAction.firstMillis)
-            .with("user", repeatedAction.action.user)
-            .with("address", repeatedAction.action.address)
-            .with("action", event.action())
-            .with("subject", event.subject())
-            .with("count", repeatedAction.count);
-    event.target().ifPresent(it -> json.withTexts("sources", event.sources()).with("target", it));
-    event.job().ifPresent(it -> json.with("job", it.toString()));
-    return json;
-  }
-
-  /// The key prefix of batches whose newest entry has this time. Later times sort first.
-  static String keyOf(long millis) {
-    return Text.hex(Long.MAX_VALUE - Math.max(0, millis));
+        AuditBatch.keyPrefix(entries) + Text.hex(~id.high()) + Text.hex(~id.low()),
+        Bytes.copyOf(AuditBatch.encode(entries)));
   }
 
   @Override

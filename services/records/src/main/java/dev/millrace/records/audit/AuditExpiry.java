@@ -13,6 +13,7 @@ import dev.millrace.records.Kind;
 import dev.millrace.records.Records;
 import dev.millrace.records.Row;
 import dev.millrace.wire.FeatureFormat;
+import dev.millrace.wire.catalog.AuditBatch;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -93,7 +94,7 @@ public final class AuditExpiry {
   /// this time, and returns the number of entries deleted. Batch keys sort newest first, so the old
   /// batches are those after the key for that time.
   private long deleteBatches(long beforeMillis) {
-    Optional<String> afterKey = Optional.of(Audit.keyOf(beforeMillis - 1));
+    Optional<String> afterKey = Optional.of(AuditBatch.keyPrefix(beforeMillis - 1));
     long count = 0;
     Page<Row<Audit.Batch>> page;
     do {

@@ -4,9 +4,11 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import dev.millrace.client.operation.AuditOperations.AuditEntry;
+import dev.millrace.model.BucketName;
 import dev.millrace.model.JobId;
 import dev.millrace.model.KeyPaths;
 import dev.millrace.records.UncheckedVersionLookup;
+import dev.millrace.wire.catalog.AuditEvent;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -15,8 +17,10 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -33,13 +37,17 @@ import java.util.stream.Stream;
 /// copy, a move or a job. Each selected entry gets a *relation* (`via`), a phrase such as "a copy"
 /// that tells the user why it was selected. The empty string means that the entry names the traced
 /// file itself.
+///
+/// A workflow step can write anywhere in its folders, so its results are traced by its `put`
+/// entries instead of its target. Until a step has reported which files it opened, it counts as a
+/// reader of everything in its binds.
 final class FileAuditFilter {
   private static final int MAX_NAMES = 100_000;
   private static final Pattern VERSION = Pattern.compile("@([0-9a-f]{32})$");
 
   /// Finds a job id in a subject such as `job ID`, `.results/ID` or `.logs/ID`.
   private static final Pattern JOB =
-      Pattern.compile("(?:^job |\\.results/|\\.logs/)([0-9a-f]{32})");
+      Pattern.compile("(?:^(?:live log of )?job |\\.results/|\\.logs/)([0-9a-f]{32})");
 
   /// Matches the files that summarize the analyses in their folder.
   private static final Pattern SUMMARY = Pattern.compile("(?s).*/(?:cohort\\.csv|report\\.json)");
@@ -87,14 +95,20 @@ final class FileAuditFilter {
   private final JobOutputs jobOutputs;
 
   /// The other names that held the traced data: its earlier and later names, and its copies.
-  private final Map<String, List<Alias>> copies = new HashMap<>();
+  private final NavigableMap<String, List<Alias>> copies = new TreeMap<>();
 
   /// The paths of job outputs that derive from the traced data. A path may be a folder of output
   /// files.
-  private final Map<String, List<Alias>> outputs = new HashMap<>();
+  private final NavigableMap<String, List<Alias>> outputs = new TreeMap<>();
 
   /// The ids of the traced jobs, which are those that read the traced data.
   private final Set<String> jobs = new HashSet<>();
+
+  /// The ids of all workflow steps in the log.
+  private final Set<String> steps = new HashSet<>();
+
+  /// The ids of the jobs that have a `run-inputs` entry. For a step, that lists what it opened.
+  private final Set<String> jobsWithInputs = new HashSet<>();
 
   /// A job that ran with `--each` has one output per input, so only some of its outputs may derive
   /// from the traced file. This maps such jobs to the names of those outputs. If a traced job isn't
@@ -157,10 +171,20 @@ final class FileAuditFilter {
   private static List<AuditEntry> copyAndJobEntries(List<AuditLog.Part> parts) {
     return parts.stream()
         .flatMap(part -> part.entries().stream())
-        .filter(it -> it.target().isPresent() || it.action().equals(Event.RUN))
-        .filter(it -> !it.action().equals(Event.MOVE))
+        .filter(
+            it -> it.target().isPresent() || it.action().equals(AuditEvent.RUN) || isPutByJob(it))
+        .filter(it -> !it.action().equals(AuditEvent.MOVE))
         .sorted(Comparator.comparingLong(AuditEntry::timeMillis).reversed())
         .toList();
+  }
+
+  private static boolean isPutByJob(AuditEntry entry) {
+    return entry.action().equals(AuditEvent.PUT) && entry.job().isPresent();
+  }
+
+  private static boolean listsBinds(AuditEntry entry) {
+    return entry.action().equals(AuditEvent.RUN_BINDS)
+        || entry.action().equals(AuditEvent.RUN_INTERRUPTED);
   }
 
   String file() {
@@ -168,8 +192,13 @@ final class FileAuditFilter {
   }
 
   /// If the entry is a copy to a traced name, traces its sources too, up to the time of the copy.
+  /// Also learns which jobs are steps, and which of those have reported their inputs.
   private void followBack(AuditEntry entry) {
-    if (entry.action().equals(Event.COPY)
+    if (entry.action().equals(AuditEvent.RUN_BINDS)) {
+      jobOf(entry).ifPresent(steps::add);
+    } else if (entry.action().equals(AuditEvent.RUN_INPUTS)) {
+      jobOf(entry).ifPresent(jobsWithInputs::add);
+    } else if (entry.action().equals(AuditEvent.COPY)
         && entry.target().flatMap(it -> relation(it, entry)).isPresent()) {
       for (String source : entry.sources()) {
         Name name = Name.of(source);
@@ -186,14 +215,18 @@ final class FileAuditFilter {
   /// of a job, which is traced if its subject mentions the file. Otherwise, the target is traced if
   /// any of the entry's sources is.
   private void followForward(AuditEntry entry) {
-    if (entry.target().isEmpty()) {
+    Optional<String> step = jobOf(entry).filter(steps::contains);
+    if (step.isPresent() && !entry.action().equals(AuditEvent.COPY)) {
+      followStep(step.get(), entry);
+    } else if (entry.target().isEmpty()) {
       Optional<String> job = jobOf(entry);
-      if (job.isPresent() && mentions(entry)) {
+      if (job.isPresent() && !isPutByJob(entry) && mentions(entry)) {
         jobs.add(job.get());
       }
     } else if (!sourcesIn(entry).isEmpty()) {
       Name target = Name.of(entry.target().get());
-      Optional<String> job = entry.action().equals(Event.COPY) ? Optional.empty() : jobOf(entry);
+      Optional<String> job =
+          entry.action().equals(AuditEvent.COPY) ? Optional.empty() : jobOf(entry);
       var alias =
           new Alias(
               job.map(FileAuditFilter::resultOf).orElse("a copy"),
@@ -212,6 +245,21 @@ final class FileAuditFilter {
           .orElse(target.path.endsWith("/report.json"))) {
         noteFolderStatistics(target.path, entry.timeMillis());
       }
+    }
+  }
+
+  /// Traces a step that read the traced data, and the versions that such a step wrote.
+  private void followStep(String step, AuditEntry entry) {
+    if (!sourcesIn(entry).isEmpty()) {
+      jobs.add(step);
+      var streams = new Name(BucketName.RESULTS + "/" + step, Optional.empty());
+      note(outputs, streams, new Alias(resultOf(step), 0, Long.MAX_VALUE, Optional.empty()));
+    } else if (isPutByJob(entry) && jobs.contains(step)) {
+      Name written = Name.of(entry.subject());
+      noteOutput(
+          step,
+          written,
+          new Alias(resultOf(step), entry.timeMillis(), Long.MAX_VALUE, written.version));
     }
   }
 
@@ -301,7 +349,34 @@ final class FileAuditFilter {
   }
 
   private List<String> sourcesIn(AuditEntry entry) {
-    return entry.sources().stream().filter(it -> relation(it, entry).isPresent()).toList();
+    return entry.sources().stream().filter(it -> viaSource(it, entry).isPresent()).toList();
+  }
+
+  /// Describes how one of an entry's sources relates to the traced file. A step's binds no longer
+  /// count once the step has reported which files it opened.
+  private Optional<String> viaSource(String source, AuditEntry entry) {
+    if (!listsBinds(entry)) {
+      return relation(source, entry);
+    }
+    if (entry.action().equals(AuditEvent.RUN_BINDS)
+        && jobOf(entry).filter(jobsWithInputs::contains).isPresent()) {
+      return Optional.empty();
+    }
+    return viaNameOrFolder(source, entry)
+        .or(() -> aliasInFolder(copies, source, entry))
+        .or(() -> aliasInFolder(outputs, source, entry));
+  }
+
+  /// Returns the relation of an alias that was inside `folder` at the time of the entry.
+  private static Optional<String> aliasInFolder(
+      NavigableMap<String, List<Alias>> names, String folder, AuditEntry entry) {
+    var anyVersion = new Name(folder, Optional.empty());
+    return names.tailMap(folder).entrySet().stream()
+        .takeWhile(it -> folder.endsWith("/") && it.getKey().startsWith(folder))
+        .flatMap(it -> it.getValue().stream())
+        .filter(it -> it.covers(anyVersion, entry.timeMillis()))
+        .map(Alias::via)
+        .findFirst();
   }
 
   /// Describes how an entry relates to the traced file. Returns the empty string if the entry names
@@ -311,7 +386,7 @@ final class FileAuditFilter {
     if (entry.action().equals("read-backup")) {
       return Optional.of("a backup, which may hold it");
     }
-    if (entry.action().equals(Event.MOVE)) {
+    if (entry.action().equals(AuditEvent.MOVE)) {
       return Stream.concat(entry.target().stream(), entry.sources().stream())
           .flatMap(it ->
               viaNameOrFolder(it, entry)
@@ -327,7 +402,7 @@ final class FileAuditFilter {
           .map(_ -> "")
           .or(() ->
               entry.sources().stream()
-                  .flatMap(it -> relation(it, entry).stream())
+                  .flatMap(it -> viaSource(it, entry).stream())
                   .min(Comparator.naturalOrder()));
     }
     String subject = entry.subject();
@@ -342,9 +417,12 @@ final class FileAuditFilter {
     } else {
       byName = mentions(entry) ? Optional.of("") : relation(subject, entry);
     }
-    // An entry that isn't related by name may still concern a job that read the traced data.
+    // An entry that isn't related by name may still concern a job that read the traced data. That
+    // doesn't hold for the job's own changes to other files.
+    boolean changeByJob = entry.job().isPresent() && !entry.action().equals(AuditEvent.DOWNLOAD);
     return byName.or(() ->
         jobOf(entry)
+            .filter(_ -> !changeByJob)
             .filter(jobs::contains)
             .filter(job -> !readsOtherOutput(job, entry))
             .map(FileAuditFilter::resultOf));
@@ -377,7 +455,9 @@ final class FileAuditFilter {
     Optional<String> via = alias(copies, name.path, name, entry);
     // A folder's summary file reveals the statistics of all analyses in it. That doesn't apply to a
     // file that is being uploaded, or to one recording's own report, which has the same name.
-    if (via.isEmpty() && !entry.action().equals("put") && SUMMARY.matcher(name.path).matches()) {
+    if (via.isEmpty()
+        && !entry.action().equals(AuditEvent.PUT)
+        && SUMMARY.matcher(name.path).matches()) {
       via = viaFolderStatistics(KeyPaths.parent(name.path), entry);
       if (via.isPresent() && isOutputOfJob(entry)) {
         via = Optional.empty();
@@ -386,7 +466,7 @@ final class FileAuditFilter {
     // Downloads and puts aren't matched against the paths of job outputs. A download's entry
     // identifies the job that created the file, so it is matched by that job instead. A put at such
     // a path creates an unrelated file.
-    if (entry.action().equals(Event.DOWNLOAD) || entry.action().equals("put")) {
+    if (entry.action().equals(AuditEvent.DOWNLOAD) || entry.action().equals(AuditEvent.PUT)) {
       return via;
     }
     // A job's output may be a folder, so try the path and then each folder above it.
@@ -401,7 +481,7 @@ final class FileAuditFilter {
   /// Whether an entry is the download of a file that a job created. This distinguishes the report
   /// on a single recording from a folder's summary of several recordings, which no job creates.
   private static boolean isOutputOfJob(AuditEntry entry) {
-    return entry.action().equals(Event.DOWNLOAD) && entry.job().isPresent();
+    return entry.action().equals(AuditEvent.DOWNLOAD) && entry.job().isPresent();
   }
 
   /// Returns the relation of the last recorded alias of `path` that applies to this entry.
@@ -421,7 +501,7 @@ final class FileAuditFilter {
   /// `PREFIX*`, so each prefix of the file's name is tried too: `lab/s*` mentions `lab/scan`.
   private boolean mentions(AuditEntry entry) {
     return mention.matcher(entry.subject()).find()
-        || (entry.action().equals(Event.RUN)
+        || (entry.action().equals(AuditEvent.RUN)
             && IntStream.rangeClosed(1, file.length())
                 .anyMatch(end -> entry.subject().contains(" " + file.substring(0, end) + "*")));
   }

@@ -52,7 +52,14 @@ record AuditDetailsLookup(Catalog catalog) {
     try {
       JobSpec spec =
           catalog.query(new CatalogQuery.GetJob(job.reusedFrom().orElse(job.id()))).spec();
-      List<ObjectRef> all = new ArrayList<>(spec.inputs());
+      // A step's inputs are only a guess until it commits, when the catalog logs the real ones.
+      List<ObjectRef> all =
+          new ArrayList<>(
+              spec.program()
+                  .settings()
+                  .step()
+                  .map(step -> step.stdin().stream().toList())
+                  .orElse(spec.inputs()));
       all.addAll(SourceRecords.furtherFiles(spec.program()));
       return Optional.of(all);
     } catch (MillraceException _) {

@@ -9,8 +9,8 @@ import dev.millrace.model.ObjectInfo;
 import dev.millrace.model.ReadStats;
 import dev.millrace.model.catalog.FeedOrigin;
 import dev.millrace.records.audit.Audit;
-import dev.millrace.records.audit.Event;
 import dev.millrace.rights.quotas.StoredQuotas;
+import dev.millrace.wire.catalog.AuditEvent;
 import java.io.OutputStream;
 import java.util.Optional;
 
@@ -41,7 +41,7 @@ record AuditTrail(Caller caller, Audit audit, StoredQuotas quotas) {
     audit.record(caller, action, subject.toString());
   }
 
-  void recordAction(Event event) {
+  void recordAction(AuditEvent event) {
     audit.record(caller, event);
   }
 
@@ -55,11 +55,11 @@ record AuditTrail(Caller caller, Audit audit, StoredQuotas quotas) {
 
   /// Records a read that the caller repeats every second or so. It is logged at most once an hour.
   void recordPolledRead(String action, String subject) {
-    audit.recordHourly(caller, Event.of(action, subject));
+    audit.recordHourly(caller, AuditEvent.of(action, subject));
   }
 
   void recordDownload(ObjectInfo version) {
-    recordAction(Event.download(version.ref(), version.producer()));
+    recordAction(AuditEvent.download(version.ref(), version.producer()));
   }
 
   void recordRefusal(Right right, BucketName bucket, String key) {

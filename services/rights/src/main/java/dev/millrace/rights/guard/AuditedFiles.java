@@ -18,7 +18,7 @@ import dev.millrace.model.VersionId;
 import dev.millrace.model.VersionInfo;
 import dev.millrace.model.catalog.FeedEntry;
 import dev.millrace.model.catalog.Page;
-import dev.millrace.records.audit.Event;
+import dev.millrace.wire.catalog.AuditEvent;
 import java.io.InputStream;
 import java.util.List;
 import java.util.Optional;
@@ -138,7 +138,7 @@ final class AuditedFiles implements Files {
     // A move copies the current version and deletes the old key, so both steps are logged.
     ObjectInfo copy =
         trail.origin().as(FeedEntry.Type.COPIED).call(() -> files.move(current, bucket, key));
-    trail.recordAction(Event.copy(current, copy.ref()));
+    trail.recordAction(AuditEvent.copy(current, copy.ref()));
     trail.recordAction("delete", current);
     return copy;
   }
@@ -148,7 +148,7 @@ final class AuditedFiles implements Files {
     // Changing attributes creates a new version with the same content, so it is logged as a copy.
     ObjectInfo copy =
         trail.origin().as(FeedEntry.Type.COPIED).call(() -> files.setAttributes(current, file));
-    trail.recordAction(Event.copy(current, copy.ref()));
+    trail.recordAction(AuditEvent.copy(current, copy.ref()));
     return copy;
   }
 
@@ -156,7 +156,7 @@ final class AuditedFiles implements Files {
   public ObjectInfo restore(ObjectRef earlier, VersionId current) {
     ObjectInfo version =
         trail.origin().as(FeedEntry.Type.COPIED).call(() -> files.restore(earlier, current));
-    trail.recordAction(Event.restore(earlier, version.ref()));
+    trail.recordAction(AuditEvent.restore(earlier, version.ref()));
     return version;
   }
 
@@ -165,7 +165,7 @@ final class AuditedFiles implements Files {
       ObjectRef source, BucketName bucket, ObjectKey key, Optional<FileAttributes> file) {
     ObjectInfo copy =
         trail.origin().as(FeedEntry.Type.COPIED).call(() -> files.copy(source, bucket, key, file));
-    trail.recordAction(Event.copy(source, copy.ref()));
+    trail.recordAction(AuditEvent.copy(source, copy.ref()));
     return copy;
   }
 }

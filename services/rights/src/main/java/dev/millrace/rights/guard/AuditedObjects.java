@@ -20,7 +20,7 @@ import dev.millrace.model.catalog.FeedEntry;
 import dev.millrace.model.catalog.FeedOrigin;
 import dev.millrace.model.catalog.ObjectCondition;
 import dev.millrace.model.catalog.Page;
-import dev.millrace.records.audit.Event;
+import dev.millrace.wire.catalog.AuditEvent;
 import java.io.InputStream;
 import java.util.List;
 import java.util.Optional;
@@ -72,7 +72,7 @@ record AuditedObjects(ObjectStore objects, AuditTrail trail, AuditDetailsLookup 
   @Override
   public ObjectInfo copy(ObjectRef source, NewObject object, ObjectCondition condition) {
     ObjectInfo copy = trail.origin().call(() -> objects.copy(source, object, condition));
-    trail.recordAction(Event.copy(source, copy.ref()));
+    trail.recordAction(AuditEvent.copy(source, copy.ref()));
     return copy;
   }
 

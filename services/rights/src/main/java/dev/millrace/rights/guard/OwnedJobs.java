@@ -22,7 +22,7 @@ import dev.millrace.model.task.JobHistory;
 import dev.millrace.model.task.LogRequest;
 import dev.millrace.model.task.Resources;
 import dev.millrace.model.task.RunningTask;
-import dev.millrace.records.audit.Event;
+import dev.millrace.wire.catalog.AuditEvent;
 import java.io.OutputStream;
 import java.time.Duration;
 import java.util.List;
@@ -94,8 +94,8 @@ final class OwnedJobs implements Jobs {
     String subject = "job " + job.id() + " " + origin + " to " + output;
     detailsLookup
         .inputs(job)
-        .map(inputs -> Event.run(job.id(), subject, inputs, output))
-        .orElse(List.of(Event.of("run", subject)))
+        .map(inputs -> AuditEvent.run(job.id(), subject, inputs, output))
+        .orElse(List.of(AuditEvent.of("run", subject)))
         .forEach(trail::recordAction);
     return progress;
   }

@@ -170,8 +170,11 @@ public final class CatalogCore {
           return result;
         });
     if (outcome instanceof Outcome.Executed) {
-      // Apply the changes. Newer formats also add them to the buckets' change feeds, and record any
-      // gaps that they leave in file histories.
+      // Apply the changes. Newer formats also add them to the buckets' change feeds, record any
+      // gaps that they leave in file histories, and audit those that jobs make.
+      if (format >= FeatureFormat.RELEASE_08) {
+        JobAudit.append(overlay, command, records, time.millis());
+      }
       records.forEach(applier::replay);
       if (format >= FeatureFormat.INDEXES) {
         FeedRows.append(overlay, command, records, time.millis());
