@@ -23,6 +23,8 @@ public record Overwrite(Mode mode, Optional<Long> cutoff, Optional<JobId> rerunO
   public static final Overwrite ALWAYS = of(Mode.ALWAYS);
 
   private static final String NOTE = "replaced what was saved while the job was running: ";
+  private static final String DELETION_NOTE =
+      "deleted earlier results that this run didn't produce again: ";
   private static final int MAX_FILES_IN_MESSAGE = 3;
 
   /// The files that may be replaced.
@@ -139,10 +141,17 @@ public record Overwrite(Mode mode, Optional<Long> cutoff, Optional<JobId> rerunO
         + "; use --no-clobber to keep existing files";
   }
 
-  /// Whether one of a job's notes came from [#note]. Such a note describes where the result was
-  /// stored, so it doesn't apply to later jobs that reuse the result.
+  /// The note for a job that has deleted these files of earlier outputs.
+  ///
+  /// @param paths relative to the job's output folder
+  public static String deletionNote(List<String> paths) {
+    return DELETION_NOTE + EachNames.listed(paths);
+  }
+
+  /// Whether one of a job's notes came from [#note] or [#deletionNote]. Such a note describes where
+  /// the result was stored, so it doesn't apply to later jobs that reuse the result.
   public static boolean isNote(String note) {
-    return note.startsWith(NOTE);
+    return note.startsWith(NOTE) || note.startsWith(DELETION_NOTE);
   }
 
   /// Lists the first few of these files, for a message.

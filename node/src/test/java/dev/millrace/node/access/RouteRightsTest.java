@@ -232,6 +232,7 @@ final class RouteRightsTest {
           "POST /history/{bucket}/past {'keys':['{key}']}",
           "POST /history/{bucket}/forecast {'writes':[{'key':'{key}'}]}",
           "POST /previews/results {'target':" + SCOPE + ",'sources':[]}",
+          "POST /previews/{bucket}/outputs {'folder':'{key}','outputs':['a']}",
           "POST /previews/{bucket}/changed {'keys':['{key}'],'cutoff':0}",
           "POST /previews/{bucket}/arrivals {'files':[{'key':'{key}'},{'key':'{key}','source':"
               + MINE

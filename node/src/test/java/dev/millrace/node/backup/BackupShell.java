@@ -65,7 +65,7 @@ public final class BackupShell {
     return run(line, 0);
   }
 
-  String fails(String line) {
+  public String fails(String line) {
     return run(line, 1);
   }
 

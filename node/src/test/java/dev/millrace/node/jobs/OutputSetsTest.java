@@ -56,6 +56,21 @@ final class OutputSetsTest {
   }
 
   @Test
+  void aRunReportsTheEarlierResultsThatItDeleted() throws IOException {
+    shell.write("~r/in/x", "1\n2\n");
+    shell.run(0, "run --each split -l 1 ~r/in/ -o ~r/out/");
+
+    assertThat(shell.run(0, "run --each split -l 2 ~r/in/ -o ~r/out/"))
+        .containsOnlyOnce("deleted earlier results that this run didn't produce again: 'x/xab'");
+    assertThat(shell.lab.as("anna").jobs().progress(shell.lastJob()).notes())
+        .anyMatch(note -> note.endsWith("'x/xab'"));
+    for (String folder : List.of("out/", "elsewhere/")) {
+      assertThat(shell.run(0, "run --each split -l 2 ~r/in/ -o ~r/" + folder))
+          .doesNotContain("deleted");
+    }
+  }
+
+  @Test
   void notesNameReplacedSetsAndHiddenOutputs() throws IOException {
     shell.write("~n/one/x", "1\n2\n");
     shell.write("~n/two/x", "3\n");
@@ -138,7 +153,7 @@ final class OutputSetsTest {
     shell.run(0, line, command);
     shell.write("~d/in/x", "4\n");
     shell.write("~d/in/y", "bad\n");
-    shell.run(1, line, command);
+    assertThat(shell.run(1, line, command)).contains("deleted earlier results", "'x/xab'");
     JobId failed = shell.lastJob();
     assertThat(shell.read("~d/out/")).isEqualTo(Map.of("x/xaa", "4\n", "y/xaa", "3\n"));
 

@@ -14,13 +14,16 @@ import dev.millrace.client.operation.PreviewOperations.Arrivals;
 import dev.millrace.client.operation.PreviewOperations.ChangedKeys;
 import dev.millrace.client.operation.PreviewOperations.ChangedSince;
 import dev.millrace.client.operation.PreviewOperations.Cutoff;
+import dev.millrace.client.operation.PreviewOperations.EarlierOutputs;
 import dev.millrace.model.Bucket;
 import dev.millrace.model.BucketName;
+import dev.millrace.model.JobOwner;
 import dev.millrace.model.KeyScope;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.net.Catalog;
+import dev.millrace.net.OutputFolder;
 import dev.millrace.records.Handlers;
 import dev.millrace.records.Records;
 import dev.millrace.rights.accounts.PermissionCheck;
@@ -31,6 +34,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
@@ -60,6 +64,7 @@ public final class ChangePreviews {
     handlers.add(PreviewOperations.CHANGED, this::changed);
     handlers.add(PreviewOperations.FORECAST, this::forecast);
     handlers.add(PreviewOperations.RESULTS, this::results);
+    handlers.add(PreviewOperations.EARLIER_OUTPUTS, this::earlierOutputs);
   }
 
   /// Returns the current cutoff. It has no number until the cluster has finished upgrading to 0.6.
@@ -127,6 +132,26 @@ public final class ChangePreviews {
         target.bucket(),
         /* undoneMillis= */ Optional.empty(),
         forecast -> forecast.storeResults(target, readable ? request.sources() : List.of()));
+  }
+
+  /// Finds the earlier outputs in the same way as the balancer does when it publishes a job.
+  private EarlierOutputs earlierOutputs(Caller caller, PreviewOperations.Outputs request) {
+    BucketName bucket = request.bucket();
+    if (!permissions.may(caller, Right.WRITE, bucket, request.folder() + "/")) {
+      return new EarlierOutputs(List.of());
+    }
+    Optional<JobOwner> owner =
+        caller.home() ? Optional.empty() : Optional.of(new JobOwner(caller.id(), caller.name()));
+    Set<String> outputs = requireWithinLimit(request.outputs()).collect(Collectors.toSet());
+    return new EarlierOutputs(
+        new OutputFolder(catalog, bucket, request.folder(), owner)
+                .read(outputs, /* includeOtherPaths= */ false, /* skipped= */ _ -> false)
+                .sets()
+                .stream()
+                .flatMap(set -> set.files().stream())
+                .map(ObjectRef::key)
+                .filter(key -> permissions.may(caller, Right.READ, bucket, key.value()))
+                .toList());
   }
 
   /// Runs `changes` against a new forecast for a bucket, and returns the consequences. A caller who

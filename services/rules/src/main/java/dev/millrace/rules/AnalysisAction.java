@@ -246,7 +246,7 @@ record AnalysisAction(
   }
 
   @Override
-  public void submit(JobId id, List<TrackedFile> files) {
+  public void submit(JobId id, List<TrackedFile> files, Optional<Long> cutoff) {
     TrackedFile file = files.getFirst();
     var inputs =
         inputs(file)

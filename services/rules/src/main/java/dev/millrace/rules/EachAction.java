@@ -118,7 +118,9 @@ record EachAction(RuleParts parts, RuleScope scope, Caller owner, JobRequest pat
               .guard()
               .jobs(owner)
               .submit(
-                  request(List.of(TrackedFile.of(new ObjectKey(scope.input().path() + absent)))));
+                  request(
+                      List.of(TrackedFile.of(new ObjectKey(scope.input().path() + absent))),
+                      /* cutoff= */ Optional.empty()));
     } catch (MillraceException e) {
       // NO_SUCH_KEY is the expected outcome, and is ignored. The exception is when something else
       // is missing too: the extra files that the program reads (`--with`), or the archive with its
@@ -189,24 +191,28 @@ record EachAction(RuleParts parts, RuleScope scope, Caller owner, JobRequest pat
   }
 
   @Override
-  public void submit(JobId id, List<TrackedFile> files) {
-    var _ = parts.guard().jobs(owner, id).submit(request(files));
+  public void submit(JobId id, List<TrackedFile> files, Optional<Long> cutoff) {
+    var _ = parts.guard().jobs(owner, id).submit(request(files, cutoff));
   }
 
   /// Returns the options for the rule's jobs. They always run in the strictest sandbox. Once the
   /// cluster has the storage format of release 0.7, they may overwrite only unchanged files that a
   /// job produced (`GENERATED`), and never a user's own file.
-  JobOptions options() {
+  ///
+  /// @param cutoff a file that was stored after this sequence number counts as changed
+  JobOptions options(Optional<Long> cutoff) {
     return pattern
         .options()
         .withSandbox(Optional.of(JobSandbox.STRICTEST))
         .withOverwrite(
             parts.records().isFormatEnabled(FeatureFormat.RELEASE_07)
-                ? Optional.of(Overwrite.of(Overwrite.Mode.GENERATED))
+                ? Optional.of(
+                    new Overwrite(
+                        Overwrite.Mode.GENERATED, cutoff, /* rerunOf= */ Optional.empty()))
                 : Optional.empty());
   }
 
-  private JobRequest request(List<TrackedFile> files) {
+  private JobRequest request(List<TrackedFile> files, Optional<Long> cutoff) {
     Program program = pattern.program();
     return new JobRequest(
         program.with(program.settings().withEach(true)),
@@ -214,7 +220,7 @@ record EachAction(RuleParts parts, RuleScope scope, Caller owner, JobRequest pat
         /* labels= */ files.stream().map(file -> scope.path(file.key())).toList(),
         Optional.of(scope.output().bucket()),
         Optional.of(new ObjectKey(scope.output().path())),
-        options(),
+        options(cutoff),
         JobRequest.Reuse.ALLOWED,
         /* prefixes= */ List.of());
   }

@@ -44,6 +44,7 @@ final class OrphanedOutputs {
   private final RuleScope scope;
   private final RuleAction action;
   private final OutputSources sources;
+  private final RuleJobs jobs;
   private final FileAnalyses analyses;
 
   /// The output names of the other rules that could write to the same keys.
@@ -56,6 +57,7 @@ final class OrphanedOutputs {
     this.names = new OutputNames(rule, trackedFiles);
     this.scope = names.scope();
     this.sources = new OutputSources(parts);
+    this.jobs = new RuleJobs(parts, rule);
     this.analyses = new FileAnalyses(parts.catalog());
     this.neighbours =
         parts
@@ -150,7 +152,7 @@ final class OrphanedOutputs {
   }
 
   /// Returns a file in the output folder if it is part of an orphan. A file that no job wrote, such
-  /// as a user's copy of an output, never is.
+  /// as a user's copy of an output, never is. Neither is the result of another person or program.
   private Optional<OrphanFile> orphan(Listed listed) {
     return parts
         .versions()
@@ -159,6 +161,8 @@ final class OrphanedOutputs {
         .flatMap(file ->
             sources
                 .of(file, path(file.key()))
+                .filter(source ->
+                    jobs.ownsResult(file, action.program(TrackedFile.of(source.input().key()))))
                 .filter(this::isOrphan)
                 .map(source -> new OrphanFile(source.output(), file)));
   }

@@ -25,9 +25,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Protects the files in an automation rule's output folder. A rule processes each file in an input
-/// folder, and writes an output for it. It may replace only what a job produced from the same
-/// input, or from a deleted input with the same name, never a user's file or another input's
-/// output. That job may also be an earlier rule's or a `run --each`. [#claim] makes the check.
+/// folder, and writes an output for it. It may replace only its own result (see [RuleJobs]) for the
+/// same input, or for a deleted input with the same name. It never replaces a user's file, another
+/// input's output, or the result of another person or program. [#claim] makes the check.
 ///
 /// Ownership is decided from the rule's *ledger*, which has a [TrackedFile] for each input, and
 /// from the *producer*, which is the job that wrote the existing output. Each instance serves one
@@ -42,6 +42,7 @@ final class OutputOwnership {
   private final RuleAction action;
   private final OutputNames names;
   private final OutputSources sources;
+  private final RuleJobs jobs;
 
   // Both are loaded lazily, because most rounds process no files.
   private volatile @Nullable Boolean outputsAreFolders;
@@ -55,6 +56,7 @@ final class OutputOwnership {
     this.names = new OutputNames(rule, trackedFiles);
     this.scope = names.scope();
     this.sources = new OutputSources(parts);
+    this.jobs = new RuleJobs(parts, rule);
   }
 
   OutputNames names() {
@@ -172,7 +174,7 @@ final class OutputOwnership {
         .map(other ->
             file.queued(0)
                 .failed(
-                    "its output would replace %s, which this rule did not produce from this input: move or delete that file"
+                    "its output would replace %s, which this rule did not produce from this input: move or delete that file, or give the rule another output folder"
                         .formatted(other.key())))
         .orElseGet(() ->
             file.withVersionAndProducer(
@@ -237,26 +239,24 @@ final class OutputOwnership {
   /// - The job's record shows that the output was made from this input, or from a deleted input
   ///   with the same name. The input and the output may have been moved since.
   ///
-  /// The second case lets a new rule take over the outputs of `run --each` or of an old rule.
+  /// The second case lets a new rule take over the outputs that its owner computed with the same
+  /// program, with `run --each` or an old rule.
   private boolean belongsToInput(StoredVersion output, TrackedFile file) {
     if (Stream.of(file.producer(), file.job())
         .anyMatch(job -> job.isPresent() && job.equals(output.stored().producer()))) {
-      return true;
+      return !jobs.isUnrelated(output.stored().producer().orElseThrow(), action.program(file));
     }
     // An input's label is its path within the input folder, or just its base name for an analysis.
     String label =
         names.program().isPresent() ? scope.path(file.key()) : KeyPaths.name(file.input().value());
     // The second case has three tests:
     // 1. The output was made from an input with this label, or was moved along with this input.
-    // 2. If the ledger has a producer for the file, the output came from this rule's program.
+    // 2. The output is this rule's own result.
     // 3. The original input has this file's name, or is deleted (so `allMatch` sees nothing).
     return source(output)
         .filter(source -> source.label().equals(label))
         .or(() -> sources.ofMoved(output).filter(source -> isMadeOf(source, file)))
-        .filter(source ->
-            file.producer().isEmpty()
-                || RuleViews.describe(source.program())
-                    .equals(RuleViews.describe(action.program(file))))
+        .filter(_ -> jobs.ownsResult(output, action.program(file)))
         .filter(source ->
             sources.nameAfterMoves(source.input()).stream()
                 .allMatch(KeyScope.of(scope.bucket(), file.input())::equals))

@@ -53,7 +53,9 @@ sealed interface RuleAction permits AnalysisAction, EachAction, SummaryAction {
   TrackedFile plan(TrackedFile file, StoredVersion current);
 
   /// Submits a job for these files, unless a job with this id already exists.
-  void submit(JobId id, List<TrackedFile> files);
+  ///
+  /// @param cutoff the catalog's sequence number from before the outputs were claimed
+  void submit(JobId id, List<TrackedFile> files, Optional<Long> cutoff);
 
   /// Returns the files that were responsible for failures in a finished job, each with its error.
   Map<ObjectKey, ErrorMessage> failures(JobInfo job, List<TrackedFile> files);

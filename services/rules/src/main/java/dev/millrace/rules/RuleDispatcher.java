@@ -205,7 +205,7 @@ record RuleDispatcher(
         // Another process may still be adding files to this job. Rewriting the progress record
         // makes its next commit fail.
         trackedFiles.commit(trackedFiles.progress());
-        submit(batch.job(), trackedFiles.files(batch.job()));
+        resubmit(batch.job(), trackedFiles.files(batch.job()));
       }
     }
     endQuietPeriods();
@@ -220,6 +220,7 @@ record RuleDispatcher(
       // Called only for its failure: if the program no longer exists, the rule is blocked here,
       // instead of its files failing later.
       var _ = ownership.outputsAreFolders();
+      Optional<Long> cutoff = parts.cutoff();
       List<Plan> plans = new RulePlanner(parts, rule, trackedFiles, action, ownership).plan(next);
       List<TrackedFile> moved =
           plans.stream().filter(plan -> plan.finding() == Finding.MOVED).map(Plan::queued).toList();
@@ -252,7 +253,7 @@ record RuleDispatcher(
           .filter(Plan::needsJob)
           .collect(Collectors.groupingBy(Plan::finding))
           .values()
-          .forEach(this::start);
+          .forEach(group -> start(group, cutoff));
       requeueCompanions(plans);
     }
   }
@@ -338,12 +339,12 @@ record RuleDispatcher(
   /// Starts one job for these files, unless the output bucket's quota has no space even for a file
   /// of one byte. The job is first recorded as not yet submitted, and then its files are marked as
   /// running. Only after that is it submitted.
-  private void start(List<Plan> plans) {
+  private void start(List<Plan> plans, Optional<Long> cutoff) {
     QuotaCheck.requireWithinQuota(
         parts.catalog(),
         rule.definition().outputBucket(),
         () -> StorageUse.ofVersions(/* bytes= */ 1, /* files= */ 1));
-    var job = new JobId(parts.ids().timeOrdered());
+    JobId job = new RuleJobs(parts, rule).newId();
     trackedFiles.commit(
         trackedFiles.progress().with(new RuleProgress.Batch(job, /* submitted= */ false)));
     var transitions =
@@ -353,13 +354,26 @@ record RuleDispatcher(
                     plan.queued(), plan.planned().orElseThrow().running(job)))
             .toList();
     trackedFiles.apply(transitions);
-    submit(job, transitions.stream().flatMap(it -> it.after().stream()).toList());
+    submit(job, transitions.stream().flatMap(it -> it.after().stream()).toList(), cutoff);
   }
 
-  private void submit(JobId job, List<TrackedFile> files) {
+  /// Submits a job that was recorded before an interruption. If another file has taken the place of
+  /// one of its outputs since then, its files are planned again instead.
+  private void resubmit(JobId job, List<TrackedFile> files) {
+    Optional<Long> cutoff = parts.cutoff();
+    if (parts.versions().job(job).isEmpty()
+        && RuleParts.lookUpConcurrently(files, ownership::claim).stream()
+            .anyMatch(file -> file.state() == TrackedFile.State.FAILED)) {
+      recordOutcomes(job, files, file -> file.queued(file.setbacks()));
+    } else {
+      submit(job, files, cutoff);
+    }
+  }
+
+  private void submit(JobId job, List<TrackedFile> files, Optional<Long> cutoff) {
     try {
       if (!files.isEmpty()) {
-        action.submit(job, files);
+        action.submit(job, files, cutoff);
       }
     } catch (MillraceException e) {
       if (isTransient(e)) {

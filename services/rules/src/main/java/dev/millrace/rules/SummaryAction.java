@@ -104,7 +104,7 @@ record SummaryAction(EachAction each) implements RuleAction {
   /// a job that was planned before the rule was changed to a summary. Since nothing is submitted,
   /// the caller then finds no such job, and requeues its files.
   @Override
-  public void submit(JobId id, List<TrackedFile> files) {}
+  public void submit(JobId id, List<TrackedFile> files, Optional<Long> cutoff) {}
 
   @Override
   public Map<ObjectKey, ErrorMessage> failures(JobInfo job, List<TrackedFile> files) {
@@ -113,7 +113,7 @@ record SummaryAction(EachAction each) implements RuleAction {
 
   /// Runs the query over the rule's files and stores the summary. Nothing runs if the stored
   /// summary was computed by the same program from the same file versions. A file with the
-  /// summary's name is replaced only if a summary query produced it.
+  /// summary's name is replaced only if it is the rule's own summary.
   ///
   /// @throws MillraceException of a retryable kind if the rule or its files have changed
   void write(StoredRule rule, TrackedFileStore trackedFiles) {
@@ -122,16 +122,21 @@ record SummaryAction(EachAction each) implements RuleAction {
         ObjectRef.current(
             scope.output().bucket(),
             new ObjectKey(scope.output().path() + rule.summaryName().orElseThrow()));
+    Optional<Long> cutoff = each.parts().cutoff();
     Optional<StoredVersion> existingSummary = each.parts().versions().find(output);
     Optional<JobSpec> producingJob =
         existingSummary
             .flatMap(it -> it.stored().producer())
             .flatMap(each.parts().versions()::specOfOriginalJob);
-    // Refuse to replace a file that wasn't produced by a summary query.
+    // A summary is named after its rule, so the owner's earlier rule of this name counts as this
+    // one.
+    var ruleJobs = new RuleJobs(each.parts(), rule);
     if (existingSummary.isPresent()
         && producingJob
-            .flatMap(spec -> InputQuery.of(spec.program()))
-            .filter(InputQuery::summary)
+            .filter(spec -> InputQuery.of(spec.program()).filter(InputQuery::summary).isPresent())
+            .filter(spec ->
+                ruleJobs.hasSameOwner(spec)
+                    || ruleJobs.ownsResult(existingSummary.get(), each.pattern().program()))
             .isEmpty()) {
       throw invalid("the folder has another file of this name: rename it, and retry the rule");
     }
@@ -170,7 +175,7 @@ record SummaryAction(EachAction each) implements RuleAction {
                   .toList(),
               Optional.of(output.bucket()),
               Optional.of(output.key()),
-              each.options(),
+              each.options(cutoff),
               JobRequest.Reuse.ALLOWED,
               /* prefixes= */ List.of()));
     }
@@ -215,7 +220,7 @@ record SummaryAction(EachAction each) implements RuleAction {
   /// Runs the summary's job and waits for it. The job is cancelled if the rule is changed or
   /// removed, or if an erasure (the permanent removal of files and their derived results) begins.
   private void run(StoredRule rule, JobRequest request) {
-    Jobs jobs = each.parts().guard().jobs(each.owner());
+    Jobs jobs = each.parts().guard().jobs(each.owner(), new RuleJobs(each.parts(), rule).newId());
     var progress = jobs.submit(request);
     JobInfo job = progress.job();
     while (!job.state().ended()) {

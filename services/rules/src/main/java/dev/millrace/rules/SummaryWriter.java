@@ -1,6 +1,5 @@
 package dev.millrace.rules;
 
-import static dev.millrace.records.UncheckedVersionLookup.unlessMissing;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.millrace.analysis.cohort.CohortTable;
@@ -22,6 +21,7 @@ import dev.millrace.model.KeyPaths;
 import dev.millrace.model.KeyScope;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
+import dev.millrace.model.StoredVersion;
 import dev.millrace.model.quota.Quota;
 import dev.millrace.net.Catalog;
 import dev.millrace.records.Kind;
@@ -31,6 +31,7 @@ import java.io.ByteArrayInputStream;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /// Keeps the summary files of a rule (a folder automation) up to date. For an analysis rule these
@@ -150,12 +151,19 @@ record SummaryWriter(RuleParts parts, StoredRule rule) {
     // Otherwise the table may include an erased recording, so leave the summary to the next run.
     if (parts.trackedFiles(rule).progress().outcomes() == outcomes
         && !parts.erasing().getAsBoolean()) {
-      put(action.owner(), CohortTable.FILE, table.toCsv(), CohortTable::isCohortTable);
+      byte[] csv = table.toCsv();
+      put(
+          action.owner(),
+          CohortTable.FILE,
+          csv,
+          old ->
+              CohortTable.isCohortTable(source(old))
+                  && (isFromRule(old) || keepsAllRows(old, csv)));
       put(
           action.owner(),
           Report.FILE,
           Json.indented(sum.totals()).getBytes(UTF_8),
-          SummaryWriter::isReport);
+          old -> isReport(source(old)) && old.stored().producer().isEmpty());
     } else {
       throw new MillraceException(ErrorCode.UNAVAILABLE, "rule: its files have changed: try again");
     }
@@ -210,6 +218,22 @@ record SummaryWriter(RuleParts parts, StoredRule rule) {
         summary);
   }
 
+  private boolean isFromRule(StoredVersion summary) {
+    return !new RuleJobs(parts, rule).predatesRule(summary.createdMillis());
+  }
+
+  /// Whether a new table has every row of a stored one, such as a table that `analyse` wrote before
+  /// the rule was added. Replacing that table then loses nothing.
+  private boolean keepsAllRows(StoredVersion old, byte[] table) {
+    return old.sizeBytes() <= table.length
+        && Set.copyOf(new String(table, UTF_8).lines().toList())
+            .containsAll(new String(source(old).bytes(0, table.length), UTF_8).lines().toList());
+  }
+
+  private Source source(StoredVersion file) {
+    return new StoredSource(parts.engine().files(), ObjectRef.of(file), file.sizeBytes());
+  }
+
   /// Whether a file begins like a `report.json` that Millrace wrote.
   private static boolean isReport(Source file) {
     return AnalysisResults.includes(
@@ -218,12 +242,12 @@ record SummaryWriter(RuleParts parts, StoredRule rule) {
 
   /// Stores a summary file as the rule's owner, unless its content is unchanged. Fails if a file of
   /// that name exists and `replaceable` doesn't recognize it as an earlier summary.
-  private void put(Caller owner, String name, byte[] content, Predicate<Source> replaceable) {
+  private void put(
+      Caller owner, String name, byte[] content, Predicate<StoredVersion> replaceable) {
     KeyScope output = rule.scope().output();
     var key = new ObjectKey(output.path() + name);
-    Optional<StoredSource> existing =
-        unlessMissing(
-            () -> StoredSource.of(parts.engine().files(), ObjectRef.current(output.bucket(), key)));
+    Optional<StoredVersion> existing =
+        parts.versions().find(ObjectRef.current(output.bucket(), key));
     if (existing.filter(replaceable.negate()).isPresent()) {
       throw MillraceException.invalid(
           "the folder has another file named " + name + ": rename it, and retry the rule");
@@ -231,7 +255,7 @@ record SummaryWriter(RuleParts parts, StoredRule rule) {
     if (existing
         .filter(file ->
             file.sizeBytes() == content.length
-                && Arrays.equals(file.bytes(0, content.length), content))
+                && Arrays.equals(source(file).bytes(0, content.length), content))
         .isEmpty()) {
       parts
           .guard()

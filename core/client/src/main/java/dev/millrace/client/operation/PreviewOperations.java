@@ -49,6 +49,16 @@ public final class PreviewOperations {
   ///   them isn't reported as gaining access
   public record Results(KeyScope target, List<KeyScope> sources) {}
 
+  /// Some outputs of a job that stores a separate output for each input (`--each`).
+  ///
+  /// @param folder the job's output folder, without the trailing `/`
+  /// @param outputs the paths of up to [#MAX_FILES] outputs, relative to `folder`
+  public record Outputs(BucketName bucket, ObjectKey folder, List<String> outputs) {}
+
+  /// The files that the caller's earlier jobs stored for some outputs. A new job deletes each of
+  /// them, unless it writes a file of the same name.
+  public record EarlierOutputs(List<ObjectKey> keys) {}
+
   public static final Operation<None, Cutoff> CUTOFF =
       Operation.of(
           "preview-cutoff",
@@ -85,7 +95,17 @@ public final class PreviewOperations {
           Forecast.class,
           "Lists what storing the results of a job or a rule would destroy, lock or expose");
 
-  static final List<Operation<?, ?>> ALL = List.of(CUTOFF, CHANGED, FORECAST, RESULTS);
+  public static final Operation<Outputs, EarlierOutputs> EARLIER_OUTPUTS =
+      Operation.of(
+          "preview-earlier-outputs",
+          "POST /previews/{bucket}/outputs",
+          SIGNED_IN,
+          Outputs.class,
+          EarlierOutputs.class,
+          "Lists the earlier results that a job with one output for each input would replace or delete");
+
+  static final List<Operation<?, ?>> ALL =
+      List.of(CUTOFF, CHANGED, FORECAST, RESULTS, EARLIER_OUTPUTS);
 
   private PreviewOperations() {}
 }

@@ -3,6 +3,7 @@ package dev.millrace.console.analyses;
 import dev.millrace.analysis.report.Report;
 import dev.millrace.analysis.run.Analyses;
 import dev.millrace.analysis.run.StoredSource;
+import dev.millrace.base.Failures;
 import dev.millrace.client.Files;
 import dev.millrace.client.Millrace;
 import dev.millrace.client.operation.AnalysisOperations.Analysis;
@@ -10,14 +11,19 @@ import dev.millrace.client.operation.RecordJson;
 import dev.millrace.console.files.Folder;
 import dev.millrace.console.frame.ConsoleRequest;
 import dev.millrace.console.frame.Url;
+import dev.millrace.console.jobs.Location;
+import dev.millrace.model.AnalysisResults;
 import dev.millrace.model.BucketName;
+import dev.millrace.model.Listed;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.VolunteerUse;
 import dev.millrace.tables.Source;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// The folder that contains the analysis result of one recording (a file of vital signs or ECG).
 ///
@@ -61,6 +67,23 @@ public record ResultFolder(BucketName bucket, ObjectKey path, boolean ofRecordin
       path = defaultPath + " (" + number + ")";
     }
     return new ResultFolder(file.bucket(), new ObjectKey(path), false);
+  }
+
+  /// Lists the files that a new analysis in this folder replaces or deletes. The files of a failed
+  /// analysis aren't listed, because they hold no result.
+  Stream<ObjectKey> resultFiles(Millrace millrace) {
+    List<ObjectKey> files =
+        new Location(bucket, prefix())
+            .entries(millrace.files())
+            .map(Listed::key)
+            .filter(key -> AnalysisResults.mayHave(key.value().substring(prefix().length())))
+            .toList();
+    boolean failed =
+        files.contains(ref(Report.FILE).key())
+            && Failures.emptyOn(Failures.USER_ERRORS, () -> report(millrace.files()))
+                .flatMap(Report::failure)
+                .isPresent();
+    return failed ? Stream.empty() : files.stream();
   }
 
   Report report(Files files) {

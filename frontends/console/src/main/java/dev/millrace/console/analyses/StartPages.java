@@ -19,14 +19,17 @@ import dev.millrace.console.files.Folder;
 import dev.millrace.console.files.Selection;
 import dev.millrace.console.frame.ConsoleRequest;
 import dev.millrace.console.frame.Routes;
+import dev.millrace.console.jobs.Location;
 import dev.millrace.console.jobs.ResultPreview;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.KeyScope;
+import dev.millrace.model.Listed;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.VolunteerUse;
 import dev.millrace.tables.Source;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// The console page on which a user confirms how the selected recordings (files of vital signs or
 /// ECG) will be read, and starts their analyses. A template holds the reading settings, such as the
@@ -79,6 +82,14 @@ public final class StartPages {
         .map(file -> Folder.containing(file.bucket(), file.key().value()))
         .distinct()
         .forEach(folder -> preview.add(destination(folder, "analyses/")));
+    preview.addFiles(
+        "Earlier results that will be replaced or deleted",
+        Folder.of(request).bucket(),
+        plan.items().stream()
+            .map(item -> ((StoredSource) item.recording().files().getFirst()).ref())
+            .flatMap(file ->
+                ResultFolder.forNewResultOf(request.millrace(), file)
+                    .resultFiles(request.millrace())));
     if (preview.respondIfUnconfirmed("Start analysis")) {
       return;
     }
@@ -102,12 +113,22 @@ public final class StartPages {
   /// their analyses.
   private static void samples(ConsoleRequest request) {
     Folder folder = Folder.of(request);
-    if (new ResultPreview(request)
-        .add(destination(folder, SAMPLES))
-        .respondIfUnconfirmed("Add samples")) {
+    Files files = request.files();
+    var preview = new ResultPreview(request).add(destination(folder, SAMPLES));
+    preview.addFiles(
+        "Files that will be replaced or deleted",
+        folder.bucket(),
+        Samples.all().stream()
+            .map(sample -> new ObjectKey(folder.prefix() + SAMPLES + sample.name()))
+            .flatMap(key ->
+                Stream.concat(
+                    new Location(folder.bucket(), key.value()).entries(files).map(Listed::key),
+                    ResultFolder.forNewResultOf(
+                            request.millrace(), ObjectRef.current(folder.bucket(), key))
+                        .resultFiles(request.millrace()))));
+    if (preview.respondIfUnconfirmed("Add samples")) {
       return;
     }
-    Files files = request.files();
     for (Source sample : Samples.all()) {
       var key = new ObjectKey(folder.prefix() + SAMPLES + sample.name());
       ObjectRef stored =

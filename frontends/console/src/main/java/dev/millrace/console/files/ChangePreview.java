@@ -93,7 +93,7 @@ public final class ChangePreview {
 
   /// Returns whether the user has confirmed a dialog. If not, the action applies to the files in
   /// their current state.
-  boolean isConfirmed() {
+  public boolean isConfirmed() {
     return form.checked("confirmed");
   }
 
@@ -184,7 +184,7 @@ public final class ChangePreview {
   }
 
   /// Returns the given keys that have changed since the cutoff.
-  Set<ObjectKey> changedKeys(BucketName bucket, Stream<ObjectKey> keys) {
+  public Set<ObjectKey> changedKeys(BucketName bucket, Stream<ObjectKey> keys) {
     if (cutoff.isEmpty()) {
       return Set.of();
     }

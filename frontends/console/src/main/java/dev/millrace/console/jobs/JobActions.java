@@ -7,6 +7,7 @@ import dev.millrace.console.frame.Confirmation;
 import dev.millrace.console.frame.ConsoleRequest;
 import dev.millrace.console.frame.Routes;
 import dev.millrace.model.BucketName;
+import dev.millrace.model.JobInfo;
 import dev.millrace.model.JobSpec;
 import dev.millrace.model.JobState;
 import dev.millrace.model.Overwrite;
@@ -25,30 +26,52 @@ public final class JobActions {
   }
 
   private static void retry(ConsoleRequest request) {
-    if (!respondIfUnconfirmed(
-        request, request.jobs().explain(JobPages.id(request), Integer.MAX_VALUE), "Retry job")) {
+    Explanation earlierJob = request.jobs().explain(JobPages.id(request), Integer.MAX_VALUE);
+    if (!respondIfUnconfirmed(request, new ResultPreview(request), earlierJob, "Retry job")) {
       var job = new JobSummary(request.jobs().retryFailed(JobPages.id(request)), Optional.empty());
       request.done("Retrying the failed tasks.", job.url());
     }
   }
 
   /// Asks for confirmation if necessary, because the result's folder may have been shared or locked
-  /// since the job first ran. Returns true if it has responded with a dialog.
+  /// since the job first ran, or may hold files that the job has yet to replace. Returns true if it
+  /// has responded with a dialog.
   private static boolean respondIfUnconfirmed(
-      ConsoleRequest request, Explanation earlierJob, String button) {
-    JobSpec spec = earlierJob.job().spec();
+      ConsoleRequest request, ResultPreview preview, Explanation earlierJob, String button) {
+    JobInfo job = earlierJob.job();
+    JobSpec spec = job.spec();
     if (spec.outputBucket().system()) {
       return false;
     }
-    var output = new Location(spec.outputBucket(), spec.outputKey().value());
-    boolean folder = JobOutput.producesFolder(request, spec.program());
+    var result = new Location(spec.outputBucket(), spec.outputKey().value());
+    Location output =
+        JobOutput.producesFolder(request, spec.program()) ? result.asFolder() : result;
     List<Location> inputs =
         earlierJob.inputs().stream().map(Explanation.Input::ref).map(Location::of).toList();
-    return new ResultPreview(request)
-        .add(
-            ResultPreview.Destination.of(
-                folder ? output.asFolder() : output, inputs, spec.program()))
-        .respondIfUnconfirmed(button);
+    preview.add(ResultPreview.Destination.of(output, inputs, spec.program()));
+    if (mayReplaceAnyFile(job) && job.state() != JobState.SUCCEEDED) {
+      new ExistingResults(request, spec.program(), output, Optional.of(job.id()))
+          .addTo(preview, earlierJob.inputs().stream().map(Explanation.Input::label));
+    }
+    return preview.respondIfUnconfirmed(button);
+  }
+
+  /// Whether a job was started without a list of the files that it may replace, as the command line
+  /// and the API do by default.
+  private static boolean mayReplaceAnyFile(JobInfo job) {
+    return job.spec().options().overwrite().filter(Overwrite::enforced).isEmpty();
+  }
+
+  /// Returns the policy for running a job again. A job that could replace any file passes on only
+  /// its own results if it succeeded, and otherwise the files that the preview lists.
+  private static Overwrite rerunPolicy(JobInfo job, ResultPreview preview) {
+    if (!mayReplaceAnyFile(job)) {
+      return Overwrite.forRerun(job);
+    }
+    // With a cutoff of 0, every other file counts as changed.
+    return job.state() == JobState.SUCCEEDED
+        ? new Overwrite(Overwrite.Mode.UNCHANGED, Optional.of(0L), Optional.of(job.id()))
+        : preview.keepChangedFiles(Optional.of(job.id()));
   }
 
   private static void askToCancel(ConsoleRequest request) {
@@ -69,12 +92,14 @@ public final class JobActions {
   }
 
   /// Reruns a job. Unlike [Jobs#again], this stores the result under the same name as before. The
-  /// new result replaces the earlier one, but doesn't replace a different file that has been saved
-  /// under that name since.
+  /// new result replaces the earlier one, but replaces other files only if the user has been shown
+  /// them.
   private static void again(ConsoleRequest request) {
     Jobs jobs = request.jobs();
     Explanation earlierJob = jobs.explain(JobPages.id(request), Integer.MAX_VALUE);
-    if (respondIfUnconfirmed(request, earlierJob, "Run again")) {
+    var preview = new ResultPreview(request);
+    Overwrite rerunPolicy = rerunPolicy(earlierJob.job(), preview);
+    if (respondIfUnconfirmed(request, preview, earlierJob, "Run again")) {
       return;
     }
     JobSpec spec = earlierJob.job().spec();
@@ -85,7 +110,7 @@ public final class JobActions {
     String page =
         JobOutput.submit(
             request,
-            Overwrite.forRerun(earlierJob.job()),
+            rerunPolicy,
             policy ->
                 new JobRequest(
                     spec.program(),

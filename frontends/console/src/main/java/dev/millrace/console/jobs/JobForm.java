@@ -168,8 +168,7 @@ public final class JobForm {
     // If the result is saved in a user's bucket, the user may have to confirm overwriting files.
     Optional<Overwrite> confirmed =
         output.isPresent()
-            ? JobOutput.confirm(
-                request, ResultPreview.Destination.of(output.get(), inputs.selection(), program))
+            ? JobOutput.confirm(request, program, inputs, output.get())
             : Optional.of(Overwrite.ALWAYS);
     // Empty means that a confirmation dialog was sent, which will submit this form again.
     if (confirmed.isEmpty()) {

@@ -6,6 +6,7 @@ import dev.millrace.client.Explanation;
 import dev.millrace.client.Jobs.PrefixInput;
 import dev.millrace.console.frame.ConsoleRequest;
 import dev.millrace.console.frame.Form;
+import dev.millrace.model.EachNames;
 import dev.millrace.model.KeyPaths;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.Program;
@@ -168,6 +169,17 @@ record JobInputs(
                 : common)
         .filter(job.inputFolder().get()::startsWith)
         .or(job::inputFolder);
+  }
+
+  /// Returns the paths after which a job with one result for each file names its results.
+  Stream<String> pathsOfFiles(ConsoleRequest request) {
+    return Stream.concat(
+        labels.stream(),
+        folders.stream()
+            .flatMap(folder ->
+                new Location(folder.bucket(), folder.prefix())
+                    .files(request.files())
+                    .map(file -> EachNames.label(folder.prefix(), file.path()))));
   }
 
   private static boolean isArchive(Program program) {

@@ -2,10 +2,8 @@ package dev.millrace.console.jobs;
 
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
-import dev.millrace.base.Text;
 import dev.millrace.client.Jobs.JobRequest;
 import dev.millrace.client.serve.ResultName;
-import dev.millrace.console.files.ChangePreview;
 import dev.millrace.console.files.Folder;
 import dev.millrace.console.files.Listing;
 import dev.millrace.console.files.Picker;
@@ -15,63 +13,35 @@ import dev.millrace.model.JobSpec;
 import dev.millrace.model.KeyPaths;
 import dev.millrace.model.Overwrite;
 import dev.millrace.model.Program;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.stream.Stream;
 
 /// Handles the output fields of the web console's job form: where the job stores its result, and
 /// which files it may replace there. The caller reads the location with [#of], gets the overwrite
 /// policy from [#confirm], and then starts the job with [#submit].
 public final class JobOutput {
-  private static final int LISTED_FILES = 100;
 
   private JobOutput() {}
 
   /// Returns the overwrite policy for a new job's output, after asking the user for any necessary
-  /// confirmation. If “Replace” is checked, a preview lists the existing files, and the job may
+  /// confirmation. If “Replace” is checked, a preview lists the affected files, and the job may
   /// replace only files that haven't changed since that preview. Otherwise it may replace nothing.
   ///
   /// @return empty if this method has responded with the preview dialog, in which case the caller
   ///   must not start the job
-  static Optional<Overwrite> confirm(ConsoleRequest request, ResultPreview.Destination output) {
-    var preview = new ResultPreview(request).add(output);
-    boolean replace = request.form().checked("replace");
-    if (replace) {
-      preview.add(
-          existingFiles(request, new Location(output.target().bucket(), output.target().path())),
-          "The result replaces any of the existing files that has the same name as one of its own."
-              + " If someone saves such a file from now on, the job keeps that file and reports"
-              + " the conflict.");
+  static Optional<Overwrite> confirm(
+      ConsoleRequest request, Program program, JobInputs inputs, Location output) {
+    var preview =
+        new ResultPreview(request)
+            .add(ResultPreview.Destination.of(output, inputs.selection(), program));
+    Overwrite policy = Overwrite.of(Overwrite.Mode.NEVER);
+    if (request.form().checked("replace")) {
+      policy = preview.keepChangedFiles(/* rerunOf= */ Optional.empty());
+      new ExistingResults(request, program, output, /* repeated= */ Optional.empty())
+          .addTo(preview, inputs.pathsOfFiles(request));
     }
-    if (preview.respondIfUnconfirmed("Start job")) {
-      return Optional.empty();
-    }
-    // The cutoff marks the moment of the preview. A file that is saved after it counts as changed.
-    return Optional.of(
-        replace
-            ? new Overwrite(
-                Overwrite.Mode.UNCHANGED, preview.cutoff(), /* rerunOf= */ Optional.empty())
-            : Overwrite.of(Overwrite.Mode.NEVER));
-  }
-
-  /// Returns the preview section for the files that already exist at `output`. It counts all of
-  /// them, but lists only the first `LISTED_FILES`.
-  private static ChangePreview.Section existingFiles(ConsoleRequest request, Location output) {
-    Stream<Location> files =
-        output.isFolder()
-            ? output.files(request.files())
-            : Stream.of(output)
-                .filter(it -> Listing.exists(request.files(), it.bucket(), it.path()));
-    List<String> names = new ArrayList<>();
-    long[] count = {0};
-    files.forEach(file -> {
-      if (++count[0] <= LISTED_FILES) {
-        names.add(Text.printable(file.toString()));
-      }
-    });
-    return new ChangePreview.Section("Existing files", count[0], names);
+    return preview.respondIfUnconfirmed("Start job") ? Optional.empty() : Optional.of(policy);
   }
 
   /// Submits a job with an overwrite policy, and returns the address of its page. Until an upgrade
@@ -98,12 +68,16 @@ public final class JobOutput {
   /// a separate result for each input (`each()`), or if the program itself writes files instead of
   /// a single output stream (`files()`).
   static boolean producesFolder(ConsoleRequest request, Program program) {
-    return program.settings().each()
-        || switch (program) {
-          case Program.Executable command -> command.files();
-          case Program.Instruction instruction ->
-              request.jobs().instruction(instruction.name()).files();
-        };
+    return program.settings().each() || writesFiles(request, program);
+  }
+
+  /// Whether a program writes files instead of a single output stream.
+  static boolean writesFiles(ConsoleRequest request, Program program) {
+    return switch (program) {
+      case Program.Executable command -> command.files();
+      case Program.Instruction instruction ->
+          request.jobs().instruction(instruction.name()).files();
+    };
   }
 
   /// Returns the folder that holds a job's result, or empty if the result is only kept temporarily

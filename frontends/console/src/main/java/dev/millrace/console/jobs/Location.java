@@ -4,6 +4,7 @@ import dev.millrace.client.Files;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.KeyScope;
 import dev.millrace.model.ListRequest;
+import dev.millrace.model.Listed;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import java.util.Optional;
@@ -40,14 +41,19 @@ public record Location(BucketName bucket, String path) {
 
   /// The current files in this folder and its subfolders, read one page at a time.
   Stream<Location> files(Files files) {
+    return entries(files).map(it -> new Location(bucket, it.key().value()));
+  }
+
+  /// The listing entries of this file, or of the files in this folder and its subfolders.
+  public Stream<Listed> entries(Files files) {
     ListRequest all = ListRequest.all(bucket, path);
     return Stream.iterate(
             Optional.of(files.list(all)),
             Optional::isPresent,
             page -> page.orElseThrow().next().map(all::from).map(files::list))
         .flatMap(page -> page.orElseThrow().entries().stream())
-        .filter(it -> !it.folderMarker())
-        .map(it -> new Location(bucket, it.key().value()));
+        .takeWhile(it -> isFolder() || it.key().value().equals(path))
+        .filter(it -> !it.folderMarker());
   }
 
   KeyScope scope() {

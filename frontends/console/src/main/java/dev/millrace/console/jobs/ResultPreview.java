@@ -1,22 +1,34 @@
 package dev.millrace.console.jobs;
 
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
 import dev.millrace.client.operation.ChangePlan;
 import dev.millrace.client.operation.PreviewOperations;
 import dev.millrace.console.files.ChangePreview;
+import dev.millrace.console.files.MoveForm;
 import dev.millrace.console.frame.ConsoleRequest;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.JobId;
 import dev.millrace.model.KeyPaths;
 import dev.millrace.model.KeyScope;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.Overwrite;
 import dev.millrace.model.Program;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
 /// Shows a confirmation dialog before a job, a rule or an analysis stores results in a risky
 /// location: one where more users could read them, where they would be locked or would expire, or
 /// where they would replace files. An instance is used for one request.
 public final class ResultPreview {
+  private static final int LISTED_FILES = MoveForm.MAX_SHOWN;
+
   /// Where results will be stored.
   ///
   /// @param target a file, or a folder for results whose names aren't known yet
@@ -50,6 +62,7 @@ public final class ResultPreview {
   private final ChangePlan.Builder plan = new ChangePlan.Builder();
   private final List<ChangePreview.Section> affectedFileLists = new ArrayList<>();
   private String note = "";
+  private boolean keepsChangedFiles;
 
   /// Create the preview before listing the affected files. The constructor records the *cutoff*,
   /// which is the catalog's current position. A file that is written after the cutoff counts as
@@ -59,8 +72,11 @@ public final class ResultPreview {
     this.preview = new ChangePreview(request);
   }
 
-  Optional<Long> cutoff() {
-    return preview.cutoff();
+  /// Returns the policy under which a job replaces only files that haven't changed since the
+  /// preview. Call this before adding the files.
+  Overwrite keepChangedFiles(Optional<JobId> rerunOf) {
+    keepsChangedFiles = true;
+    return new Overwrite(Overwrite.Mode.UNCHANGED, preview.cutoff(), rerunOf);
   }
 
   public ResultPreview add(Destination destination) {
@@ -83,6 +99,38 @@ public final class ResultPreview {
       note = explanation;
     }
     return this;
+  }
+
+  /// Adds a list of files that the action replaces or deletes.
+  ///
+  /// @throws MillraceException PRECONDITION_FAILED if one of the files was saved after the dialog
+  ///   was shown, unless the job will keep such files
+  public void addFiles(String title, BucketName bucket, Stream<ObjectKey> files) {
+    List<String> names = new ArrayList<>();
+    long count = 0;
+    for (List<ObjectKey> some :
+        (Iterable<List<ObjectKey>>)
+            files.gather(Gatherers.windowFixed(PreviewOperations.MAX_FILES))::iterator) {
+      Set<ObjectKey> changed =
+          preview.isConfirmed() ? preview.changedKeys(bucket, some.stream()) : Set.of();
+      for (ObjectKey key : some) {
+        String name = Text.printable(bucket + "/" + key);
+        if (changed.contains(key) && !keepsChangedFiles) {
+          throw new MillraceException(
+              ErrorCode.PRECONDITION_FAILED,
+              name
+                  + ": someone saved this file in the meantime: close this dialog and start again");
+        }
+        if (!changed.contains(key) && ++count <= LISTED_FILES) {
+          names.add(name);
+        }
+      }
+    }
+    add(
+        new ChangePreview.Section(title, count, names),
+        keepsChangedFiles
+            ? "Check which files the job replaces or deletes. If someone saves one of them from now on, the job keeps that file and reports the conflict."
+            : "Check which files will be replaced or deleted.");
   }
 
   /// Responds with the dialog if there is anything that the user hasn't confirmed.

@@ -1,7 +1,6 @@
 package dev.millrace.balancer.admission;
 
 import dev.millrace.balancer.admission.JobAdmission.ValidatedRequest;
-import dev.millrace.balancer.outputs.OutputFolder;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Failures;
 import dev.millrace.base.MillraceException;
@@ -19,6 +18,7 @@ import dev.millrace.model.Program;
 import dev.millrace.model.ProgramSettings;
 import dev.millrace.net.Catalog;
 import dev.millrace.net.JobSources;
+import dev.millrace.net.OutputFolder;
 import dev.millrace.program.FileNames;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -1,8 +1,6 @@
 package dev.millrace.balancer.admission;
 
 import dev.millrace.balancer.admission.JobAdmission.ValidatedRequest;
-import dev.millrace.balancer.outputs.OutputFolder;
-import dev.millrace.balancer.outputs.OutputSet;
 import dev.millrace.base.MillraceException;
 import dev.millrace.client.Jobs.JobRequest;
 import dev.millrace.client.Jobs.PrefixInput;
@@ -17,6 +15,8 @@ import dev.millrace.model.Overwrite;
 import dev.millrace.model.Program;
 import dev.millrace.net.Catalog;
 import dev.millrace.net.LostChunks;
+import dev.millrace.net.OutputFolder;
+import dev.millrace.net.OutputSet;
 import dev.millrace.wire.task.ResultKey;
 import java.util.ArrayList;
 import java.util.Collection;

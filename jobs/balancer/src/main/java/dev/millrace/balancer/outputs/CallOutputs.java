@@ -15,6 +15,7 @@ import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogCommand.PublishedFile;
 import dev.millrace.model.catalog.Precondition;
 import dev.millrace.net.Catalog;
+import dev.millrace.net.OutputFolder;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -26,6 +26,8 @@ import dev.millrace.model.catalog.Precondition;
 import dev.millrace.model.catalog.PublishStep;
 import dev.millrace.model.task.JobHistory;
 import dev.millrace.net.Catalog;
+import dev.millrace.net.OutputFolder;
+import dev.millrace.net.OutputSet;
 import dev.millrace.wire.task.StepTable;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -65,6 +67,11 @@ public final class OutputPublisher {
   /// @param path the output's path, relative to the job's output folder
   private record Change(String path, List<PublishedFile> files, List<ObjectRef> outdated) {}
 
+  /// What storing the output of one input did.
+  ///
+  /// @param conflict describes a conflict with the job's overwrite policy
+  private record Outcome(List<ObjectRef> deleted, Optional<String> conflict) {}
+
   private final Catalog catalog;
   private final IdSource ids;
 
@@ -92,10 +99,11 @@ public final class OutputPublisher {
       List<ObjectRef> outdated = changes.stream().flatMap(it -> it.outdated().stream()).toList();
       try {
         return catalog.execute(
-            withFiles(publishCommand, files, removeExcess(spec.outputBucket(), outdated)));
+            withFiles(
+                publishCommand, files, removeExcess(spec, outdated), deletionNote(spec, outdated)));
       } catch (MillraceException e) {
         rethrowUnlessUpgrading(e);
-        return catalog.execute(withFiles(publishCommand, files, List.of()));
+        return catalog.execute(withFiles(publishCommand, files, List.of(), Optional.empty()));
       }
     }
   }
@@ -117,35 +125,54 @@ public final class OutputPublisher {
     List<PublishedFile> files = outputs.storeReturnValues(publishCommand.files());
     synchronized (lock(spec)) {
       outputs.requireUnusedNames(files);
-      return catalog.execute(withFiles(publishCommand, files, List.of()));
+      return catalog.execute(withFiles(publishCommand, files, List.of(), Optional.empty()));
     }
   }
 
   private static PublishFiles withFiles(
-      PublishFiles publishCommand, List<PublishedFile> files, List<OutputRemoval> removals) {
+      PublishFiles publishCommand,
+      List<PublishedFile> files,
+      List<OutputRemoval> removals,
+      Optional<String> note) {
     return new PublishFiles(
         publishCommand.id(),
         files,
         publishCommand.nodes(),
         publishCommand.history(),
         publishCommand.volunteers(),
-        publishCommand.notes(),
+        Stream.concat(publishCommand.notes().stream(), note.stream()).toList(),
         removals);
+  }
+
+  private static Optional<String> deletionNote(JobSpec spec, List<ObjectRef> deleted) {
+    int folderLength = spec.outputKey().value().length() + 1;
+    return deleted.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            Overwrite.deletionNote(
+                deleted.stream().map(it -> it.key().value().substring(folderLength)).toList()));
   }
 
   /// Stores the outputs of the inputs that succeeded in a job that is failing. Storing a file
   /// twice, even from a retry of the job, creates only one version.
   ///
   /// @param labels the labels of the inputs that succeeded
-  /// @return a description of the first conflict with the job's overwrite policy, if there was one
-  public Optional<String> storeFinished(
+  /// @return notes about the first conflict with the job's overwrite policy, and about the earlier
+  ///   files that were deleted
+  public List<String> storeFinished(
       JobId job, JobSpec spec, Set<String> labels, List<PublishedFile> files) {
     synchronized (lock(spec)) {
-      return changes(job, spec, labels::contains, files).stream()
-          .gather(
-              Gatherers.mapConcurrent(CONCURRENT_COMMITS, change -> tryToStore(job, spec, change)))
-          .flatMap(Optional::stream)
-          .reduce((first, _) -> first);
+      List<Outcome> outcomes =
+          changes(job, spec, labels::contains, files).stream()
+              .gather(
+                  Gatherers.mapConcurrent(
+                      CONCURRENT_COMMITS, change -> tryToStore(job, spec, change)))
+              .toList();
+      return Stream.concat(
+              outcomes.stream().flatMap(it -> it.conflict().stream()).limit(1),
+              deletionNote(spec, outcomes.stream().flatMap(it -> it.deleted().stream()).toList())
+                  .stream())
+          .toList();
     }
   }
 
@@ -153,9 +180,14 @@ public final class OutputPublisher {
   ///
   /// @throws MillraceException UNSUPPORTED while an upgrade from release 0.2 is unfinished
   public void remove(BucketName bucket, List<ObjectRef> files) {
+    remove(bucket, files, Overwrite.ALWAYS);
+  }
+
+  private void remove(BucketName bucket, List<ObjectRef> files, Overwrite policy) {
     files.stream()
         .gather(Gatherers.windowFixed(OutputRemoval.PER_COMMAND))
-        .forEach(some -> catalog.execute(new ReplaceOutputs(bucket, List.of(), removals(some))));
+        .map(some -> new ReplaceOutputs(bucket, List.of(), removals(some)))
+        .forEach(command -> catalog.execute(IfReplaceable.of(policy, command)));
   }
 
   private Object lock(JobSpec spec) {
@@ -235,8 +267,7 @@ public final class OutputPublisher {
                 "file '" + Text.printable(path) + "': it is the output of no input: report this"));
   }
 
-  /// Stores the output of one input, and returns a description of any overwrite conflict.
-  private Optional<String> tryToStore(JobId job, JobSpec spec, Change change) {
+  private Outcome tryToStore(JobId job, JobSpec spec, Change change) {
     try {
       return storeByPolicy(spec, change);
     } catch (MillraceException e) {
@@ -244,16 +275,16 @@ public final class OutputPublisher {
         throw e;
       }
       LOG.warn("event=output-not-stored job={} reason=\"{}\"", job, e.getMessage());
-      return Optional.empty(); // The next job will compute this output again.
+      // The next job will compute this output again.
+      return new Outcome(List.of(), Optional.empty());
     }
   }
 
-  private Optional<String> storeByPolicy(JobSpec spec, Change change) {
+  private Outcome storeByPolicy(JobSpec spec, Change change) {
     BucketName bucket = spec.outputBucket();
     Optional<Overwrite> policy = spec.options().overwrite();
     if (policy.isEmpty()) {
-      store(bucket, change);
-      return Optional.empty();
+      return new Outcome(store(spec, change), Optional.empty());
     }
     // The overwrite policy says which existing files a job may replace. If it is enforced, a
     // conflict rejects the output. Otherwise any file may be replaced, but the user should be
@@ -264,31 +295,35 @@ public final class OutputPublisher {
       catalog.execute(
           new IfReplaceable<>(
               enforced ? policy.get() : policy.get().with(Overwrite.Mode.UNCHANGED),
-              new ReplaceOutputs(bucket, change.files(), removeExcess(bucket, change.outdated()))));
-      return Optional.empty();
+              new ReplaceOutputs(bucket, change.files(), removeExcess(spec, change.outdated()))));
+      return new Outcome(change.outdated(), Optional.empty());
     } catch (MillraceException e) {
       if (e.code() != ErrorCode.PRECONDITION_FAILED) {
         throw e;
       }
       if (enforced) {
-        return Optional.of("not stored: " + e.getMessage());
+        return new Outcome(List.of(), Optional.of("not stored: " + e.getMessage()));
       }
-      store(bucket, change);
-      return Optional.of(
-          "the output '%s' replaced what was saved while the job was running"
-              .formatted(Text.printable(change.path())));
+      return new Outcome(
+          store(spec, change),
+          Optional.of(
+              "the output '%s' replaced what was saved while the job was running"
+                  .formatted(Text.printable(change.path()))));
     }
   }
 
   /// Stores the output of one input without checking for conflicts. A single new file needs only a
   /// plain commit, and anything more is applied in one `ReplaceOutputs` command. If an unfinished
   /// upgrade rules that out, the new files are committed one by one and the outdated ones remain.
-  private void store(BucketName bucket, Change change) {
+  ///
+  /// @return the files that were deleted
+  private List<ObjectRef> store(JobSpec spec, Change change) {
+    BucketName bucket = spec.outputBucket();
     if (change.files().size() > 1 || !change.outdated().isEmpty()) {
       try {
         catalog.execute(
-            new ReplaceOutputs(bucket, change.files(), removeExcess(bucket, change.outdated())));
-        return;
+            new ReplaceOutputs(bucket, change.files(), removeExcess(spec, change.outdated())));
+        return change.outdated();
       } catch (MillraceException e) {
         rethrowUnlessUpgrading(e);
       }
@@ -298,13 +333,18 @@ public final class OutputPublisher {
           new CatalogCommand.CommitVersion(
               bucket, file.key(), file.versionId(), file.stored(), new Precondition.None()));
     }
+    return List.of();
   }
 
   /// Returns the removals for `files`, for the caller to include in its command. One command holds
-  /// a limited number of removals, so any files beyond that limit are deleted right away.
-  private List<OutputRemoval> removeExcess(BucketName bucket, List<ObjectRef> files) {
+  /// a limited number of removals, so any files beyond that limit are deleted right away, as far as
+  /// the job's overwrite policy allows.
+  private List<OutputRemoval> removeExcess(JobSpec spec, List<ObjectRef> files) {
     int fitting = Math.min(files.size(), OutputRemoval.PER_COMMAND);
-    remove(bucket, files.subList(fitting, files.size()));
+    remove(
+        spec.outputBucket(),
+        files.subList(fitting, files.size()),
+        spec.options().overwrite().orElse(Overwrite.ALWAYS));
     return removals(files.subList(0, fitting));
   }
 

@@ -1,8 +1,9 @@
-/// Publishes the files that jobs write, and finds the existing outputs of `--each` jobs.
+/// Publishes the files that jobs write.
 ///
 /// Start with `OutputPublisher`. When an `--each` job finishes, the publisher uses `OutputFolder`
 /// to find each input's earlier files (an `OutputSet`), and replaces them with the new files.
-/// Admission uses the same class to decide which outputs are up to date.
+/// Admission uses the same class to decide which outputs are up to date, and so does the console's
+/// preview of a job.
 @NullMarked
 package dev.millrace.balancer.outputs;
 

@@ -19,6 +19,7 @@ import dev.millrace.model.JobState;
 import dev.millrace.model.JobVersions;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.ObjectRef;
+import dev.millrace.model.Overwrite;
 import dev.millrace.model.Provenance;
 import dev.millrace.model.Stored;
 import dev.millrace.model.StoredVersion;
@@ -294,7 +295,7 @@ final class JobDriver implements Runnable {
             VolunteerWork.of(action.pieces().stream()),
             notes(action),
             List.of());
-    return jobs.outputs().publish(live.admitted.spec(), publish);
+    return jobs.outputs().publish(specWithCutoff(), publish);
   }
 
   private void publishObject(CatalogAction.Publish action) {
@@ -472,20 +473,24 @@ final class JobDriver implements Runnable {
     }
   }
 
-  /// Stores the outputs of a failed job's finished tasks. Returns a description of the first
-  /// overwrite conflict, if there was one.
-  private Optional<String> storeFinishedOutputs(List<TaskResult> finished) {
+  /// Stores the outputs of a failed job's finished tasks. Returns notes about any overwrite
+  /// conflict and deleted files.
+  private List<String> storeFinishedOutputs(List<TaskResult> finished) {
     Set<String> labels =
         finished.stream()
             .map(result -> new Piece(result.task(), result.inputOffset(), result.inputBytes()))
             .flatMap(piece -> live.layout.segments(piece).stream())
             .map(Segment::label)
             .collect(Collectors.toSet());
-    // Use the options of the job as stored in the catalog. Only they include the overwrite policy's
-    // cutoff, the point after which a write to an output file counts as a conflicting change.
-    JobSpec spec = live.admitted.spec().with(live.job.spec().options());
     return jobs.outputs()
-        .storeFinished(id, spec, labels, OutputFileSet.filesToPublish(live.job, finished));
+        .storeFinished(
+            id, specWithCutoff(), labels, OutputFileSet.filesToPublish(live.job, finished));
+  }
+
+  /// Returns the job's spec with the options as stored in the catalog. Only they include the
+  /// overwrite policy's cutoff, after which a write to an output file counts as a conflict.
+  private JobSpec specWithCutoff() {
+    return live.admitted.spec().with(live.job.spec().options());
   }
 
   /// Returns a note for the failure message that lists the inputs which shared a failed task, or an
@@ -519,11 +524,14 @@ final class JobDriver implements Runnable {
       if (action.state() == JobState.FAILED && live.job.spec().program().settings().each()) {
         List<TaskResult> finished = CatalogQuery.GetTasks.all(catalog::query, id).toList();
         if (keepTasks) {
-          Optional<String> conflict = storeFinishedOutputs(finished);
+          List<String> notes = storeFinishedOutputs(finished);
+          failure += outputConflict ? "; the outputs of any other inputs were stored" : "";
+          // If a conflict made the job fail, the failure already describes it.
           failure +=
-              outputConflict
-                  ? "; the outputs of any other inputs were stored"
-                  : conflict.map(text -> "; " + text).orElse("");
+              notes.stream()
+                  .filter(note -> !outputConflict || Overwrite.isNote(note))
+                  .map(note -> "; " + note)
+                  .collect(Collectors.joining());
         }
         failure += sharedTaskNote(action.failures(), finished);
       }

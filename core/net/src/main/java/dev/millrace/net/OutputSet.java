@@ -1,4 +1,4 @@
-package dev.millrace.balancer.outputs;
+package dev.millrace.net;
 
 import dev.millrace.model.InputGroup;
 import dev.millrace.model.JobInfo;

@@ -1,4 +1,4 @@
-package dev.millrace.balancer.outputs;
+package dev.millrace.net;
 
 import dev.millrace.base.Failures;
 import dev.millrace.base.Id128;
@@ -21,7 +21,6 @@ import dev.millrace.model.OutputSourceMetadata;
 import dev.millrace.model.StoredVersion;
 import dev.millrace.model.catalog.CatalogCommand.PublishedFile;
 import dev.millrace.model.catalog.CatalogQuery;
-import dev.millrace.net.Catalog;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -177,7 +176,7 @@ public record OutputFolder(
   }
 
   /// Whether the version of a file was committed and still exists.
-  boolean isCommitted(PublishedFile file) {
+  public boolean isCommitted(PublishedFile file) {
     return version(new ObjectRef(bucket, file.key(), Optional.of(file.versionId()))).isPresent();
   }
 
@@ -226,13 +225,13 @@ public record OutputFolder(
         && spec.owner().map(JobOwner::id).equals(owner.map(JobOwner::id));
   }
 
-  Optional<StoredVersion> version(ObjectRef ref) {
+  public Optional<StoredVersion> version(ObjectRef ref) {
     return unlessRemoved(new CatalogQuery.GetVersion(ref))
         .filter(StoredVersion.class::isInstance)
         .map(StoredVersion.class::cast);
   }
 
-  Optional<Job> job(JobId id) {
+  public Optional<Job> job(JobId id) {
     return unlessRemoved(new CatalogQuery.GetJob(id));
   }
 
