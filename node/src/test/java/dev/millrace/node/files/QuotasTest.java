@@ -5,8 +5,10 @@ import static dev.millrace.node.fixture.Lab.assertFails;
 import static dev.millrace.node.fixture.Lab.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.millrace.base.ErrorCode;
 import dev.millrace.client.Files;
 import dev.millrace.client.Millrace;
+import dev.millrace.client.ObjectStore;
 import dev.millrace.client.Uploads;
 import dev.millrace.client.access.Role;
 import dev.millrace.client.operation.AccountOperations;
@@ -14,6 +16,7 @@ import dev.millrace.client.operation.MoveOperations;
 import dev.millrace.client.operation.QuotaOperations;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.KeyScope;
+import dev.millrace.model.ObjectDetails;
 import dev.millrace.model.ObjectInfo;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
@@ -107,6 +110,38 @@ final class QuotasTest {
             false,
             small.s3());
     assertFails(QUOTA_EXCEEDED, () -> as("bert").files().put(large, InputStream.nullInputStream()));
+  }
+
+  @Test
+  void anAdministratorFreesTheSpaceOfIdleUploadsOfBothKinds() {
+    console.add("finn", Role.USER);
+    Millrace finn = as("finn");
+    BucketName bucket = put(finn, "finn/kept", "abc").bucket();
+    var resumable = new Uploads.NewUpload(bucket, new ObjectKey("a"), 9000, Optional.empty(), "");
+    append(finn.uploads(), finn.uploads().create(resumable).id(), 0, 6000);
+    var object =
+        new ObjectStore.NewObject(
+            bucket, new ObjectKey("b"), Map.of(), ObjectDetails.NONE, Optional.empty());
+    var part = new ByteArrayInputStream(new byte[5000]);
+    console
+        .node()
+        .files()
+        .objects()
+        .begin(object)
+        .put(
+            1,
+            new ObjectStore.Body(part, Optional.empty(), Optional.empty(), Optional::empty),
+            Optional.empty());
+    var all = new QuotaOperations.AbortUploads(bucket, 0);
+    var idleForAnHour = new QuotaOperations.AbortUploads(bucket, 3_600_000);
+
+    assertFails(ErrorCode.ACCESS_DENIED, () -> finn.call(QuotaOperations.ABORT_UPLOADS, all));
+    assertThat(as("admin").call(QuotaOperations.ABORT_UPLOADS, idleForAnHour).uploads()).isZero();
+    assertThat(used("finn")).isEqualTo(11_003);
+
+    assertThat(as("admin").call(QuotaOperations.ABORT_UPLOADS, all))
+        .isEqualTo(new QuotaOperations.AbortedUploads(2, 11_000));
+    assertThat(used("finn")).isEqualTo(3);
   }
 
   @Test

@@ -62,6 +62,11 @@ public final class QuotaOperations {
   /// A change to the quota of an account. Absent fields stay as they are.
   public record SetAccountQuota(String name, Optional<Long> limitBytes, Optional<Long> slots) {}
 
+  /// Selects a bucket's unfinished uploads that have received no data for `idleMillis`.
+  public record AbortUploads(BucketName bucket, long idleMillis) {}
+
+  public record AbortedUploads(long uploads, long sizeBytes) {}
+
   public static final Operation<None, BucketUsages> LIST_USAGE =
       Operation.of(
           "list-usage",
@@ -103,8 +108,17 @@ public final class QuotaOperations {
           AccountUsage.class,
           "Changes an account's limits; -1 removes a limit");
 
+  public static final Operation<AbortUploads, AbortedUploads> ABORT_UPLOADS =
+      Operation.of(
+          "abort-idle-uploads",
+          "POST /quotas/{bucket}/abort-uploads",
+          ADMINISTRATOR,
+          AbortUploads.class,
+          AbortedUploads.class,
+          "Aborts a bucket's idle multipart and resumable uploads");
+
   static final List<Operation<?, ?>> ALL =
-      List.of(LIST_USAGE, GET_BUCKET, SET_BUCKET, GET_ACCOUNT, SET_ACCOUNT);
+      List.of(LIST_USAGE, GET_BUCKET, SET_BUCKET, GET_ACCOUNT, SET_ACCOUNT, ABORT_UPLOADS);
 
   private QuotaOperations() {}
 }

@@ -6,6 +6,7 @@ import dev.millrace.cli.command.Command;
 import dev.millrace.cli.command.QuotaArguments;
 import dev.millrace.cli.command.Session;
 import dev.millrace.cli.command.Syntax;
+import dev.millrace.cli.show.Printable;
 import dev.millrace.client.operation.QuotaOperations;
 import dev.millrace.client.operation.QuotaOperations.BucketUsage;
 import dev.millrace.client.operation.QuotaOperations.SetBucketQuota;
@@ -23,6 +24,10 @@ public final class QuotaCommand implements Command {
             "Limit the bucket's total size, including old versions and incomplete uploads",
             "--size")
         .value("N|none", "Limit the number of files, including old versions", "--files")
+        .value(
+            "AGE|all",
+            "Abort the unfinished uploads that have received no data for this long, such as 2d",
+            "--abort-uploads")
         .example("millrace quota lab --size 500GiB")
         .example("millrace quota lab --files none");
   }
@@ -35,6 +40,9 @@ public final class QuotaCommand implements Command {
             bucket,
             QuotaArguments.size(arguments, "--size"),
             QuotaArguments.count(arguments, "--files"));
+    arguments
+        .lifetimeMillis("--abort-uploads", "all")
+        .ifPresent(millis -> abortUploads(bucket, millis, session));
     BucketUsage usage =
         change.limitBytes().isEmpty() && change.limitFiles().isEmpty()
             ? QuotaArguments.call(
@@ -59,5 +67,16 @@ public final class QuotaCommand implements Command {
           "bucket '%s' is over its quota: existing files are kept, but new uploads will be refused"
               .formatted(bucket));
     }
+  }
+
+  private static void abortUploads(BucketName bucket, long idleMillis, Session session) {
+    var aborted =
+        session.call(
+            QuotaOperations.ABORT_UPLOADS, new QuotaOperations.AbortUploads(bucket, idleMillis));
+    session.printNotice(
+        "aborted %s, which freed %s"
+            .formatted(
+                Printable.count(aborted.uploads(), "upload"),
+                ByteUnits.format(aborted.sizeBytes())));
   }
 }

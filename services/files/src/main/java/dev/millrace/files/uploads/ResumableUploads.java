@@ -86,6 +86,7 @@ public final class ResumableUploads {
 
   public void addTo(Handlers handlers) {
     handlers.add(UploadOperations.LIST_UPLOADS, this::list);
+    new IdleUploads(catalog, audit, clock).addTo(handlers);
   }
 
   /// Returns one caller's view of the uploads, with that caller's permissions.
