@@ -6,20 +6,36 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 
 /// A container that a workflow engine, such as Nextflow, asked to run. It has the same form whether
 /// the engine called Docker, Podman or Singularity. `DockerRun` or `SingularityCommands` fills in
-/// the fields from the command line.
+/// the fields from the command line, and the [Engine] that made the request adds what it knows.
 final class ContainerRequest {
+  private static final int MAX_NAME_CHARS = 80;
+
   /// A file or folder of this PC that appears in the container.
   ///
   /// @param source an absolute path
   /// @param required whether a missing source is an error, rather than an empty folder
-  record Volume(Path source, String target, boolean writable, boolean required) {}
+  record Volume(Path source, String target, boolean writable, boolean required) {
+    static Volume readOnly(Path source, String target) {
+      return new Volume(source, target, /* writable= */ false, /* required= */ true);
+    }
+  }
 
-  final String image;
+  /// The image, or empty for a step that uses the worker's system programs.
+  Optional<String> image;
+
   final List<String> arguments;
   final Map<String, String> variables = new LinkedHashMap<>();
+
+  /// The variables that apply unless the image, the run or `variables` set them.
+  final Map<String, String> defaultVariables = new LinkedHashMap<>();
+
+  /// Files and folders that the step will probably read, as a hint for choosing its machine.
+  final List<Path> likelyInputs = new ArrayList<>();
+
   final List<Volume> volumes = new ArrayList<>();
   final List<String> temporaryDirectories = new ArrayList<>();
 
@@ -36,18 +52,61 @@ final class ContainerRequest {
 
   Optional<Double> cores = Optional.empty();
   Optional<Long> memoryBytes = Optional.empty();
+
+  /// Whether the step gets the default memory if that is more than `memoryBytes`.
+  boolean memoryIsMinimum;
+
   Optional<Integer> processes = Optional.empty();
 
   /// Whether the container gets the caller's standard input.
   boolean readsInput;
+
+  /// Whether standard input is ignored if it is that of `millrace workflow` itself. Engines let
+  /// every step inherit it, and under `ssh` or CI it never ends.
+  boolean ignoresInheritedInput;
 
   /// Whether the image may be downloaded from its registry if it isn't stored yet.
   boolean mayPull = true;
 
   boolean removeAfterExit;
 
-  ContainerRequest(String image, List<String> arguments) {
+  private Optional<String> stepName = Optional.empty();
+
+  ContainerRequest(Optional<String> image, List<String> arguments) {
     this.image = image;
     this.arguments = List.copyOf(arguments);
+  }
+
+  /// Sets the name under which the step appears in `millrace jobs`, usually that of its task.
+  void nameStep(String taskName) {
+    stepName = Optional.of(taskName);
+  }
+
+  /// Returns the task's name if that is known, and otherwise the container's name or the start of
+  /// its command.
+  String stepName() {
+    return oneLine(stepName.or(() -> name).orElseGet(this::command));
+  }
+
+  private String command() {
+    if (arguments.size() == 3 && arguments.get(1).equals("-c")) {
+      return arguments.getLast();
+    }
+    return arguments.isEmpty() ? image.orElse("") : String.join(" ", arguments);
+  }
+
+  /// Makes one short line of a command.
+  static String oneLine(String text) {
+    String line =
+        text.replaceFirst("^set -euo pipefail;", "").replaceAll("[\\s\\p{Cntrl}]+", " ").strip();
+    return line.codePointCount(0, line.length()) <= MAX_NAME_CHARS
+        ? line
+        : line.substring(0, line.offsetByCodePoints(0, MAX_NAME_CHARS - 1)) + "…";
+  }
+
+  void replaceVolumes(Function<Volume, List<Volume>> replacement) {
+    List<Volume> replaced = volumes.stream().map(replacement).flatMap(List::stream).toList();
+    volumes.clear();
+    volumes.addAll(replaced);
   }
 }

@@ -83,8 +83,12 @@ final class DockerCommands {
     String command = String.join(" ", words.subList(0, length));
     List<String> rest = words.subList(length, words.size());
     if (command.matches("(container )?run")) {
-      return steps.run(
-          DockerRun.parse(rest, call.variables(), call.workingDirectory(), folder::readText), call);
+      ContainerRequest request =
+          DockerRun.parse(rest, call.variables(), call.workingDirectory(), folder::readText);
+      if (images instanceof PodmanImages(ImageStore stored)) {
+        request.image = request.image.map(name -> PodmanImages.qualify(name, stored));
+      }
+      return steps.run(request, call);
     }
     // When cwltool exits, it kills each of its containers, even finished ones, and displays any
     // error message. For a container that is already gone, fail without printing one.

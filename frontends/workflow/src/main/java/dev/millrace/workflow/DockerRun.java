@@ -121,7 +121,8 @@ final class DockerRun {
     if (!parsed.value("--runtime").orElse("runc").matches("runc|crun")) {
       throw invalidOption("--runtime", parsed.value("--runtime").orElseThrow(), NO_GPUS);
     }
-    var request = new ContainerRequest(words.getFirst(), words.subList(1, words.size()));
+    var request =
+        new ContainerRequest(Optional.of(words.getFirst()), words.subList(1, words.size()));
     for (String file : parsed.values("--env-file")) {
       variableLines(file, directory, files).forEach(line -> addVariable(request, line, variables));
     }

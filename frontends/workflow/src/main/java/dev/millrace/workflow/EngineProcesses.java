@@ -27,7 +27,7 @@ final class EngineProcesses {
 
   EngineProcesses(Process engine, String run) {
     this.engine = engine;
-    this.marker = "\0" + EngineSetup.RUN_VARIABLE + "=" + run + "\0";
+    this.marker = "\0" + Engines.RUN_VARIABLE + "=" + run + "\0";
   }
 
   /// Asks the engine to exit by sending it SIGTERM. No signal is sent after Ctrl-C in the

@@ -12,6 +12,7 @@ import dev.millrace.model.BucketName;
 import dev.millrace.model.FileAttributes;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
+import dev.millrace.workflow.images.Feedback;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -27,6 +28,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -43,6 +45,8 @@ final class LocalUploads {
   /// folder as empty.
   private static final Duration MAX_AGE = Duration.ofDays(1);
 
+  private static final Set<String> GIT_CONFIGURATION = Set.of("config", "FETCH_HEAD", "logs");
+
   /// The key of an uploaded file, or the key prefix of an uploaded folder, and when it was sent.
   private record Upload(String key, long timeMillis) {}
 
@@ -52,6 +56,7 @@ final class LocalUploads {
   private final dev.millrace.client.Files store;
   private final String prefix;
   private final Clock clock;
+  private final Feedback feedback;
 
   /// Numbers the uploads, so that each has its own key prefix, `workflows/RUN/NUMBER/`.
   private final AtomicLong uploads = new AtomicLong();
@@ -61,7 +66,8 @@ final class LocalUploads {
   private final Map<List<Item>, Upload> sent = new ConcurrentHashMap<>();
 
   /// @param run the ID of the workflow run
-  LocalUploads(dev.millrace.client.Files store, String run, Clock clock) {
+  LocalUploads(dev.millrace.client.Files store, String run, Clock clock, Feedback feedback) {
+    this.feedback = feedback;
     this.clock = clock;
     this.store = store;
     this.prefix = "workflows/" + run + "/";
@@ -79,14 +85,27 @@ final class LocalUploads {
     return sent.computeIfAbsent(scan(source), items -> new Upload(send(source, items), now)).key();
   }
 
+  /// Whether a file or folder is small enough to upload.
+  boolean accepts(Path source) {
+    try {
+      var _ = scan(source);
+      return true;
+    } catch (MillraceException e) {
+      if (e.code() != ErrorCode.TOO_LARGE) {
+        throw e;
+      }
+      return false;
+    }
+  }
+
   /// Uploads a step's standard input.
   ObjectRef upload(InputStream input) {
     var key = new ObjectKey(prefix + uploads.incrementAndGet() + "/stdin");
     return store.put(PutRequest.of(BucketName.INPUTS, key), input).ref();
   }
 
-  /// Lists `source` and everything below it, without following links. Python's bytecode caches and
-  /// special files (sockets, pipes and devices) are left out.
+  /// Lists `source` and everything below it, without following links. Python's bytecode caches,
+  /// Git's configuration and special files (sockets, pipes and devices) are left out.
   private static List<Item> scan(Path source) {
     List<Item> items = new ArrayList<>();
     try {
@@ -97,7 +116,7 @@ final class LocalUploads {
 
             @Override
             public FileVisitResult preVisitDirectory(Path path, BasicFileAttributes facts) {
-              if (path.endsWith("__pycache__")) {
+              if (path.endsWith("__pycache__") || isGitConfiguration(path)) {
                 return FileVisitResult.SKIP_SUBTREE;
               }
               return add(
@@ -107,7 +126,7 @@ final class LocalUploads {
             @Override
             public FileVisitResult visitFile(Path path, BasicFileAttributes facts)
                 throws IOException {
-              return facts.isOther()
+              return facts.isOther() || isGitConfiguration(path)
                   ? FileVisitResult.CONTINUE
                   : add(new Item(path, /* folder= */ false, facts.size(), attributes(path, facts)));
             }
@@ -125,6 +144,14 @@ final class LocalUploads {
       throw LocalErrors.reading(source, e);
     }
     return items;
+  }
+
+  /// Whether a path is one of the parts of a Git repository that record the URLs of its remotes,
+  /// which may contain a token. Git can read a repository without them.
+  static boolean isGitConfiguration(Path path) {
+    return GIT_CONFIGURATION.contains(String.valueOf(path.getFileName()))
+        && Files.isRegularFile(path.resolveSibling("HEAD"))
+        && Files.isDirectory(path.resolveSibling("objects"));
   }
 
   private static FileAttributes attributes(Path path, BasicFileAttributes facts)
@@ -155,12 +182,24 @@ final class LocalUploads {
   private String send(Path source, List<Item> items) {
     Path name = source.getFileName();
     String root = prefix + uploads.incrementAndGet() + "/" + name;
+    feedback.notice(
+        "sending %s from this PC to the cluster (%s)"
+            .formatted(WorkflowFolder.shown(source), describe(items)));
     items.parallelStream()
         .forEach(item -> {
           String inner = source.relativize(item.path()).toString();
           put(item, root + (inner.isEmpty() ? "" : "/" + inner) + (item.folder() ? "/" : ""));
         });
     return Files.isDirectory(source) ? root + "/" : root;
+  }
+
+  private static String describe(List<Item> items) {
+    long files = items.stream().filter(item -> !item.folder()).count();
+    return "%d %s, %s"
+        .formatted(
+            files,
+            files == 1 ? "file" : "files",
+            ByteUnits.format(items.stream().mapToLong(Item::sizeBytes).sum()));
   }
 
   private void put(Item item, String key) {

@@ -8,35 +8,15 @@ import java.util.Optional;
 /// its steps as jobs on the cluster.
 ///
 /// @param id groups the run's jobs
+/// @param program the first word of the engine's command
 /// @param memoryBytes the memory for a step that declares none, and the minimum for a CWL or WDL
 ///   step. If it is empty, [ClusterSize#defaultMemoryBytes] applies
 /// @param variables environment variables for every step, unless the engine sets them
 public record RunSettings(
     String id,
-    Engine engine,
+    String program,
     ClusterSize cluster,
     Optional<String> defaultImage,
     Optional<Long> memoryBytes,
     Optional<Duration> timeLimit,
-    Map<String, String> variables) {
-
-  /// The engines that need their own settings.
-  public enum Engine {
-    NEXTFLOW,
-    SNAKEMAKE,
-    CWLTOOL,
-    MINIWDL,
-    OTHER;
-
-    /// Recognizes an engine by the name of its program.
-    public static Engine of(String program) {
-      return switch (program.substring(program.lastIndexOf('/') + 1)) {
-        case "nextflow" -> NEXTFLOW;
-        case "snakemake" -> SNAKEMAKE;
-        case "cwltool", "cwl-runner" -> CWLTOOL;
-        case "miniwdl" -> MINIWDL;
-        default -> OTHER;
-      };
-    }
-  }
-}
+    Map<String, String> variables) {}

@@ -1,10 +1,16 @@
 package dev.millrace.workflow;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.millrace.base.Digests;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
+import dev.millrace.local.LocalErrors;
 import dev.millrace.workflow.ContainerRequest.Volume;
 import dev.millrace.workflow.images.ImageStore;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,15 +43,16 @@ final class SingularityCommands {
       new ToolOptions(
               """
               --bind|-B= --cleanenv|-e --compat --contain|-c --containall|-C --cpus= --disable-cache
-              --env= --env-file= --fakeroot|-f --home|-H= --hostname= --ipc|-i --memory= --mount=
+              --env= --env-file= --home|-H= --hostname= --ipc|-i --memory= --mount=
               --net|-n --network= --no-eval --no-home --no-init --no-mount= --no-oci --no-privs
               --no-umask --oci --pid|-p --pwd|--cwd= --scratch|-S= --userns|-u --uts --workdir|-W=
-              --writable-tmpfs
               """)
           .refusing("--nv --nvccli --rocm", DockerRun.NO_GPUS)
-          .refusing("--add-caps= --keep-privs --allow-setuid", DockerRun.NO_PRIVILEGES)
           .refusing(
-              "--writable|-w --overlay|-o=", "a step's image is read-only: remove the option");
+              "--add-caps= --fakeroot|-f --keep-privs --allow-setuid", DockerRun.NO_PRIVILEGES)
+          .refusing(
+              "--writable|-w --writable-tmpfs --overlay|-o=",
+              "a step's image is read-only: remove the option, and add --scratch PATH for each folder that must be writable");
 
   /// Variables that describe this PC, and would be wrong in a step.
   private static final Pattern LOCAL_VARIABLE =
@@ -67,17 +74,20 @@ final class SingularityCommands {
   private final StepRunner steps;
   private final ImageStore images;
   private final WorkflowFolder folder;
+  private final Path placeholderFolder;
   private final Map<String, String> initialVariables;
 
   /// @param initialVariables the environment in which the engine was started
-  SingularityCommands(
-      StepRunner steps,
-      ImageStore images,
-      WorkflowFolder folder,
-      Map<String, String> initialVariables) {
+  SingularityCommands(StepRunner steps, RunContext run, Map<String, String> initialVariables) {
     this.steps = steps;
-    this.images = images;
-    this.folder = folder;
+    this.images = run.host().images();
+    this.folder = run.folder();
+    this.placeholderFolder = run.placeholderFolder();
+    try {
+      Files.createDirectories(placeholderFolder);
+    } catch (IOException e) {
+      throw LocalErrors.writing(placeholderFolder, e);
+    }
     this.initialVariables = Map.copyOf(initialVariables);
   }
 
@@ -121,10 +131,21 @@ final class SingularityCommands {
             .resolve(parsed.value("--dir").orElse(""))
             .resolve(
                 parsed.value("--name").orElse(words.size() > 1 ? words.getFirst() : defaultName));
-    if (!parsed.flag("--force") && folder.kind(folder.resolve(file)).isPresent()) {
+    Path real = folder.resolve(file);
+    if (!parsed.flag("--force") && folder.kind(real).isPresent()) {
       throw DockerRun.invalidOption("file", file.toString(), "it already exists: add --force");
     }
-    folder.writeText(file, PLACEHOLDER + source + "\n");
+    folder.writeText(placeholderFor(real), PLACEHOLDER + source + "\n");
+  }
+
+  /// Returns where the placeholder for an image file is kept. The real Singularity may look for a
+  /// file anywhere else on this PC, so such a file is neither created nor replaced.
+  private Path placeholderFor(Path real) {
+    if (folder.contains(real) || real.startsWith(placeholderFolder)) {
+      return real;
+    }
+    return placeholderFolder.resolve(
+        Text.hex(Digests.sha256().digest(real.toString().getBytes(UTF_8))));
   }
 
   private static MillraceException notDocker(String image) {
@@ -143,8 +164,10 @@ final class SingularityCommands {
       String bare = image.substring(SCHEME.length());
       return bare.equals(initialVariables.get("MILLRACE_DEFAULT_IMAGE")) ? bare : image;
     }
+    Path real = folder.resolve(directory.resolve(image));
     return folder
-        .readText(directory.resolve(image))
+        .readText(placeholderFor(real))
+        .or(() -> folder.readText(real))
         .filter(text -> text.startsWith(PLACEHOLDER))
         .map(text -> text.substring(PLACEHOLDER.length()).strip())
         .orElseThrow(() -> notDocker(image));
@@ -160,7 +183,7 @@ final class SingularityCommands {
     Path directory = call.workingDirectory();
     var request =
         new ContainerRequest(
-            reference(words.getFirst(), directory), words.subList(1, words.size()));
+            Optional.of(reference(words.getFirst(), directory)), words.subList(1, words.size()));
     // `exec` runs the command directly, so it replaces the image's entry point with an empty one.
     // `run` keeps the image's entry point.
     request.entrypoint = exec ? Optional.of(List.of()) : Optional.empty();
@@ -236,7 +259,8 @@ final class SingularityCommands {
     String before = request.variables.remove("PREPEND_PATH");
     String after = request.variables.remove("APPEND_PATH");
     if (before != null || after != null) {
-      String own = images.findOrPull(request.image).settings().variables().get("PATH");
+      String own =
+          images.findOrPull(request.image.orElseThrow()).settings().variables().get("PATH");
       request.variables.putIfAbsent(
           "PATH",
           Stream.of(before, Objects.requireNonNullElse(own, USUAL_PATH), after)

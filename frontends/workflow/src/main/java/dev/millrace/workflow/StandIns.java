@@ -17,10 +17,12 @@ import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.function.ToIntFunction;
 
@@ -42,6 +44,9 @@ public final class StandIns implements AutoCloseable {
   /// The maximum number of concurrent calls, each of which takes two threads. Further calls wait.
   private static final int MAX_CALLS = 2048;
 
+  private static final Set<PosixFilePermission> OWNER_ONLY =
+      PosixFilePermissions.fromString("rwx------");
+
   private final Path folder;
 
   /// Runs `guard.sh`, which starts its cleanup when its standard input closes. That happens in
@@ -58,8 +63,7 @@ public final class StandIns implements AutoCloseable {
   ///   to cancel appended; may be empty
   public StandIns(Path folder, List<String> cancelCommand) throws IOException {
     this.folder = folder;
-    var ownerOnly = PosixFilePermissions.fromString("rwx------");
-    Files.createDirectory(folder, PosixFilePermissions.asFileAttribute(ownerOnly));
+    Files.createDirectory(folder, PosixFilePermissions.asFileAttribute(OWNER_ONLY));
     // `sh -c` passes "guard" to the script as `$0`, and the folder as `$1`.
     List<String> command =
         new ArrayList<>(List.of("/bin/sh", "-c", resource("guard.sh"), "guard", folder.toString()));
@@ -74,7 +78,7 @@ public final class StandIns implements AutoCloseable {
       Files.createDirectory(folder.resolve(name));
     }
     for (String tool : TOOLS) {
-      Files.setPosixFilePermissions(write("bin/" + tool, resource("stand-in.sh")), ownerOnly);
+      add(tool);
     }
     if (!Files.isExecutable(binFolder().resolve(LOCAL_STEP))) {
       // Without executable stand-ins, the workflow engine would silently use the real Docker, or
@@ -114,6 +118,30 @@ public final class StandIns implements AutoCloseable {
       return Files.writeString(file, text);
     } catch (IOException e) {
       throw LocalErrors.writing(file.toString(), e);
+    }
+  }
+
+  /// Copies a resource into the private folder, under the same name.
+  Path install(String name) {
+    return write(name, resource(name));
+  }
+
+  /// Puts a stand-in on the engine's `PATH`.
+  void add(String tool) {
+    addExecutable(tool, resource("stand-in.sh"));
+  }
+
+  /// Puts a shell script on the engine's `PATH`.
+  void addProgram(String name, String script) {
+    addExecutable(name, "#!/bin/sh\n" + script + "\n");
+  }
+
+  private void addExecutable(String name, String text) {
+    Path file = write("bin/" + name, text);
+    try {
+      Files.setPosixFilePermissions(file, OWNER_ONLY);
+    } catch (IOException e) {
+      throw LocalErrors.writing(file, e);
     }
   }
 

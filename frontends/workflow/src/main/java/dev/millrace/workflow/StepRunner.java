@@ -1,12 +1,10 @@
 package dev.millrace.workflow;
 
 import dev.millrace.base.ByteUnits;
-import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.RawText;
 import dev.millrace.base.Text;
-import dev.millrace.client.Millrace;
 import dev.millrace.model.JobId;
 import dev.millrace.model.JobInfo;
 import dev.millrace.model.JobState;
@@ -53,37 +51,26 @@ final class StepRunner {
       Pattern.compile(
           "(?s)(.*/)?(\\.command\\.(begin|log|out|err)|\\.exitcode|\\.nextflow.*|\\.snakemake/(log|metadata|incomplete|locks)/.*)");
 
-  /// An environment variable that Snakemake sets for every rule. It identifies Snakemake even if
-  /// the user started it through a wrapper script, whose name doesn't reveal the engine.
-  private static final String SNAKEMAKE_VARIABLE = "VECLIB_MAXIMUM_THREADS";
-
   private final StepClient steps;
   private final RunSettings run;
   private final WorkflowFolder folder;
   private final StandIns standIns;
   private final ImageStore images;
   private final Containers containers;
-  private final NextflowTasks nextflow;
+  private final Engines engines;
   private final LocalUploads uploads;
   private final BindPlanner binds;
 
-  StepRunner(
-      Millrace millrace,
-      RunSettings run,
-      WorkflowFolder folder,
-      StandIns standIns,
-      ImageStore images,
-      Containers containers,
-      NextflowTasks nextflow) {
-    this.steps = new StepClient(millrace);
-    this.run = run;
-    this.folder = folder;
-    this.standIns = standIns;
-    this.images = images;
+  StepRunner(RunContext context, Engines engines, Containers containers) {
+    this.steps = new StepClient(context.host().millrace());
+    this.run = context.settings();
+    this.folder = context.folder();
+    this.standIns = context.standIns();
+    this.images = context.host().images();
     this.containers = containers;
-    this.nextflow = nextflow;
-    this.uploads = new LocalUploads(millrace.files(), run.id(), Clock.system());
-    this.binds = new BindPlanner(folder, uploads, nextflow);
+    this.engines = engines;
+    this.uploads = context.uploads();
+    this.binds = new BindPlanner(folder, uploads);
   }
 
   ClusterSize cluster() {
@@ -97,7 +84,8 @@ final class StepRunner {
 
   /// Runs a container, and returns its exit status once its changes are visible in the mount.
   int run(ContainerRequest request, StandInCall call) {
-    Container container = containers.create(request.name, request.image);
+    engines.adapt(request, call);
+    Container container = containers.create(request.name, request.image.orElse(""));
     int status = NOT_RUN;
     try {
       // Stop the container if the stand-in is killed. `stop` completes `stopRequest()` with the
@@ -134,11 +122,7 @@ final class StepRunner {
   }
 
   private StoredImage image(ContainerRequest request) {
-    // The engine's configuration names the run's default image with a marker prefix. Remove that.
-    String name =
-        run.defaultImage()
-            .filter(image -> request.image.equals(EngineSetup.DEFAULT_IMAGE_PREFIX + image))
-            .orElse(request.image);
+    String name = request.image.orElseThrow();
     if (request.mayPull) {
       return images.findOrPull(name);
     }
@@ -151,7 +135,7 @@ final class StepRunner {
   private Step step(ContainerRequest request, ImageSettings image, StandInCall call) {
     // From lowest to highest priority, the variables come from: Millrace's defaults, the image, the
     // settings of this run, and the container's own options. The worker adds those of the image.
-    Map<String, String> variables = new LinkedHashMap<>(EngineSetup.stepDefaults(run.engine()));
+    Map<String, String> variables = new LinkedHashMap<>(request.defaultVariables);
     variables.keySet().removeAll(image.variables().keySet());
     variables.putAll(run.variables());
     variables.putAll(request.variables);
@@ -164,11 +148,11 @@ final class StepRunner {
                   .formatted(Text.printable(text)));
         });
     BindPlanner.Plan plan = binds.plan(request);
-    Optional<ObjectRef> input = request.readsInput ? input(call) : Optional.empty();
+    Optional<ObjectRef> input = request.readsInput ? input(request, call) : Optional.empty();
     storeOpenFiles(plan.binds(), input);
     Step step =
         Step.of(request.arguments)
-            .withName(StepNames.of(request, nextflow))
+            .withName(request.stepName())
             .withRun(run.id())
             .withVariables(variables)
             .withWorkingDirectory(request.workingDirectory)
@@ -202,12 +186,9 @@ final class StepRunner {
   /// Returns the stored file from which the step reads its standard input, if it has any. A step
   /// can only read a stored file, so a pipe is first read to its end and uploaded. A step gets no
   /// input from a device, or from a stream that a known engine merely inherited (see `isOwnInput`).
-  private Optional<ObjectRef> input(StandInCall call) {
+  private Optional<ObjectRef> input(ContainerRequest request, StandInCall call) {
     StandInCall.Descriptor input = call.input();
-    boolean knownEngine =
-        run.engine() != RunSettings.Engine.OTHER
-            || call.variables().containsKey(SNAKEMAKE_VARIABLE);
-    if (input.isDevice() || (knownEngine && isOwnInput(input))) {
+    if (input.isDevice() || (request.ignoresInheritedInput && isOwnInput(input))) {
       return Optional.empty();
     }
     Optional<Path> stored = mountedFile(input);
@@ -228,8 +209,7 @@ final class StepRunner {
     }
   }
 
-  /// Whether the stream is this process's own standard input. Snakemake lets every rule inherit
-  /// that input. Under `ssh` or CI it never ends, so reading it to its end would block forever.
+  /// Whether the stream is this process's own standard input.
   private static boolean isOwnInput(StandInCall.Descriptor input) {
     try {
       return Files.readSymbolicLink(Path.of("/proc/self/fd/0")).toString().equals(input.target());
@@ -255,7 +235,7 @@ final class StepRunner {
     long memoryBytes =
         request
             .memoryBytes
-            .map(bytes -> isMemoryMinimum(request) ? Math.max(bytes, defaultMemoryBytes) : bytes)
+            .map(bytes -> request.memoryIsMinimum ? Math.max(bytes, defaultMemoryBytes) : bytes)
             .orElse(defaultMemoryBytes);
     Resources granted = run.cluster().fit(new Resources(memoryBytes, milliCores));
     TaskLimits limits = Step.limits(granted.milliCores(), granted.memoryBytes());
@@ -269,18 +249,6 @@ final class StepRunner {
         limits.scratchBytes(),
         limits.outputBytes(),
         run.timeLimit().map(Duration::toMillis).orElse(limits.timeMillis()));
-  }
-
-  /// Whether the requested memory is a minimum instead of a limit. The workflow languages CWL and
-  /// WDL declare the least memory that a step needs, and normally enforce no limit. Their engines
-  /// pass the figure on only because [EngineSetup] asks them to.
-  ///
-  /// A CWL step is recognized by the location of its container id file, and a WDL step by miniwdl's
-  /// working directory.
-  private boolean isMemoryMinimum(ContainerRequest request) {
-    Path cwlIds = standIns.folder().resolve(EngineSetup.CWL_ID_FOLDER);
-    return request.idFile.filter(file -> file.startsWith(cwlIds)).isPresent()
-        || request.workingDirectory.equals(StepNames.MINIWDL_FOLDER);
   }
 
   /// Waits for a step's job, passes on its output, and returns the container's exit status.

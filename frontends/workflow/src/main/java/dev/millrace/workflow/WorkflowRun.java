@@ -2,18 +2,19 @@ package dev.millrace.workflow;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.millrace.base.Clock;
 import dev.millrace.base.MillraceException;
-import dev.millrace.base.Text;
 import dev.millrace.base.Waits;
 import dev.millrace.workflow.Containers.Container;
-import dev.millrace.workflow.images.ImageStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.Objects;
+import java.util.function.ToIntFunction;
 
 /// Runs a workflow engine in a mounted folder until it exits. Meanwhile it serves the calls of the
 /// *stand-ins*, the scripts that replace `docker` and similar tools on the engine's `PATH`, by
@@ -24,9 +25,6 @@ public final class WorkflowRun {
 
   /// The exit status after Ctrl-C.
   private static final int INTERRUPTED = 130;
-
-  /// How many steps that run on this PC are announced. Further ones are only counted.
-  private static final int MAX_NOTICES = 3;
 
   /// The shell command that changes into the mount (`$1`), and then runs the remaining arguments as
   /// the engine. `millrace` is only the shell's name (`$0`).
@@ -40,13 +38,14 @@ public final class WorkflowRun {
   private final RunSettings run;
   private final StandIns standIns;
   private final Path mount;
-  private final EngineSetup setup;
+  private final Engines engines;
   private final Map<String, String> variables;
   private final Containers containers = new Containers();
   private final StepRunner steps;
-  private final DockerCommands docker;
-  private final SingularityCommands singularity;
-  private final AtomicInteger localSteps = new AtomicInteger();
+  private final LocalSteps localSteps;
+
+  /// What each stand-in does, by its name.
+  private final Map<String, ToIntFunction<StandInCall>> tools = new HashMap<>();
 
   /// The exit status to return after an interrupt, or 0 if there has been none.
   private volatile int interruptedStatus;
@@ -56,16 +55,28 @@ public final class WorkflowRun {
     this.run = run;
     this.standIns = standIns;
     this.mount = folder.root();
-    this.setup = new EngineSetup(run, standIns, folder.root());
-    this.variables = setup.variables(host.variables());
-    ImageStore images = host.images();
-    run.defaultImage().ifPresent(images::findOrPull);
-    var nextflow = new NextflowTasks(folder, this::noteLocalStep);
-    folder.tree().onCreate(nextflow::fileCreated);
-    this.steps =
-        new StepRunner(host.millrace(), run, folder, standIns, images, containers, nextflow);
-    this.docker = new DockerCommands(steps, containers, images, folder);
-    this.singularity = new SingularityCommands(steps, images, folder, variables);
+    this.localSteps = new LocalSteps(host.feedback(), run);
+    var uploads =
+        new LocalUploads(host.millrace().files(), run.id(), Clock.system(), host.feedback());
+    var context = new RunContext(host, run, folder, standIns, uploads, localSteps);
+    this.engines = new Engines(context);
+    this.variables = engines.variables();
+    run.defaultImage().ifPresent(host.images()::findOrPull);
+    this.steps = new StepRunner(context, engines, containers);
+    var singularity = new SingularityCommands(steps, context, variables);
+    tools.put("docker", new DockerCommands(steps, containers, host.images(), folder)::run);
+    tools.put(
+        "podman",
+        new DockerCommands(steps, containers, new PodmanImages(host.images()), folder)::run);
+    tools.put("singularity", singularity::run);
+    tools.put("apptainer", singularity::run);
+    tools.put(StandIns.LOCAL_STEP, this::noteLocalStep);
+    engines
+        .standIns(steps)
+        .forEach((name, tool) -> {
+          standIns.add(name);
+          tools.put(name, tool);
+        });
   }
 
   /// Starts the engine.
@@ -73,7 +84,7 @@ public final class WorkflowRun {
     standIns.serve(this::handle);
     List<String> command = new ArrayList<>(LAUNCHER);
     command.add(mount.toString());
-    command.addAll(setup.command(engineCommand));
+    command.addAll(engines.command(engineCommand));
     var builder = new ProcessBuilder(command).inheritIO();
     builder.environment().clear();
     builder.environment().putAll(variables);
@@ -135,8 +146,7 @@ public final class WorkflowRun {
             "cancelling the running steps, and waiting for the engine to exit: interrupt again to kill it");
     processes.askEngineToExit(status == INTERRUPTED);
     stopSteps();
-    if (run.engine() == RunSettings.Engine.CWLTOOL) {
-      // With --parallel, cwltool deadlocks after a signal. It has no state to save.
+    if (engines.hangsAfterSignal()) {
       processes.killAll();
     }
   }
@@ -152,16 +162,11 @@ public final class WorkflowRun {
     return running;
   }
 
-  /// Serves one call of a stand-in, and returns its exit status. The `LOCAL_STEP` stand-in replaces
-  /// no tool: the engine calls it to report a step that runs on this PC.
+  /// Serves one call of a stand-in, and returns its exit status.
   private int handle(StandInCall call) {
     boolean likeDocker = call.tool().matches("docker|podman");
     try {
-      if (call.tool().equals(StandIns.LOCAL_STEP)) {
-        noteLocalStep(StepNames.shorten(String.join(" ", call.arguments())));
-        return 0;
-      }
-      return likeDocker ? docker.run(call) : singularity.run(call);
+      return Objects.requireNonNull(tools.get(call.tool())).applyAsInt(call);
     } catch (UncheckedIOException e) {
       throw e;
     } catch (RuntimeException e) {
@@ -183,19 +188,10 @@ public final class WorkflowRun {
     }
   }
 
-  private void noteLocalStep(String name) {
-    if (localSteps.incrementAndGet() <= MAX_NOTICES) {
-      host.feedback()
-          .notice(
-              "the step '%s' has no container image, so it runs on this PC: %s"
-                  .formatted(Text.printable(name), remedy()));
-    }
-  }
-
-  private String remedy() {
-    return run.defaultImage().isPresent()
-        ? "name an image in the pipeline to run it on the cluster"
-        : "enable containers in the pipeline, or add --default-image";
+  /// Handles the call with which an engine reports a step that runs on this PC.
+  private int noteLocalStep(StandInCall call) {
+    localSteps.addWithoutImage(ContainerRequest.oneLine(String.join(" ", call.arguments())));
+    return 0;
   }
 
   public int clusterStepCount() {
@@ -204,6 +200,6 @@ public final class WorkflowRun {
 
   /// The steps that are known to have run on this PC.
   public int localStepCount() {
-    return localSteps.get();
+    return localSteps.count();
   }
 }

@@ -29,7 +29,7 @@ final class DockerRunTest {
   @Test
   void optionsEndAtTheImage() {
     ContainerRequest request = parse("-itw/a/../b --rm=false --entrypoint= tools ls --rm -v x");
-    assertThat(request.image).isEqualTo("tools");
+    assertThat(request.image).contains("tools");
     assertThat(request.arguments).containsExactly("ls", "--rm", "-v", "x");
     assertThat(request.workingDirectory).isEqualTo("/b");
     assertThat(request.entrypoint).contains(List.of());

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -28,9 +27,9 @@ final class EngineConventionsTest {
             ln -s /p/reads/liver\\ \\(2\\).fq liver\\ \\(2\\).fq
         }
         """;
-    assertThat(NextflowTasks.parse(wrapper))
+    assertThat(Nextflow.parse(wrapper))
         .isEqualTo(
-            new NextflowTasks.Task(
+            new Nextflow.Task(
                 "align (liver)",
                 true,
                 List.of(),
@@ -47,8 +46,8 @@ final class EngineConventionsTest {
     "-c 3, -c 3"
   })
   void snakemakeGetsTheCoresOfTheClusterUnlessItHasANumber(String typed, String expected) {
-    List<String> command = new ArrayList<>(List.of(("snakemake " + typed).split(" ", -1)));
-    EngineSetup.addSnakemake(command, 24, 4);
+    List<String> command =
+        Snakemake.withOptions(List.of(("snakemake " + typed).split(" ", -1)), 24, 4);
     assertThat(String.join(" ", command))
         .isEqualTo("snakemake --use-singularity --max-threads=4 " + expected);
   }

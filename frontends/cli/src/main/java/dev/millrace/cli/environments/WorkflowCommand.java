@@ -223,7 +223,7 @@ public final class WorkflowCommand implements Command {
     }
     return new RunSettings(
         runId(program, session),
-        RunSettings.Engine.of(program),
+        program,
         new ClusterSize(workers),
         image,
         memoryBytes,

@@ -12,6 +12,7 @@ import java.io.BufferedReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -202,6 +203,60 @@ final class StandInsTest {
         cat ../seen; echo text > other.sif; apptainer exec other.sif true || echo "$?"
         """;
     assertThat(ok(run("singularity", script))).isEqualTo("1 2 none\n255\n");
+  }
+
+  @Test
+  void noPlaceholderIsLeftInACacheOfTheRealSingularity() throws Exception {
+    String script =
+        """
+        mkdir "$LOCAL/cache"; cd "$LOCAL/cache"
+        apptainer pull docker://busybox; ls -A
+        apptainer exec busybox_latest.sif echo ran < /dev/null
+        echo real > real.sif; apptainer pull --force real.sif docker://busybox; cat real.sif
+        for option in --writable-tmpfs --fakeroot; do apptainer exec $option docker://busybox true || echo "$?"; done
+        """;
+    assertThat(ok(run("placeholders", script))).isEqualTo("ran\nreal\n255\n255\n");
+  }
+
+  @Test
+  void podmanFindsALocallyBuiltImageByItsShortName() throws Exception {
+    String archive = TestImages.busybox(Files.createDirectory(work.resolve("built"))).toString();
+    ok(pc.run("environments", "add", "built", archive, "--reference", "localhost/tools"));
+    String script = "podman image exists tools; podman run --pull=never tools echo found";
+    Cli.Result result = run("podman", script);
+    ok(pc.run("environments", "rm", "built"));
+    assertThat(ok(result)).isEqualTo("found\n");
+  }
+
+  @Test
+  void anUploadIsAnnouncedAndOmitsTheConfigurationOfRepositories() throws Exception {
+    String script =
+        """
+        git=$LOCAL/code/.git; mkdir -p "$git/objects"; echo main > "$git/HEAD"; echo own > "$LOCAL/code/config"
+        echo 'url = https://TOKEN@example.invalid/a' | tee "$git/config" > "$git/FETCH_HEAD"
+        docker run -v "$LOCAL/code:/code:ro" busybox sh -c 'find /code -type f | sort'
+        """;
+    Cli.Result result = run("repository", script);
+    assertThat(ok(result)).isEqualTo("/code/.git/HEAD\n/code/config\n");
+    assertThat(result.err())
+        .contains("sending " + work + "/code from this PC to the cluster (2 files");
+  }
+
+  /// The first program stands for Nextflow, and the second for an engine that pipx has installed.
+  @Test
+  @Tag("needs:python3")
+  void enginesThatAScriptStartsGetTheirSettings() throws Exception {
+    Path tools = Files.createDirectory(work.resolve("engines"));
+    Files.writeString(
+        tools.resolve("nextflow"), "#!/bin/sh\ngrep -c 'scratch = false' \"$2\"; echo \"$3\"\n");
+    Files.writeString(
+        tools.resolve("snakemake"),
+        "#!/usr/bin/python3 -E\nimport sys\nprint(any('/workflows/' in folder for folder in sys.path_importer_cache))\n");
+    ok(pc.shell("chmod +x engines/*"));
+    Map<String, String> variables = new HashMap<>(variables());
+    variables.put("PATH", tools + ":" + OutsideTools.offlinePath());
+    assertThat(ok(pc.run(variables, words("scripted", "nextflow run; snakemake"))))
+        .isEqualTo("1\nrun\nTrue\n");
   }
 
   /// Killing a wrapper leaves its container running (ReproNim/containers#52), and cwltool has to
