@@ -37,6 +37,10 @@ jobs:
         run: |
           tar -C "$RUNNER_TEMP" --strip-components=1 -xzf target/dist/millrace-"${GITHUB_REF_NAME#v}"-linux-*.tar.gz
           MILLRACE_TRAINING=off "$RUNNER_TEMP/bin/millrace" run count README.md
+      - name: Check that the manual lists the backup reader's checksum, and publish it
+        run: |
+          grep -F "$(cut -d ' ' -f 1 target/dist/read_backup.py.sha256)" docs/backup.md
+          cat target/dist/read_backup.py.sha256 >> "$GITHUB_STEP_SUMMARY"
       - uses: actions/upload-artifact@v7
         with:
           name: packages-${{ runner.arch }}

@@ -35,4 +35,23 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+  <build>
+    <resources>
+      <resource>
+        <directory>src/main/resources</directory>
+        <!-- A symbolic link, for tools that read only this folder. Maven copies the page below. -->
+        <excludes>
+          <exclude>**/backup-format.md</exclude>
+        </excludes>
+      </resource>
+      <resource>
+        <!-- Each backup target gets a copy of this page. -->
+        <directory>../../docs/design</directory>
+        <includes>
+          <include>backup-format.md</include>
+        </includes>
+        <targetPath>dev/millrace/backup</targetPath>
+      </resource>
+    </resources>
+  </build>
 </project>

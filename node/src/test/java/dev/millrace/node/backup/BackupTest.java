@@ -178,7 +178,11 @@ final class BackupTest {
     String first = shell.snapshot();
     shell.ok("rm lab/patients/large");
     shell.ok("rm -r --old-versions lab/patients/");
-    List<Path> files = shell.files("usb");
+    // The script, its guide and the format page, whose names have extensions, aren't verified.
+    List<Path> files =
+        shell.files("usb").stream()
+            .filter(file -> !String.valueOf(file.getFileName()).contains("."))
+            .toList();
     for (Path file : files) {
       byte[] bytes = Files.readAllBytes(file);
       bytes[bytes.length / 2] ^= 4;

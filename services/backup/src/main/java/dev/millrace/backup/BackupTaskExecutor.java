@@ -178,7 +178,7 @@ final class BackupTaskExecutor {
   }
 
   /// Writes a snapshot, checks and repairs the target, and records whether the snapshot is
-  /// complete. It then renews the target's object locks.
+  /// complete. It then refreshes the [ReaderFiles], and renews the target's object locks.
   ///
   /// Files that have been *erased* (permanently removed) must not be restorable from a backup. To
   /// show that this disk is up to date in that respect, its record gets a fingerprint of the
@@ -213,7 +213,7 @@ final class BackupTaskExecutor {
     // are still encrypted under an earlier recovery key.
     disk(marker)
         .update(disk -> parts.withSharedDiskFlag(disk).withEarlierKey(outcome.hasEarlierKey()));
-    List<String> notes = new ArrayList<>();
+    List<String> notes = new ArrayList<>(ReaderFiles.refresh(repository.target(), progress));
     try {
       repository.target().renewLocks().ifPresent(notes::add);
       Optional<String> delayedErasures = ErasureLog.describeDelayedErasures(repository);

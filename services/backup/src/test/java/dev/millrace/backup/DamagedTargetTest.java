@@ -394,9 +394,9 @@ final class DamagedTargetTest {
     assertThat(failures(BackupAction.VERIFY)).isEmpty();
     assertThat(store.listed())
         .allSatisfy(it -> assertThat(store.read(it.id())).isEqualTo(store.contents));
-    target
-        .files()
-        .forEach((file, bytes) -> assertThat(bytes).as(file).isNotEqualTo(before.get(file)));
+    Map<String, byte[]> encrypted = target.files();
+    ReaderFiles.NAMES.forEach(encrypted::remove);
+    encrypted.forEach((file, bytes) -> assertThat(bytes).as(file).isNotEqualTo(before.get(file)));
     assertThatThrownBy(() -> new Repository(target, old, List.of()).open())
         .hasMessageContaining("a different recovery key");
   }
