@@ -1,5 +1,6 @@
 package dev.millrace.sql.csv;
 
+import dev.millrace.base.Text;
 import dev.millrace.sql.Answers.Question;
 import dev.millrace.sql.SqlQuotes;
 import dev.millrace.tables.AmbiguousFileException;
@@ -36,6 +37,7 @@ final class ColumnSurvey {
   private final String name;
   private final DateOrder order = new DateOrder();
   private final NumberSurvey numbers;
+  private final CellTally tally;
 
   /// The type inferred so far. All numbers count as BIGINT until the decimal mark is decided.
   private CellType type = CellType.UNKNOWN;
@@ -45,6 +47,7 @@ final class ColumnSurvey {
 
   private long textCellCount;
   private long firstTextLine;
+  private String firstText = "";
 
   /// The most recent placeholder for a missing value, such as `NA`, or empty if there was none.
   private String nullMarker = "";
@@ -72,6 +75,7 @@ final class ColumnSurvey {
     this.file = file;
     this.name = name;
     this.numbers = new NumberSurvey(file.separator());
+    this.tally = new CellTally(file.name());
   }
 
   /// Records one cell.
@@ -93,15 +97,26 @@ final class ColumnSurvey {
     } else if (textCellCount < ENOUGH_TEXTS) {
       CellType found = typeOf(line, cell);
       type = type.commonType(found);
+      tally.add(
+          found.numeric() && isNumberStoredAsText(cell) ? CellType.VARCHAR : found, line, cell);
       // A formula begins with `=`, and has a cell reference such as `B2` or a call such as `SUM(`.
       hasFormulas |= file.isWorkbook() && cell.matches("(?s)=.*[A-Z]\\$?[\\d(].*");
       if (found != CellType.VARCHAR) {
         typedCellCount++;
       } else if (textCellCount++ == 0) {
         firstTextLine = line;
+        firstText = Text.printable(cell, CellTally.MAX_VALUE_CHARS);
         firstTextHasUnit = WITH_UNIT.matcher(cell).matches();
       }
     }
+  }
+
+  private boolean isNumberStoredAsText(String number) {
+    return file.isWorkbook() && (number.contains(",") || NUMBER_AS_TEXT.matcher(number).matches());
+  }
+
+  CellTally tally() {
+    return tally;
   }
 
   /// Returns the cell's type, and records what the cell shows about the column's format.
@@ -112,6 +127,9 @@ final class ColumnSurvey {
       return common;
     }
     if (numbers.add(line, cell)) {
+      if (cell.indexOf(',') >= 0) {
+        tally.addComma();
+      }
       hasNumbersStoredAsText |= file.isWorkbook() && NUMBER_AS_TEXT.matcher(cell).matches();
       return CellType.BIGINT;
     }
@@ -176,7 +194,9 @@ final class ColumnSurvey {
     if (type == CellType.VARCHAR && (typedCellCount >= textCellCount || firstTextHasUnit)) {
       notes.add(
           "read as text, because "
-              + (textCellCount > 0 ? "of line " + firstTextLine : "its values have several types"));
+              + (textCellCount > 0
+                  ? "of line %s ('%s')".formatted(firstTextLine, firstText)
+                  : "its values have several types"));
     }
     if (hasFormulas) {
       notes.add(

@@ -243,6 +243,24 @@ public final class CsvTable {
         .collect(toSet());
   }
 
+  /// The columns that a minority of their cells have turned into text.
+  public List<MixedColumn> mixedColumns() {
+    Map<String, List<CellTally>> tallies = new HashMap<>();
+    for (FileSurvey survey : files) {
+      for (int i = 0; i < survey.tallies().size(); i++) {
+        tallies
+            .computeIfAbsent(survey.columnKey(i), _ -> new ArrayList<>())
+            .add(survey.tallies().get(i));
+      }
+    }
+    return columns.entrySet().stream()
+        .filter(it -> it.getValue().type() == CellType.VARCHAR)
+        .flatMap(it ->
+            MixedColumn.of(it.getValue().name(), tallies.getOrDefault(it.getKey(), List.of()))
+                .stream())
+        .toList();
+  }
+
   /// Returns the select-list item for a column. An ambiguous column raises its question only when a
   /// query uses it.
   private static String selectItem(String cell, TableColumn column) {

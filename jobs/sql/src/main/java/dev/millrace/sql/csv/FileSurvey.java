@@ -18,6 +18,7 @@ import java.util.function.BiFunction;
 /// then uses the file's other columns as evidence. A query can read several files as one table, and
 /// [#resolvedAgainst] adds the evidence from the same column in the other files.
 ///
+/// @param tallies the kinds of cells in each column
 /// @param scannedAllRows whether all rows were scanned, instead of a sample
 /// @param marks the decimal mark of each column whose own cells prove it, by column position
 /// @param marksMayBeLists whether the evidence in `marks` is weak, because all of those columns
@@ -27,6 +28,7 @@ import java.util.function.BiFunction;
 record FileSurvey(
     CsvFile file,
     List<ColumnFormat> columns,
+    List<CellTally> tallies,
     boolean scannedAllRows,
     Map<Integer, Character> marks,
     boolean marksMayBeLists,
@@ -80,6 +82,7 @@ record FileSurvey(
     return new FileSurvey(
         file,
         rows.columns.stream().map(column -> column.decide(marksInThisFile)).toList(),
+        rows.columns.stream().map(ColumnSurvey::tally).toList(),
         scannedAllRows,
         marks,
         marksMayBeLists,
@@ -103,7 +106,7 @@ record FileSurvey(
                     marksMayBeLists,
                     proven.apply(columnKey(at), file.separator()),
                     proven.apply(columnKey(at), "")))));
-    return new FileSurvey(file, decided, scannedAllRows, marks, marksMayBeLists, unclear);
+    return new FileSurvey(file, decided, tallies, scannedAllRows, marks, marksMayBeLists, unclear);
   }
 
   /// The column's name in lower case, by which it is matched with the columns of other files.

@@ -101,7 +101,7 @@ final class EngineErrors {
     return MISSING_FILENAME.matcher(unwrapped(failure)).lookingAt();
   }
 
-  private static String unwrapped(Engine.Failure failure) {
+  static String unwrapped(Engine.Failure failure) {
     // NOLINT: matching on message text is allowed: DuckDB gives only text, never localized
     String message = String.valueOf(failure.getMessage());
     return WRAPPER.matcher(message).replaceFirst("");
@@ -145,6 +145,11 @@ final class EngineErrors {
             .map(mistake -> mistake.getKey().matcher(reason).replaceFirst(mistake.getValue()))
             .findFirst()
             .orElseGet(() -> reason + ": " + remedyFor(message));
+    return queryError(words, message, sql);
+  }
+
+  /// Returns the error for a mistake in the query, at the position that DuckDB's message marks.
+  static MillraceException queryError(String words, String message, String sql) {
     Optional<QueryPosition> position = findPosition(message, sql);
     return new MillraceException(
             ErrorCode.BAD_INPUT, "sql: " + position.map(it -> it + ": ").orElse("") + words)

@@ -28,6 +28,9 @@ final class QueryRun {
   private final List<String> notes = new ArrayList<>();
   private TableViews views;
 
+  /// The statement of the query that is running, or an empty string while the views are created.
+  private String currentStatement = "";
+
   /// Whether the types of large CSV files may be inferred from their first rows.
   private boolean sampling = true;
 
@@ -54,7 +57,7 @@ final class QueryRun {
         engine.execute("ROLLBACK");
       }
     } catch (Engine.Failure e) {
-      throw EngineErrors.explain(e, query.sql());
+      throw views.explain(e, currentStatement, query.sql());
     } catch (UnreadableTableException e) {
       throw new MillraceException(ErrorCode.BAD_INPUT, String.valueOf(e.getMessage()), e);
     } catch (UncheckedIOException e) {
@@ -88,6 +91,7 @@ final class QueryRun {
 
   private void compute(ResultFile result) throws IOException {
     notes.clear();
+    currentStatement = "";
     views = new TableViews(engine, query.answers(), sampling, notes::add);
     if (text.readsRawCsv()) {
       notes.add(
@@ -112,8 +116,10 @@ final class QueryRun {
     }
     List<String> statements = views.statements(text, hidesFilename);
     for (String statement : statements.subList(0, statements.size() - 1)) {
+      currentStatement = statement;
       engine.execute(statement);
     }
+    currentStatement = statements.getLast();
     result.compute(text.explains() ? plan(statements.getLast()) : statements.getLast());
   }
 

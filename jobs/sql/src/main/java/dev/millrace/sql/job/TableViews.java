@@ -4,6 +4,7 @@ import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.joining;
 import static java.util.stream.Collectors.toSet;
 
+import dev.millrace.base.MillraceException;
 import dev.millrace.model.DeltaNames;
 import dev.millrace.sql.Answers;
 import dev.millrace.sql.Column;
@@ -45,6 +46,7 @@ final class TableViews {
   private final boolean sampling;
   private final Consumer<String> notes;
   private final List<CsvTable> csvTables = new ArrayList<>();
+  private final MixedColumnErrors mixedColumns;
   private final List<RenamedColumns> renamings = new ArrayList<>();
 
   /// The names of the views to which a `filename` column was added.
@@ -58,6 +60,7 @@ final class TableViews {
     this.answers = answers;
     this.sampling = sampling;
     this.notes = notes;
+    this.mixedColumns = new MixedColumnErrors(engine);
   }
 
   /// Creates the view for a name. If the name refers to a Delta Lake table, the table's transaction
@@ -73,6 +76,7 @@ final class TableViews {
       Collection<? extends Source> inputs,
       boolean wantsFilename)
       throws IOException {
+    int earlierCsvTables = csvTables.size();
     List<String> tableNotes = new ArrayList<>();
     var tableFiles = new TableFiles(name, answers, tableNotes::add);
     var delta = new DeltaLog(tableFiles, inputs, new DeltaCheckpoints(engine)::asJson);
@@ -113,6 +117,13 @@ final class TableViews {
     }
     String view = SqlQuotes.identifier(name.text());
     engine.execute("CREATE VIEW " + view + " AS " + rows);
+    mixedColumns.add(
+        view,
+        rows,
+        csvTables.stream()
+            .skip(earlierCsvTables)
+            .flatMap(it -> it.mixedColumns().stream())
+            .toList());
     notes.accept(name.text() + ": " + describeColumns(engine.describe(view)));
     tableNotes.stream().distinct().forEach(notes);
   }
@@ -187,6 +198,18 @@ final class TableViews {
   /// from all rows instead of from a sample.
   boolean mayNeedFullScan(Engine.Failure failure) {
     return csvTables.stream().anyMatch(table -> table.mayNeedFullScan(failure));
+  }
+
+  /// Translates the failure of a statement over these views. Call it before the transaction ends.
+  ///
+  /// @param sql the query as the user wrote it
+  MillraceException explain(Engine.Failure failure, String statement, String sql)
+      throws IOException {
+    String message = EngineErrors.unwrapped(failure);
+    return mixedColumns
+        .explain(message, statement)
+        .map(words -> EngineErrors.queryError(words, message, sql))
+        .orElseGet(() -> EngineErrors.explain(message, sql));
   }
 
   /// Returns the query for the rows of all files, which may have different formats.

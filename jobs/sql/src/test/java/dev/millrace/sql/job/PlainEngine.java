@@ -119,6 +119,7 @@ final class PlainEngine implements AutoCloseable {
     var text = new QueryText(query.replace("~", BUCKET));
     var views = new TableViews(engine, new Answers(List.of(answers)), true, notes::add);
     engine.execute("BEGIN");
+    String statement = "";
     try {
       for (StoredName name : text.rawParquet()) {
         views.requireCurrentFiles(name, selected(name), files.values());
@@ -126,12 +127,12 @@ final class PlainEngine implements AutoCloseable {
       for (StoredName name : text.tables()) {
         views.create(name, selected(name), files.values(), text.mentionsFilename());
       }
-      String statement = views.statements(text, true).getLast();
+      statement = views.statements(text, true).getLast();
       return new String(copy(statement, "FORMAT csv, HEADER false"), UTF_8)
           .lines()
           .collect(joining("|"));
     } catch (Engine.Failure e) {
-      throw EngineErrors.explain(e, query.replace("~", BUCKET));
+      throw views.explain(e, statement, query.replace("~", BUCKET));
     } finally {
       engine.execute("ROLLBACK");
     }
