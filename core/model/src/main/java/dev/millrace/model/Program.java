@@ -66,6 +66,11 @@ public sealed interface Program {
     return this;
   }
 
+  /// Whether this is a command that runs once over all of its inputs, which needs release 0.8.
+  default boolean isUnsplitCommand() {
+    return this instanceof Executable command && command.cut().unit() == Cut.Unit.NONE;
+  }
+
   /// A program that is built into Millrace or provided by a plug-in.
   ///
   /// @param arguments the arguments as the user typed them. The instruction has already validated
@@ -200,11 +205,15 @@ public sealed interface Program {
       AUTO,
       CSV,
       FASTA,
-      FASTQ
+      FASTQ,
+
+      /// The input isn't split at all: one run of the command reads all files, in order.
+      NONE
     }
 
     public static final Cut LINES = new Cut(Unit.LINES, /* headerLines= */ 0, /* recordEnd= */ "");
     public static final Cut AUTO = new Cut(Unit.AUTO, /* headerLines= */ 0, /* recordEnd= */ "");
+    public static final Cut NONE = new Cut(Unit.NONE, /* headerLines= */ 0, /* recordEnd= */ "");
 
     public Cut(Unit unit, int headerLines, String recordEnd) {
       this(unit, headerLines, recordEnd, /* recordStart= */ "", /* recordLines= */ 0);
@@ -214,7 +223,7 @@ public sealed interface Program {
     public boolean extended() {
       return switch (unit) {
         case BYTES, LINES, RECORDS, WHOLE -> !recordStart.isEmpty() || recordLines != 0;
-        case AUTO, CSV, FASTA, FASTQ -> true;
+        case AUTO, CSV, FASTA, FASTQ, NONE -> true;
       };
     }
   }

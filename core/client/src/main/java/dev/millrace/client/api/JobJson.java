@@ -48,6 +48,7 @@ public final class JobJson {
   private static final String NEEDS_RELEASE_05 = "needsRelease0.5";
   private static final String NEEDS_RELEASE_06 = "needsRelease0.6";
   private static final String NEEDS_RELEASE_07 = "needsRelease0.7";
+  private static final String NEEDS_RELEASE_08 = "needsRelease0.8";
 
   private static final Set<String> REQUEST_FIELDS =
       Set.of(
@@ -67,7 +68,8 @@ public final class JobJson {
           NEEDS_RELEASE_04,
           NEEDS_RELEASE_05,
           NEEDS_RELEASE_06,
-          NEEDS_RELEASE_07);
+          NEEDS_RELEASE_07,
+          NEEDS_RELEASE_08);
 
   private static final Set<String> SELECTION_FIELDS =
       Set.of("name", "wildcards", "include", "exclude");
@@ -97,6 +99,9 @@ public final class JobJson {
     }
     if (request.options().protectsFiles() || request.program().isStep()) {
       json.with(NEEDS_RELEASE_07, true);
+    }
+    if (request.program().isUnsplitCommand()) {
+      json.with(NEEDS_RELEASE_08, true);
     }
     if (request.orphans().prune()) {
       json.with("prune", true);

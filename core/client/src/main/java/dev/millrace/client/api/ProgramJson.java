@@ -176,20 +176,24 @@ final class ProgramJson {
 
   /// Encodes how a job's input is cut into pieces for its tasks. Clients of release 0.1 can't list
   /// a job with an unknown unit, so newer units are sent in the `format` field, with the closest
-  /// old one in `unit`.
+  /// old one in `unit`. Clients before release 0.8 reject an unknown `format` too, so `NONE` is
+  /// sent as the flag `unsplit`.
   private static JsonObject of(Cut cut) {
     Cut.Unit unit =
         switch (cut.unit()) {
           case BYTES, LINES, RECORDS, WHOLE -> cut.unit();
           case AUTO -> Cut.Unit.LINES;
           case CSV, FASTA, FASTQ -> Cut.Unit.RECORDS;
+          case NONE -> Cut.Unit.WHOLE;
         };
     JsonObject json =
         new JsonObject()
             .with("unit", unit.name().toLowerCase(Locale.ROOT))
             .with("headerLines", cut.headerLines())
             .with("recordEnd", cut.recordEnd());
-    if (unit != cut.unit()) {
+    if (cut.unit() == Cut.Unit.NONE) {
+      json.with("unsplit", true);
+    } else if (unit != cut.unit()) {
       json.with("format", cut.unit().name().toLowerCase(Locale.ROOT));
     }
     if (!cut.recordStart().isEmpty()) {
@@ -205,7 +209,9 @@ final class ProgramJson {
   private static Cut cut(JsonObject json) {
     String field = json.has("format") ? "format" : "unit";
     return new Cut(
-        json.parsed(field, text -> parseEnum(Cut.Unit.values(), "way to cut", text)),
+        json.has("unsplit") && json.flag("unsplit")
+            ? Cut.Unit.NONE
+            : json.parsed(field, text -> parseEnum(Cut.Unit.values(), "way to cut", text)),
         json.has("headerLines") ? json.integer("headerLines") : 0,
         json.optionalText("recordEnd").orElse(""),
         json.optionalText("recordStart").orElse(""),

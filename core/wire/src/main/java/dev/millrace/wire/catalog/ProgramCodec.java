@@ -153,6 +153,7 @@ public final class ProgramCodec {
                   case CSV -> CutUnitRow.CUT_UNIT_CSV;
                   case FASTA -> CutUnitRow.CUT_UNIT_FASTA;
                   case FASTQ -> CutUnitRow.CUT_UNIT_FASTQ;
+                  case NONE -> CutUnitRow.CUT_UNIT_NONE;
                 })
             .setHeaderLines(executable.cut().headerLines())
             .setRecordEnd(executable.cut().recordEnd())
@@ -203,6 +204,7 @@ public final class ProgramCodec {
           case CUT_UNIT_CSV -> Cut.Unit.CSV;
           case CUT_UNIT_FASTA -> Cut.Unit.FASTA;
           case CUT_UNIT_FASTQ -> Cut.Unit.FASTQ;
+          case CUT_UNIT_NONE -> Cut.Unit.NONE;
           case CUT_UNIT_UNSPECIFIED, UNRECOGNIZED ->
               throw ValueCodec.newerReleaseError("how a job's input is cut");
         };

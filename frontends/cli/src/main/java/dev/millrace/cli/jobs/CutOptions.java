@@ -27,8 +27,8 @@ final class CutOptions {
   static Syntax define(Syntax syntax) {
     return syntax
         .value(
-            "auto|lines|csv|fasta|fastq|records|bytes|whole",
-            "How to split the input into pieces. 'whole' runs the command once per file (default: auto, which detects each file's format)",
+            "auto|lines|csv|fasta|fastq|records|bytes|whole|none",
+            "How to split the input into pieces. 'whole' runs the command once per file, and 'none' once for all files (default: auto, which detects each file's format)",
             SPLIT)
         .value("TEXT", "Start a new record at each line that begins with TEXT", START)
         .value("TEXT", "End a record at each line that begins with TEXT", END)
@@ -121,6 +121,6 @@ final class CutOptions {
         SPLIT,
         word,
         it -> Cut.Unit.valueOf(it.toUpperCase(Locale.ROOT)),
-        "choose auto, lines, csv, fasta, fastq, records, bytes or whole");
+        "choose auto, lines, csv, fasta, fastq, records, bytes, whole or none");
   }
 }

@@ -53,6 +53,10 @@ public final class InputCutter {
         Optional.of(settings.headerPrefix())
             .filter(text -> !text.isEmpty())
             .map(HeaderLinePrefix::of);
+    if (cut.unit() == Cut.Unit.NONE
+        && (cut.headerLines() > 0 || linePrefix.isPresent() || settings.keepHeader())) {
+      throw invalid("header options", "they only apply if the input is split");
+    }
     if (linePrefix.isPresent()) {
       checkPrefix(cut, settings);
     } else {
@@ -126,7 +130,7 @@ public final class InputCutter {
   public Split split() {
     return switch (cut.unit()) {
       case LINES -> new Split.Lines();
-      case WHOLE -> new Split.WholeFile();
+      case WHOLE, NONE -> new Split.WholeFile();
       case RECORDS ->
           cut.recordEnd().isEmpty()
               ? new Split.Bytes(MIN_BYTES)
@@ -139,6 +143,17 @@ public final class InputCutter {
   /// and records the input's kind in the task's counters.
   public InputSlice slice(PieceInput input, Segment segment, TaskContext context) {
     InputBytes bytes = new InputBytes(input, segment, context.buffer());
+    if (cut.unit() == Cut.Unit.NONE) {
+      InputKind kind = KindDetector.of(bytes, /* detectTables= */ false);
+      return new InputSlice(
+          segment,
+          /* headerBytes= */ 0,
+          Optional.of(kind),
+          /* lines= */ kind.isText(),
+          /* needsOwnRun= */ false,
+          /* needsRun= */ true,
+          /* check= */ Optional.empty());
+    }
     if (cut.unit() == Cut.Unit.BYTES || cut.unit() == Cut.Unit.WHOLE) {
       // The segment is passed on unchanged. A whole file gets its own execution of the command,
       // even if it is empty.
@@ -201,7 +216,7 @@ public final class InputCutter {
       case CSV -> InputKind.CSV;
       case FASTA -> InputKind.FASTA;
       case FASTQ -> InputKind.FASTQ;
-      case BYTES, LINES, RECORDS, WHOLE -> InputKind.LINES;
+      case BYTES, LINES, RECORDS, WHOLE, NONE -> InputKind.LINES;
     };
   }
 

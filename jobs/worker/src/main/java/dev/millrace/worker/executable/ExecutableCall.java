@@ -78,6 +78,11 @@ final class ExecutableCall implements Call {
   }
 
   @Override
+  public boolean readsInputsTogether() {
+    return program.isUnsplitCommand() && !program.settings().rows();
+  }
+
+  @Override
   public boolean readsUntilEnd() {
     return true;
   }
@@ -127,14 +132,17 @@ final class ExecutableCall implements Call {
   ///
   /// Output for whole inputs, lines or records doesn't depend on the other inputs, so it can
   /// normally be reused. Output files can't be reused, because their names often contain the piece
-  /// number.
+  /// number. Neither can the output of a single run over all inputs.
   @Override
   public Optional<Bytes> stateForShiftedInputs(Bytes state, int by) {
     // Output with a kept header normally depends on the piece's position in the job, so it can't be
     // reused. The exception is `--keep-header` with `--rows` (one run per row of a parameter
     // table). Each piece's output then keeps its own header, and only the second stage removes it.
     boolean dependsOnPosition = keepsHeader() && (hasHeaderPrefix() || !program.settings().rows());
-    return !program.files() && !dependsOnPosition && !state.equals(NOT_REUSABLE_STATE)
+    return !program.files()
+            && !readsInputsTogether()
+            && !dependsOnPosition
+            && !state.equals(NOT_REUSABLE_STATE)
         ? Optional.of(state)
         : Optional.empty();
   }

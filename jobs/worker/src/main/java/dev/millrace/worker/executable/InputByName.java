@@ -8,6 +8,7 @@ import dev.millrace.model.Program.Executable;
 import dev.millrace.program.Placeholder;
 import dev.millrace.worker.view.InputFile;
 import java.io.OutputStream;
+import java.util.Set;
 
 /// An input that a job's shell command opens by path, as in `samtools view {}`, instead of reading
 /// it from standard input. Standard input is then empty, so only the bytes that the command reads
@@ -46,7 +47,8 @@ record InputByName(InputFile file) implements ProgramRun.Feed {
     }
     // The cut says how inputs are split among tasks.
     Cut cut = program.cut();
-    if (!program.settings().each() && cut.unit() != Cut.Unit.WHOLE && cut.unit() != Cut.Unit.AUTO) {
+    if (!program.settings().each()
+        && !Set.of(Cut.Unit.WHOLE, Cut.Unit.AUTO, Cut.Unit.NONE).contains(cut.unit())) {
       throw invalid(
           "--as-file: each input is passed as a whole file: remove the options that split it");
     }

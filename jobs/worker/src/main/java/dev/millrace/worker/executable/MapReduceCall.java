@@ -26,6 +26,11 @@ import java.util.List;
 /// @param scratch the folder for the unsorted lines
 record MapReduceCall(ExecutableCall map, Call sort, Path scratch) implements Call {
   @Override
+  public boolean readsInputsTogether() {
+    return map.readsInputsTogether();
+  }
+
+  @Override
   public Split split() {
     return map.split();
   }

@@ -77,6 +77,11 @@ public final class EntryCodec {
           commit.stored().details().equals(ObjectDetails.NONE)
               ? FeatureFormat.IDS
               : FeatureFormat.RECORDS;
+      case CatalogCommand.AcceptJob accept when accept.spec().program().isUnsplitCommand() ->
+          FeatureFormat.RELEASE_08;
+      case CatalogCommand.RestoreJob restore
+          when restore.job().spec().program().isUnsplitCommand() ->
+          FeatureFormat.RELEASE_08;
       case CatalogCommand.AcceptJob accept when accept.spec().options().protectsFiles() ->
           FeatureFormat.RELEASE_07;
       case CatalogCommand.AcceptJob accept
