@@ -33,4 +33,5 @@
       <label class="choice"><input type="radio" name="preset" value="${preset.name()}" checked="${preset == Preset.VIEWER}"><span>${preset.label()}<small>${preset.description()}</small></span></label>
     @endfor
   </div>
+  <label class="check"><input type="checkbox" name="share">Can also share these files with colleagues and by link</label>
 `)

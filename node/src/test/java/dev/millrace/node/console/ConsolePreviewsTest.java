@@ -62,7 +62,7 @@ final class ConsolePreviewsTest {
   /// and is stored outside all users' buckets.
   private static final String OTHER =
       """
-      /access/add /access/remove
+      /access/add /access/remove /access/share
       /access/end /access/withheld /account/access-keys /account/access-keys/{id}/revoke
       /account/credentials/{id}/revoke /account/name /account/password /account/second-factor
       /account/second-factor/remove /account/tokens /analyses/{bucket}/confirm

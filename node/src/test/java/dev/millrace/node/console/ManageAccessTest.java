@@ -67,6 +67,34 @@ final class ManageAccessTest {
   }
 
   @Test
+  void sharingIsGrantedAndRevokedOnThePage() {
+    console.put("lab", "s/one.txt", "text");
+    String folder = "/files/lab?folder=s/";
+    String shareButton = "[formaction*=share-dialog]";
+    admin.fillIn(
+        admin.get("/access/add?place=lab/s/").one("form"),
+        "who",
+        "users/anna",
+        "preset",
+        "EDITOR",
+        "share",
+        "on");
+    assertThat(anna.get(folder).html().select(shareButton)).isNotEmpty();
+    add("lab/s/", "users/anna", "VIEWER");
+    Answer page = admin.get("/access?place=lab/s/");
+    assertThat(page.text()).contains("anna Viewer, can share");
+
+    admin.post(page.one("[aria-label='Disallow sharing: anna']").attr("hx-post"));
+    assertThat(anna.get(folder).html().select(shareButton)).isEmpty();
+    assertThat(abilities(anna, "s/2")).isEqualTo("read");
+    String allow =
+        admin.get("/access?place=lab/s/").one("[aria-label='Allow sharing: anna']").attr("hx-post");
+    assertThat(anna.post(allow).status()).isEqualTo(403);
+    admin.post(allow);
+    assertThat(anna.get(folder).html().select(shareButton)).isNotEmpty();
+  }
+
+  @Test
   void aGroupIsNotConfusedWithThePersonOfTheSameName() {
     admin.post("/people/groups", "name", "anna");
     add("lab/b/", "groups/anna", "EDITOR");

@@ -11,6 +11,7 @@ import dev.millrace.console.frame.Routes;
 import dev.millrace.console.frame.Url;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.ListRequest;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -69,6 +70,7 @@ public final class GranteePages {
                     request.query().optional("place").map(it -> Target.of(request, it)),
                     Grantee.all(request))));
     routes.post("/access/add", GranteePages::add);
+    routes.post("/access/share", GranteePages::setSharing);
     routes.get("/access/remove", GranteePages::askToRemove);
     routes.post("/access/remove", GranteePages::remove);
   }
@@ -81,7 +83,8 @@ public final class GranteePages {
   }
 
   /// Grants a person or group a *preset* on a folder: the permissions of a Viewer or an Editor. It
-  /// replaces any previous preset.
+  /// replaces any previous preset. The box `share` adds the permission to share, and leaving it
+  /// unchecked doesn't revoke that permission.
   private static void add(ConsoleRequest request) {
     Target target =
         Target.of(
@@ -104,7 +107,11 @@ public final class GranteePages {
     // becomes a Viewer. SHARE is not part of any preset, so it is kept.
     Set<Right> rightsToRevoke = grantee.revocableRightsOn(folder);
     rightsToRevoke.removeIf(it -> it == Right.SHARE || preset.rights().contains(it));
-    grantee.grant(request, folder, preset.rights());
+    Set<Right> rights = EnumSet.copyOf(preset.rights());
+    if (request.form().checked("share")) {
+      rights.add(Right.SHARE);
+    }
+    grantee.grant(request, folder, rights);
     grantee.revoke(request, folder, rightsToRevoke);
     request.done(
         "Added %s as %s.%s"
@@ -127,6 +134,19 @@ public final class GranteePages {
     return request.call(AccessOperations.LIST, query).entries().stream()
         .filter(it -> it.suspended().isEmpty() && grantee.accounts().contains(it.who()))
         .anyMatch(it -> it.rights().contains(Right.WRITE) || it.rights().contains(Right.DELETE));
+  }
+
+  /// Grants the permission to share if the query has `allow`, and otherwise revokes it.
+  private static void setSharing(ConsoleRequest request) {
+    Folder folder = Folder.parse(request.query().required("place"));
+    Grantee grantee = Grantee.find(request, request.query().text("who"));
+    if (request.query().checked("allow")) {
+      grantee.grant(request, folder, Set.of(Right.SHARE));
+      request.done(grantee.label() + " can now share these files.", url(folder));
+    } else {
+      grantee.revoke(request, folder, Set.of(Right.SHARE));
+      request.done("Revoked the permission to share from " + grantee.label() + ".", url(folder));
+    }
   }
 
   private static void askToRemove(ConsoleRequest request) {
