@@ -1,21 +1,23 @@
-@import dev.millrace.console.frame.FailureText
 @param dev.millrace.console.frame.ConsoleRequest request
 @param dev.millrace.console.jobs.JobPages.State view
 !{var job = view.summary().job();}
 !{var formats = request.formats();}
 <section class="stack" id="failures" aria-labelledby="failures-title">
   <h2 class="sr-only" id="failures-title">Failed tasks</h2>
-  @for(var failure : job.failures())
-    !{var text = FailureText.of(job, failure);}
+  !{var outcome = new dev.millrace.console.jobs.FailedJob(job);}
+  @for(var group : outcome.groups())
+    !{var failure = group.first();}
+    !{var text = group.text();}
+    !{var location = group.location();}
     <div class="notice notice--error">
       <span class="notice__mark">@template.frame.icon("error")</span>
       <div class="notice__text job-text">
         @if(text.advice().isEmpty())
-          <h3>${text.location().isEmpty() ? "A task failed" : formats.text(text.location())}</h3>
+          <h3>${location.isEmpty() ? "A task failed" : formats.text(location)}</h3>
           <p>${formats.text(text.title())}</p>
         @else
           <h3>${formats.text(text.title())}</h3>
-          @if(!text.location().isEmpty())<p>${formats.text(text.location())}</p>@endif
+          @if(!location.isEmpty())<p>${formats.text(location)}</p>@endif
           <p>${formats.text(text.advice())}</p>
         @endif
         @if(!failure.log().isBlank())
@@ -26,4 +28,7 @@
       </div>
     </div>
   @endfor
+  @if(outcome.unlistedFailures() > 0)
+    <p class="small muted">Details are kept for the first ${job.failures().size()} failures, but not for the other ${formats.number(outcome.unlistedFailures())}.</p>
+  @endif
 </section>

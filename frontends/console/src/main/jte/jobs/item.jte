@@ -9,7 +9,7 @@
 <li id="job-${job.id().toString()}">
   <h3><a href="${summary.url()}">${summary.title()}@if(!inputs.isBlank()) <span class="muted">on ${request.formats().name(inputs)}</span>@endif</a>
     @if(runs)
-      <span class="num small">${summary.percent()}%</span>
+      <span class="num small">${summary.percent().map(it -> it + "%").orElse("Running")}</span>
     @else
       <span class="badge badge--${summary.tone()}">@template.frame.icon(summary.icon())${summary.state()}</span>
     @endif
@@ -18,7 +18,7 @@
     <code class="muted job-text">${summary.excerpt()}</code>
   @endif
   @if(runs)
-    <progress aria-label="${summary.title()}" max="100" value="${summary.percent()}"></progress>
+    <progress aria-label="${summary.title()}" max="100" value="${summary.percent().orElse(null)}"></progress>
   @endif
   <p>
     @if(summary.ended())

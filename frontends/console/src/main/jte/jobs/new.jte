@@ -11,15 +11,23 @@
   @endif
   <form class="card card--padded stack job-form" method="post" action="${view.action()}">
     @if(view.sameInputs().isPresent())
-      <label class="check"><input type="checkbox" name="same-inputs" checked autocomplete="off"><span>Use the same input: <b>${request.formats().name(view.sameInputs().get())}</b>@if(view.each()) <span class="muted">(without any files whose results were already up to date)</span>@endif</span></label>
+      <label class="check"><input type="checkbox" name="same-inputs" checked autocomplete="off"><span>Use the same input: <b>${request.formats().name(view.sameInputs().get())}</b></span></label>
       <div class="if-unchecked">@template.files.picker(request = request, view = view.inputs())</div>
+      @if(view.skippedInputs() > 0)
+        <div class="if-same">
+          <p class="field__hint">This includes ${request.formats().count(view.skippedInputs(), "file")} for which other runs of the same program saved results in the same folder.</p>
+          @if(view.computedInputs() > 0)
+            <label class="check"><input type="checkbox" name="computed-only" autocomplete="off">Use only the ${request.formats().count(view.computedInputs(), "file")} that this job processed</label>
+          @endif
+        </div>
+      @endif
     @else
       @template.files.picker(request = request, view = view.inputs())
     @endif
     <fieldset class="field">
       <legend>Results</legend>
       <div class="choices">
-        <label class="choice"><input type="radio" name="each" value="" checked="${!view.each()}" autocomplete="off"><span>One result<small>All files are processed together.</small></span></label>
+        <label class="choice"><input type="radio" name="each" value="" checked="${!view.each()}" autocomplete="off"><span>One result<small>All files are processed together, unless you choose to split them.</small></span></label>
         <label class="choice"><input type="radio" name="each" value="on" checked="${view.each()}" autocomplete="off"><span>One result for each file<small>Results that are up to date are skipped.</small></span></label>
       </div>
     </fieldset>

@@ -42,7 +42,7 @@
     @template.jobs.group(title = "Input options", open = fields.isSet("unpack", "as-file", "keep-braces", "with", "companions"), content = @`
       @template.jobs.check(fields, "Decompress gzip and zstd inputs first", "unpack")
       @if(command)
-        @template.jobs.check(fields, "Pass files by path, as {}, instead of on standard input", "as-file")
+        @template.jobs.check(fields, "Pass files by path, as {}, instead of on standard input (the command runs once for each file)", "as-file")
         @template.jobs.check(fields, "Leave {} unchanged, for xargs or find", "keep-braces")
         @template.jobs.area(fields = fields, label = "Additional files", name = "with", hint = "Enter one bucket/name or bucket/folder/ per line. The command can read them at /with/bucket/name.")
         <div class="if-each">
@@ -51,7 +51,7 @@
       @endif
     `)
     @if(command && !view.isRule())
-      @template.jobs.group(title = "Splitting", only = "if-combined", open = !fields.value("split").equals("auto") || fields.isSet("header", "header-prefix", "keep-header"), content = @`@template.jobs.splitting(fields)`)
+      @template.jobs.group(title = "Splitting", only = "if-combined", open = !fields.value("split").equals("none") || fields.isSet("header", "header-prefix", "keep-header"), content = @`@template.jobs.splitting(fields)`)
     @endif
     @template.jobs.group(title = "Output options", only = command ? "" : "if-each", open = fields.isSet("output-extension", "files", "reduce", "by-key", "key-separator"), content = @`
       <div class="if-each">

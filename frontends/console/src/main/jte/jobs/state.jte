@@ -20,6 +20,9 @@
       @elseif(succeeded && summary.failed())
         <p class="status-line">Failed <span>· The step exited with code ${summary.exitStatus()}</span></p>
         <p class="status__detail">The files that it wrote were stored.</p>
+      @elseif(succeeded && summary.analysisStateUnknown())
+        <p class="status-line">Ended <span>· Its analysis is no longer available</span></p>
+        <p class="status__detail">It was replaced by a newer analysis or deleted, or you don’t have permission to read it.</p>
       @elseif(succeeded)
         <p class="status-line">Done <span>· ${job.reusedFrom().isPresent() ? "Reused an earlier result" : "Took " + JobSummary.duration(job.endedMillis() - job.createdMillis())}</span></p>
         @for(var note : progress.notes())
@@ -28,10 +31,18 @@
       @elseif(job.state() == JobState.CANCELLED)
         <p class="status-line">Cancelled <span>· No result was stored</span></p>
       @elseif(summary.ended())
-        <p class="status-line">Failed <span>· Your input files are unchanged</span></p>
+        !{var outcome = new dev.millrace.console.jobs.FailedJob(job);}
+        @if(job.spec().program().settings().each() && outcome.count(formats).isPresent())
+          <p class="status-line job-text">${outcome.count(formats).get()}<span>${formats.text(outcome.reason().map(it -> ": " + it).orElse(""))}</span></p>
+        @else
+          <p class="status-line job-text">Failed <span>· ${formats.text(outcome.headline(formats))}</span></p>
+        @endif
+        @if(outcome.storedResults() > 0)
+          <p class="status__detail" id="job-stored">The rest succeeded. <a href="${outcome.outputFolder().url()}">Open the ${formats.count(outcome.storedResults(), "result")}</a>.</p>
+        @endif
         @if(job.failures().isEmpty())
           !{var failure = dev.millrace.console.frame.FailureText.of(job);}
-          <p class="status__detail job-text">${formats.text(failure.advice().isEmpty() ? failure.title() : failure.sentences())}</p>
+          <p class="status__detail job-text">${formats.text(failure.advice().isEmpty() ? failure.title() : failure.advice())}</p>
           @if(!failure.technical().isEmpty())
             <details class="status__detail job-text"><summary>Full message</summary>${formats.text(failure.technical())}</details>
           @endif
@@ -67,18 +78,18 @@
         <span><b class="num">${formats.number(open - running)}</b> waiting</span>
         @if(progress.piecesFailed() > 0)<span><b class="num">${formats.number(progress.piecesFailed())}</b> failed</span>@endif
         @if(progress.bytesPerSecond() > 0)<span><b class="num">${formats.size(progress.bytesPerSecond())}/s</b></span>@endif
-        <span class="push"><b class="num">${summary.percent()}%</b> of the input read</span>
+        @if(summary.percent().isPresent())<span class="push"><b class="num">${summary.percent().get()}%</b> of the input read</span>@endif
       </p>
-      <progress class="progress--large" aria-label="Input read" max="100" value="${summary.percent()}"></progress>
+      <progress class="progress--large" aria-label="Input read" max="100" value="${summary.percent().orElse(null)}"></progress>
     </div>
   @endif
   @if(summary.analysis().isPresent())
     <p id="job-report"><a class="button" href="/findings/${job.id().toString()}">@template.frame.icon("signal")Open report</a></p>
   @endif
+  @template.jobs.actions(request = request, view = view)
   @if(!job.failures().isEmpty())
     @template.jobs.failures(request = request, view = view)
   @endif
-  @template.jobs.actions(request = request, view = view)
   @if(succeeded && job.step().isEmpty())
     @template.jobs.result(request = request, summary = summary, result = view.result())
   @endif

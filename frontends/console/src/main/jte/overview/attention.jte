@@ -1,4 +1,3 @@
-@import dev.millrace.console.frame.MessageSentences
 @import dev.millrace.console.overview.AttentionPanel
 @param dev.millrace.console.frame.ConsoleRequest request
 @param AttentionPanel view
@@ -16,12 +15,12 @@
     <form method="post" action="/attention/seen" data-toasts>
       <ul class="card">
         @for(var item : items)
-          !{var name = formats.name(item.name());}
+          !{var name = formats.name(view.name(item));}
           <li>
             <p>@template.analyses.badge(AttentionPanel.badge(item))</p>
             <div class="job-text">
               <a id="open-${item.id().replace('.', '-')}" href="${AttentionPanel.url(item)}"><span class="muted">${formats.name(AttentionPanel.folder(item))}</span><b>${name}</b></a>
-              <p>${formats.text(MessageSentences.sentence(item.text()))}</p>
+              <p>${formats.text(view.text(item, formats))}</p>
             </div>
             <p class="muted small">${item.timeMillis().map(formats::time).orElse("")}</p>
             <button class="button" id="seen-${item.id().replace('.', '-')}" name="item" value="${item.id()}" aria-label="Mark as seen: ${name}">@template.frame.icon("check")Mark as seen</button>
@@ -29,6 +28,14 @@
         @endfor
       </ul>
     </form>
+    @if(items.size() > 1)
+      <form class="row" method="post" action="/attention/seen" data-toasts>
+        @for(var item : view.markable())
+          <input type="hidden" name="item" value="${item.id()}">
+        @endfor
+        <button class="button push" id="all-seen">Mark all as seen</button>
+      </form>
+    @endif
     @if(view.hasMore())
       <p class="small">Showing the first ${items.size()}. Mark them as seen to show more. <a href="/analyses">Analyses</a> lists all recordings.</p>
     @endif

@@ -17,12 +17,15 @@
     <form class="card card--padded stack job-form" method="post" action="${url}/owner">
       <div class="field">
         <label for="owner">Owner</label>
-        <select class="input" id="owner" name="owner" aria-describedby="owner-hint">
+        <select class="input" id="owner" name="owner" required aria-describedby="owner-hint">
+          @if(!view.accounts().contains(details.rule().owner()))
+            <option value="" selected>Select…</option>
+          @endif
           @for(var account : view.accounts())
             <option selected="${account.equals(details.rule().owner())}">${account}</option>
           @endfor
         </select>
-        <p class="field__hint" id="owner-hint">The rule runs with this account’s permissions and quota.</p>
+        <p class="field__hint" id="owner-hint">The rule runs with its owner’s permissions and quota. Its owner is now ${details.rule().owner()}.</p>
       </div>
       <div class="row"><button class="button" type="submit">Change owner</button></div>
     </form>

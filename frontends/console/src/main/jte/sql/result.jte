@@ -6,7 +6,7 @@
 <div class="stack" data-query>
   @if(!summary.ended())
     <span hidden hx-get="/live${view.url()}" hx-trigger="every 500ms" hx-sync="this:drop" hx-target="closest [data-query]" hx-swap="outerHTML" hx-push-url="false"></span>
-    <progress max="100" value="${summary.percent()}" aria-label="Query progress"></progress>
+    <progress max="100" value="${summary.percent().orElse(null)}" aria-label="Query progress"></progress>
     <div class="row">
       <span class="muted">${summary.waiting().orElse("The query is running.")}</span>
       <button class="button" type="button" id="stop-${summary.job().id().toString()}" hx-preserve="true" hx-get="${summary.url()}/cancel">Stop</button>

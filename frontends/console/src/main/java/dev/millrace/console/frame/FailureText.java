@@ -8,6 +8,7 @@ import dev.millrace.model.JobInfo;
 import dev.millrace.model.TaskFailure;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 
 /// The console's wording of a failed job, task or rule. The stored message is written for the
 /// command line, so this class builds a new text from the failure's [ErrorInfo], which holds a
@@ -95,14 +96,21 @@ public record FailureText(String title, String advice, String location, String t
                   new Wording(
                       "The command was stopped by signal " + signal + lastLineSuffix,
                       defaultAdvice));
-      case "memory-limit" -> limit("Out of memory", size(info), "Memory", query);
-      case "scratch-limit" -> limit("Out of temporary space", size(info), "Temporary space", query);
-      case "output-limit" -> limit("Too much output", size(info), "Output limit", query);
-      case "process-limit" ->
-          limit("Too many processes and threads", info.detail("limit"), "Process limit", query);
-      case "time-limit" ->
+      case "memory-limit" ->
+          limit("Out of memory", limits(info, ByteUnits::format), "Memory", query);
+      case "scratch-limit" ->
           limit(
-              "Out of time", info.number("limit").map(FailureText::duration), "Time limit", query);
+              "Out of temporary space", limits(info, ByteUnits::format), "Temporary space", query);
+      case "output-limit" ->
+          limit("Too much output", limits(info, ByteUnits::format), "Output limit", query);
+      case "process-limit" ->
+          limit(
+              "Too many processes and threads",
+              limits(info, String::valueOf),
+              "Process limit",
+              query);
+      case "time-limit" ->
+          limit("Out of time", limits(info, FailureText::duration), "Time limit", query);
       case "node-lost" ->
           Optional.of(new Wording("A machine stopped responding", "Run the job again."));
       case "store-paused" ->
@@ -156,8 +164,15 @@ public record FailureText(String title, String advice, String location, String t
                 : "Raise “" + field + "” in the options, and run it again."));
   }
 
-  private static Optional<String> size(ErrorInfo info) {
-    return info.number("limit").map(ByteUnits::format);
+  /// Formats the limit that the job set, followed by that of the retry if it was higher.
+  private static Optional<String> limits(ErrorInfo info, Function<Long, String> format) {
+    return info.number("limit")
+        .map(format)
+        .map(last ->
+            info.number("requestedLimit")
+                .map(
+                    requested -> format.apply(requested) + ", raised to " + last + " for the retry")
+                .orElse(last));
   }
 
   private static String duration(long millis) {
@@ -189,7 +204,7 @@ public record FailureText(String title, String advice, String location, String t
   }
 
   /// Removes `mr://BUCKET/` from an input's name.
-  private static String path(String input) {
+  public static String path(String input) {
     return input.replaceFirst("^mr://[^/]+/", "");
   }
 }

@@ -28,7 +28,7 @@ public final class OptionLabels {
           entry("output-extension", "Output extension"),
           entry("reduce", "Reduce command"),
           entry("split lines", "By line"),
-          entry("split whole", "Don’t split files"),
+          entry("split whole", "Once for each file"),
           entry("unpack", "Decompress gzip and zstd inputs first"),
           entry("volunteers", "Use volunteer PCs"),
           entry("with", "Additional files"));

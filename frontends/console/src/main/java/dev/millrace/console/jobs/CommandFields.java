@@ -31,7 +31,7 @@ final class CommandFields {
     ProgramSettings settings = command.settings();
     // At most one of a cut's `recordStart`, `recordEnd` and `recordLines` is set, so the three
     // share the field `record`. The field `split` says which of them it holds.
-    Cut cut = command.cut();
+    Cut cut = combinedCut(command);
     fields
         .putText("command", command.command())
         .putText("reduce", command.reduce().orElse(""))
@@ -54,6 +54,12 @@ final class CommandFields {
         .putLines("environment", variables(settings).stream())
         .putLines("with", settings.with().stream().map(CommandFields::path))
         .putLines("companions", settings.companions().texts().stream());
+  }
+
+  /// The cut that applies if the user chooses one result. A command that had a result for each file
+  /// gets the form's default, because the user hasn't chosen how to split it.
+  private static Cut combinedCut(Executable command) {
+    return command.settings().each() && !command.settings().rows() ? Cut.NONE : command.cut();
   }
 
   /// Returns the value that represents a stored software environment in the form's list box.
@@ -79,7 +85,7 @@ final class CommandFields {
             original.reduce(),
             text -> Optional.of(text).filter(it -> !it.isBlank()));
     ProgramSettings common = settings(form, fields, original.settings());
-    Cut cut = resultPerFile ? original.cut() : cut(form, fields, original.cut());
+    Cut cut = resultPerFile ? original.cut() : cut(form, fields, combinedCut(original));
     // With a result per file, read the companion files. Otherwise, read the two header options,
     // which belong to splitting the input, and clear the companion files.
     ProgramSettings settings =
@@ -143,6 +149,12 @@ final class CommandFields {
 
   private static void requireCompatibleOptions(Executable command) {
     ProgramSettings settings = command.settings();
+    if (command.isUnsplitCommand()
+        && (command.cut().headerLines() > 0
+            || !settings.headerPrefix().isEmpty()
+            || settings.keepHeader())) {
+      throw Form.invalid("split", "Choose how to split the input, or clear the header options");
+    }
     if (settings.byKey() && command.reduce().isEmpty()) {
       throw Form.invalid("reduce", "Enter a reduce command, or clear “Reduce by key”");
     }

@@ -31,6 +31,8 @@ public final class JobForm {
   ///
   /// @param earlier the job that the form is filled in from
   /// @param sameInputs describes that job's inputs, if the form offers to use them again
+  /// @param computedInputs how many of those inputs the job computed
+  /// @param skippedInputs how many of them the job didn't compute (see [SkippedInputs])
   /// @param inputs the picker for the input files
   /// @param output the picker for the folder in which the result is saved
   /// @param name the name of the result, or empty for the default
@@ -40,6 +42,8 @@ public final class JobForm {
       ProgramForm program,
       Optional<JobSpec> earlier,
       Optional<String> sameInputs,
+      int computedInputs,
+      int skippedInputs,
       Picker inputs,
       Picker output,
       String name,
@@ -94,6 +98,8 @@ public final class JobForm {
             request, request.query().optional("program").orElse(defaultProgram), Optional.empty()),
         /* earlier= */ Optional.empty(),
         /* sameInputs= */ Optional.empty(),
+        /* computedInputs= */ 0,
+        /* skippedInputs= */ 0,
         Picker.ofInputs(request, paths),
         Picker.ofFolder(request, commonFolder),
         /* name= */ "",
@@ -105,7 +111,8 @@ public final class JobForm {
   ///
   /// @param keepInputs true for “Edit and run again”, and false for “Run on other files”
   private static View filledIn(ConsoleRequest request, boolean keepInputs) {
-    Explanation earlier = request.jobs().explain(JobPages.id(request), MAX_PRESELECTED_INPUTS);
+    Explanation computed = request.jobs().explain(JobPages.id(request), MAX_PRESELECTED_INPUTS);
+    Explanation earlier = keepInputs ? SkippedInputs.addTo(request, computed) : computed;
     JobSpec spec = earlier.job().spec();
     Optional<Folder> inputFolder = JobInputs.folderOf(earlier).map(Folder::parse);
     // Inputs in a system bucket, such as local files that the command line uploaded, are left out.
@@ -124,6 +131,8 @@ public final class JobForm {
         keepInputs && earlier.inputCount() > 0
             ? Optional.of(InputNames.describe(earlier))
             : Optional.empty(),
+        computed.inputCount(),
+        earlier.inputCount() - computed.inputCount(),
         Picker.ofInputs(request, picked, inputFolder),
         Picker.ofFolder(request, outputFolder.or(() -> inputFolder)),
         keepInputs && outputFolder.isPresent() ? JobOutput.nameOf(spec) : "",
@@ -159,7 +168,7 @@ public final class JobForm {
     Program program = settings.program();
     JobInputs inputs =
         keepInputs && earlier.isPresent()
-            ? JobInputs.sameAs(request, earlier.get(), program)
+            ? JobInputs.sameAs(repeated(request, earlier.get()), program)
             : JobInputs.fromPicker(request, program);
     boolean makesFiles = JobOutput.producesFolder(request, program);
     Optional<Location> output =
@@ -203,6 +212,13 @@ public final class JobForm {
     } else {
       request.redirect(page);
     }
+  }
+
+  /// Returns the earlier job with all inputs that the new job repeats.
+  private static Explanation repeated(ConsoleRequest request, Explanation earlier) {
+    return request.form().checked("computed-only")
+        ? earlier
+        : SkippedInputs.addTo(request, earlier);
   }
 
   /// Decides whether the job may reuse an earlier result. A job with a `callGroup` runs function

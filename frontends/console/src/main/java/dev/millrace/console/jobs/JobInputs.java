@@ -120,7 +120,7 @@ record JobInputs(
   /// Two kinds of program use labels in their own way: those that produce a result for each file,
   /// and `archive`. If the user switches to or from either kind, the labels are rebuilt from the
   /// files' paths. Otherwise the earlier labels are kept.
-  static JobInputs sameAs(ConsoleRequest request, Explanation earlier, Program program) {
+  static JobInputs sameAs(Explanation earlier, Program program) {
     List<ObjectRef> files =
         earlier.inputs().stream()
             .map(Explanation.Input::ref)

@@ -6,7 +6,6 @@ import dev.millrace.client.operation.AttentionOperations;
 import dev.millrace.console.frame.ConsoleRequest;
 import dev.millrace.console.frame.JobFindings;
 import dev.millrace.console.frame.Routes;
-import dev.millrace.console.live.InputNames;
 import dev.millrace.console.live.LiveData;
 import dev.millrace.model.JobId;
 import dev.millrace.model.JobProgress;
@@ -41,7 +40,7 @@ public final class JobPages {
   public record View(State state, Explanation origin) {
     /// The job's program and input, such as `awk on weights.csv`.
     public String title() {
-      return state.summary().title(InputNames.describe(origin));
+      return JobSummary.titleOf(origin);
     }
 
     /// The command that repeats the job, unless `millrace run` can't start such a job.

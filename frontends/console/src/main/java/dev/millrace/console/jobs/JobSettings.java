@@ -48,11 +48,12 @@ public record JobSettings(Program program, JobOptions options) {
     return new JobSettings(job.program(), job.options());
   }
 
-  /// The defaults for a program. A command can't be empty, so it gets a placeholder.
+  /// The defaults for a program. A command can't be empty, so it gets a placeholder. Its input
+  /// isn't split, because most commands would then give one result for each piece.
   static JobSettings defaults(String choice) {
     Program program =
         choice.equals(COMMAND)
-            ? new Program.Executable("cat", Cut.AUTO, Optional.empty(), false, List.of())
+            ? new Program.Executable("cat", Cut.NONE, Optional.empty(), false, List.of())
             : new Program.Instruction(choice, List.of());
     return new JobSettings(
         program, new JobOptions(defaultLimits(program), false, JobOptions.USUAL.priority()));

@@ -1,9 +1,12 @@
 package dev.millrace.console.jobs;
 
 import dev.millrace.base.Text;
+import dev.millrace.client.Explanation;
+import dev.millrace.client.access.Caller;
 import dev.millrace.client.operation.AnalysisOperations;
 import dev.millrace.console.frame.MessageSentences;
 import dev.millrace.console.frame.OptionLabels;
+import dev.millrace.console.live.InputNames;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.InputQuery;
 import dev.millrace.model.JobInfo;
@@ -50,7 +53,7 @@ public record JobSummary(JobProgress progress, Optional<AnalysisOperations.State
   }
 
   /// Returns whether this is an analysis job whose analysis state is unknown.
-  private boolean analysisStateUnknown() {
+  public boolean analysisStateUnknown() {
     return analysis.isEmpty() && job().spec().program().isAnalysis();
   }
 
@@ -69,10 +72,13 @@ public record JobSummary(JobProgress progress, Optional<AnalysisOperations.State
   /// Returns the display name of the job's program. For a shell command, that is the step's name if
   /// it has one, or else the name of the program that the command runs, such as `awk`.
   public String title() {
-    return switch (job().spec().program()) {
+    return title(job());
+  }
+
+  private static String title(JobInfo job) {
+    return switch (job.spec().program()) {
       case Program.Executable it ->
-          job()
-              .step()
+          job.step()
               .map(Step::name)
               .filter(name -> !name.isEmpty())
               .or(() -> RunCommandLine.programOf(it.command()))
@@ -83,8 +89,10 @@ public record JobSummary(JobProgress progress, Optional<AnalysisOperations.State
   }
 
   /// Returns a title with the job's program and input, such as `awk on weights.csv`.
-  public String title(String inputs) {
-    return inputs.isBlank() || job().step().isPresent() ? title() : title() + " on " + inputs;
+  public static String titleOf(Explanation origin) {
+    String inputs = InputNames.describe(origin);
+    JobInfo job = origin.job();
+    return inputs.isBlank() || job.step().isPresent() ? title(job) : title(job) + " on " + inputs;
   }
 
   /// Returns the job's shell command or query, exactly as it was written.
@@ -124,9 +132,9 @@ public record JobSummary(JobProgress progress, Optional<AnalysisOperations.State
   }
 
   /// Returns who started the job. A job without an owner was submitted with the node's own
-  /// administrator token, which is shown as "command line".
+  /// administrator token, which the command line and the rules that it adds both use.
   public String owner() {
-    return job().spec().owner().map(JobOwner::name).orElse("command line");
+    return job().spec().owner().map(JobOwner::name).orElse(Caller.HOME.name());
   }
 
   /// Returns where the result is stored, if the user chose a location.
@@ -138,13 +146,12 @@ public record JobSummary(JobProgress progress, Optional<AnalysisOperations.State
         .filter(it -> !it.bucket().equals(BucketName.RESULTS));
   }
 
-  /// Returns the percentage progress of the current stage. It reaches 100 only when the job has
-  /// succeeded.
-  public long percent() {
-    long total = Math.max(1, progress.inputBytesTotal());
-    return job().state() == JobState.SUCCEEDED
-        ? 100
-        : Math.min(99, progress.inputBytesDone() * 100 / total);
+  /// Returns the percentage of its input that the current stage has read. It is empty once all
+  /// input has been read, because a program may do most of its work after that.
+  public Optional<Long> percent() {
+    return progress.inputBytesDone() < progress.inputBytesTotal()
+        ? Optional.of(progress.inputBytesDone() * 100 / progress.inputBytesTotal())
+        : Optional.empty();
   }
 
   /// Whether the job has failed but kept the results of its finished tasks, so that only the rest

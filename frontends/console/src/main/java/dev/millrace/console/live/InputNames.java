@@ -15,7 +15,8 @@ import java.util.Set;
 
 /// Summarises the input files of jobs for display in a list.
 public final class InputNames {
-  private static final int NAMED_INPUTS = 2;
+  /// How many inputs a description mentions by name.
+  public static final int NAMED_INPUTS = 2;
 
   private InputNames() {}
 

@@ -1,6 +1,9 @@
 package dev.millrace.console.overview;
 
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Failures;
 import dev.millrace.base.MillraceException;
+import dev.millrace.client.Explanation;
 import dev.millrace.client.operation.AttentionOperations;
 import dev.millrace.client.operation.AttentionOperations.Item;
 import dev.millrace.client.operation.AttentionOperations.Items;
@@ -11,10 +14,16 @@ import dev.millrace.console.analyses.Badge;
 import dev.millrace.console.files.Folder;
 import dev.millrace.console.frame.ConsoleRequest;
 import dev.millrace.console.frame.Formats;
+import dev.millrace.console.frame.MessageSentences;
 import dev.millrace.console.frame.Routes;
 import dev.millrace.console.frame.Url;
+import dev.millrace.console.jobs.FailedJob;
+import dev.millrace.console.jobs.JobSummary;
+import dev.millrace.console.live.InputNames;
+import dev.millrace.model.JobId;
 import dev.millrace.model.KeyScope;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,9 +32,12 @@ import java.util.Optional;
 /// needs review, failed jobs and newly shared files. Each item has a topic, which is its category.
 ///
 /// @param items the items, or empty if they can't be read
-public record AttentionPanel(Optional<Items> items) {
+/// @param jobs the failed jobs that are shown, by id
+public record AttentionPanel(Optional<Items> items, Map<String, Explanation> jobs) {
   /// The maximum number of items shown per topic, except for recordings.
   private static final int MAX_ITEMS_PER_TOPIC = 5;
+
+  static final AttentionPanel UNAVAILABLE = new AttentionPanel(Optional.empty(), Map.of());
 
   /// The toast that is shown after items are marked as seen.
   public record Marked(Marks marks, String back) {}
@@ -50,9 +62,21 @@ public record AttentionPanel(Optional<Items> items) {
   /// catalog is unavailable.
   static AttentionPanel of(ConsoleRequest request) {
     try {
-      return new AttentionPanel(Optional.of(request.call(AttentionOperations.LIST)));
+      Items items = request.call(AttentionOperations.LIST);
+      Map<String, Explanation> jobs = new HashMap<>();
+      items.items().stream()
+          .filter(item -> item.topic() == Topic.FAILED_JOB)
+          .limit(MAX_ITEMS_PER_TOPIC)
+          .map(Item::reference)
+          .forEach(id ->
+              Failures.tolerating(
+                  ErrorCode.NO_SUCH_JOB,
+                  () ->
+                      jobs.put(
+                          id, request.jobs().explain(JobId.parse(id), InputNames.NAMED_INPUTS))));
+      return new AttentionPanel(Optional.of(items), jobs);
     } catch (MillraceException _) {
-      return new AttentionPanel(Optional.empty());
+      return UNAVAILABLE;
     }
   }
 
@@ -68,6 +92,31 @@ public record AttentionPanel(Optional<Items> items) {
         .flatMap(all -> all.items().stream())
         .filter(item ->
             isRecording(item) || counts.merge(item.topic(), 1, Integer::sum) <= MAX_ITEMS_PER_TOPIC)
+        .toList();
+  }
+
+  /// The item's name. A failed job has the same title as on its own page.
+  public String name(Item item) {
+    return job(item).map(JobSummary::titleOf).orElse(item.name());
+  }
+
+  /// A sentence about the item. For a failed job, it gives the reason.
+  public String text(Item item, Formats formats) {
+    return job(item)
+        .map(it -> new FailedJob(it.job()).summary(formats))
+        .orElseGet(() -> MessageSentences.sentence(item.text()));
+  }
+
+  private Optional<Explanation> job(Item item) {
+    return Optional.ofNullable(jobs.get(item.reference()));
+  }
+
+  /// The items that “Mark all as seen” marks. They include those that don't fit on the page, but
+  /// never a recording that the user hasn't been shown.
+  public List<Item> markable() {
+    return items.stream()
+        .flatMap(all -> all.items().stream())
+        .limit(AttentionOperations.MOST_MARKED)
         .toList();
   }
 

@@ -67,9 +67,7 @@ public final class OverviewPage {
           request.page(
               "overview/overview",
               new FullView(
-                  view.jobs().isPresent()
-                      ? AttentionPanel.of(request)
-                      : new AttentionPanel(Optional.empty()),
+                  view.jobs().isPresent() ? AttentionPanel.of(request) : AttentionPanel.UNAVAILABLE,
                   view,
                   view.jobs().flatMap(_ -> GettingStartedChecklist.pending(request))));
         });

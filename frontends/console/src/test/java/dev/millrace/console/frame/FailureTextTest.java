@@ -2,6 +2,7 @@ package dev.millrace.console.frame;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.millrace.base.ErrorCode;
 import dev.millrace.base.ErrorInfo;
 import java.util.Map;
 import java.util.Optional;
@@ -10,6 +11,17 @@ import org.junit.jupiter.api.Test;
 final class FailureTextTest {
   private static FailureText of(String code, Map<String, String> details) {
     return FailureText.of("any words", Optional.of(new ErrorInfo(code, details)));
+  }
+
+  @Test
+  void aRaisedLimitIsShownBesideTheRequestedOne() {
+    ErrorInfo info =
+        ErrorInfo.of(ErrorCode.LIMIT_HIT)
+            .with(ErrorInfo.REASON, "memory-limit")
+            .with("limit", 128 << 20)
+            .with("requestedLimit", 64 << 20);
+    assertThat(FailureText.of("out of memory", Optional.of(info)).title())
+        .isEqualTo("Out of memory (limit: 64.0 MiB, raised to 128 MiB for the retry)");
   }
 
   @Test

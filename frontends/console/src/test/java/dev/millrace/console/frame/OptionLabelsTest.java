@@ -45,7 +45,7 @@ final class OptionLabelsTest {
       delimiter = '|',
       quoteCharacter = '"',
       value = {
-        "a: it can't be cut: add --split whole|a: it can't be cut: choose “Don’t split files”",
+        "a: it can't be cut: add --split whole|a: it can't be cut: choose “Once for each file”",
         "a: b: add --ok-status 0,1 if so|a: b: enter 0,1 under “Success exit codes” if so",
         "sql: it is full: allow more with --scratch|sql: it is full: ask an administrator to run it with a higher limit",
         "a: b: check the name, or ship it with --ship FILE|a: b: check the name",

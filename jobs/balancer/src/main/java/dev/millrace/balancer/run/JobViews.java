@@ -109,7 +109,10 @@ public final class JobViews {
   }
 
   private static ErrorMessage withTaskCounts(ErrorMessage failure, StageRun stage) {
-    return failure.with("failedTasks", stage.setAsideTasks()).with("tasks", stage.tasks());
+    return failure
+        .with("failedTasks", stage.setAsideTasks())
+        .with("finishedTasks", stage.finishedTasks())
+        .with("tasks", stage.tasks());
   }
 
   /// Returns the error for a failed `--each` job, which runs its command once for each input. The

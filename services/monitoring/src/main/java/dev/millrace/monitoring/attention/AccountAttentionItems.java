@@ -167,7 +167,7 @@ public record AccountAttentionItems(
                 Text.printable(job.spec().program().displayName(), NAME_CHARACTERS),
                 /* folder= */ Optional.empty(),
                 Optional.of(job.endedMillis()),
-                "your input files were not changed"));
+                "open the job to see why it failed"));
   }
 
   /// Lists what others have recently shared with the caller, newest first. A shared folder is left
