@@ -308,7 +308,8 @@ public interface Files {
   }
 
   /// Creates a new version that shares the content of `source`. It gets the attributes in `file` if
-  /// they are given, and otherwise the source's.
+  /// they are given, and otherwise the source's. A copy that takes the place of a different file
+  /// gets the present time, so that programs which compare times notice the change.
   ObjectInfo copy(
       ObjectRef source, BucketName bucket, ObjectKey key, Optional<FileAttributes> file);
 
@@ -323,6 +324,19 @@ public interface Files {
     ObjectInfo copy = copy(current, bucket, key);
     var _ = delete(current.bucket(), current.key(), current.version());
     return copy;
+  }
+
+  /// Renames a folder within its bucket. Each current file is moved as by [#move], and all of them
+  /// are moved atomically. Fails with PRECONDITION_FAILED unless the new folder is missing or
+  /// empty, and with TOO_LARGE for more than 25,000 files. Fails with UNSUPPORTED if the node is
+  /// older than release 0.8 or hasn't finished its upgrade, or if a policy restricts the files'
+  /// tags.
+  ///
+  /// @param from a prefix that ends with `/`, as `to` does
+  /// @return the new versions, in the order of their keys
+  default List<VersionId> moveFolder(BucketName bucket, String from, String to) {
+    throw new MillraceException(
+        ErrorCode.UNSUPPORTED, "renaming a folder at once: not offered here: move each file");
   }
 
   /// Creates a new version with the same content and different attributes. Fails with INPUT_CHANGED

@@ -11,6 +11,7 @@ import java.util.Optional;
 /// @param nullVersion whether it was stored while versioning was off or suspended, so that S3
 ///   reports its version id as `null`
 /// @param origin where the version came from, if it was imported
+/// @param shared present for an old version whose stored bytes other versions in the bucket use too
 @SuppressWarnings("InlineMeSuggester") // the deprecated constructors stay for good
 public record Listed(
     ObjectKey key,
@@ -22,7 +23,57 @@ public record Listed(
     long createdMillis,
     FileAttributes file,
     boolean nullVersion,
-    Optional<ImportOrigin> origin) {
+    Optional<ImportOrigin> origin,
+    Optional<SharedContent> shared) {
+
+  /// Stored bytes that several versions use, for example after a rename or a change of attributes.
+  /// Quotas charge old versions nothing for them if a current file has them, and otherwise once.
+  ///
+  /// @param id the same for all versions in the bucket that use these bytes
+  /// @param current whether a current file has them
+  public record SharedContent(String id, boolean current) {}
+
+  /// Creates an entry that shares no content.
+  public Listed(
+      ObjectKey key,
+      VersionId version,
+      boolean current,
+      boolean deleteMarker,
+      long sizeBytes,
+      String etag,
+      long createdMillis,
+      FileAttributes file,
+      boolean nullVersion,
+      Optional<ImportOrigin> origin) {
+    this(
+        key,
+        version,
+        current,
+        deleteMarker,
+        sizeBytes,
+        etag,
+        createdMillis,
+        file,
+        nullVersion,
+        origin,
+        Optional.empty());
+  }
+
+  /// Returns a copy with this value of `shared`.
+  public Listed with(Optional<SharedContent> other) {
+    return new Listed(
+        key,
+        version,
+        current,
+        deleteMarker,
+        sizeBytes,
+        etag,
+        createdMillis,
+        file,
+        nullVersion,
+        origin,
+        other);
+  }
 
   /// Returns a reference to this version in the given bucket.
   public ObjectRef in(BucketName bucket) {

@@ -26,6 +26,7 @@ import dev.millrace.model.ObjectRef;
 import dev.millrace.model.VersionId;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -142,6 +143,14 @@ final class ObjectRoutes {
               .takes(FileSchemas.Copy.class)
               .responds(FileSchemas.Version.class)
               .handledBy(ObjectRoutes::copy),
+          RouteSchema.of(
+                  "rename-folder",
+                  "POST /folder-renames/{bucket}",
+                  "Renames a folder's current files atomically, leaving their earlier versions")
+              .requiredQuery("from", "The folder's prefix, which ends with `/`")
+              .requiredQuery("to", "The prefix of a missing or empty folder")
+              .responds(FileSchemas.RenamedFolder.class)
+              .handledBy(ObjectRoutes::renameFolder),
           RouteSchema.of("restore-version", "POST /restore/{bucket}", "Restores an earlier version")
               .requiredQuery("key", KEY_DESCRIPTION)
               .requiredQuery("version", "The version to restore")
@@ -261,6 +270,18 @@ final class ObjectRoutes {
     var _ = exchange.query().required("version");
     VersionId current = VersionId.parse(exchange.query().required("current"));
     Json.respond(exchange, VersionJson.of(files.restore(ref, current)));
+  }
+
+  private void renameFolder(Exchange exchange, Map<String, String> path) {
+    List<VersionId> versions =
+        files.moveFolder(
+            new BucketName(Objects.requireNonNull(path.get("bucket"))),
+            exchange.query().required("from"),
+            exchange.query().required("to"));
+    Json.respond(
+        exchange,
+        new JsonObject()
+            .withTexts("versions", versions.stream().map(VersionId::toString).toList()));
   }
 
   private void stat(Exchange exchange, Map<String, String> path) {

@@ -151,6 +151,9 @@ final class RouteSchemasTest {
     api.call("GET /versions/data?key=a");
     api.call("GET /versions/data?key=a&limit=1");
     api.call("POST /restore/data?key=a&version=" + version + "&current=" + marker);
+    api.call("POST /folder-renames/data?from=x/&to=y/");
+    api.call("GET /list/data?delimiter=/");
+    api.call("GET /list/data?versions=true");
     api.call("GET /list/data");
     api.call("GET /list/data?versions=true&limit=2");
     api.call("DELETE /objects/data?key=a&version=" + version);

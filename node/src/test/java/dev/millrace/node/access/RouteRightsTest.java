@@ -134,6 +134,7 @@ final class RouteRightsTest {
           "DELETE /objects/{bucket}?key={key}",
           "DELETE /objects/{bucket}?key={key}&version={version}",
           "POST /restore/{bucket}?key={key}&version={version}&current={version}",
+          "POST /folder-renames/{bucket}?from={key}/&to=stolen/",
           "GET /stat/{bucket}?key={key}",
           "GET /find?in={bucket}&words={key}",
           "GET /versions/{bucket}?key={key}",

@@ -15,6 +15,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.IntPredicate;
 import java.util.stream.Stream;
 
@@ -42,6 +43,9 @@ final class FileModel {
 
   /// The copy that the last rename of a version created.
   private final Map<Entry, Entry> renamedTo = new HashMap<>();
+
+  /// For each copy, the version whose upload it shares.
+  private final Map<Entry, Entry> uploads = new HashMap<>();
 
   /// For each content, the last step that stored it under any name.
   private final Map<Integer, Integer> lastStored = new HashMap<>();
@@ -100,8 +104,19 @@ final class FileModel {
     return names("").stream().anyMatch(name -> contents(name).contains(content));
   }
 
-  int versionCount(String path) {
-    return names(path).stream().mapToInt(name -> contents(name).size()).sum();
+  /// How many versions under a path count towards a quota: each current file, and each upload that
+  /// only old versions have.
+  int chargedVersions(String path) {
+    Set<Entry> old = new HashSet<>();
+    names(path).forEach(name -> history(name).forEach(it -> old.add(upload(it))));
+    old.removeIf(Marker.class::isInstance);
+    live(path).keySet().forEach(name -> old.remove(upload(history(name).getLast())));
+    return live(path).size() + old.size();
+  }
+
+  /// The version that stored the bytes which a version shares.
+  private Entry upload(Entry entry) {
+    return uploads.getOrDefault(entry, entry);
   }
 
   List<Entry> history(String name) {
@@ -113,16 +128,26 @@ final class FileModel {
   }
 
   private boolean hasRoom(String path, int versions) {
-    return !path.startsWith(WARD) || versionCount(WARD) + versions <= quotaVersions;
+    return !path.startsWith(WARD) || chargedVersions(WARD) + versions <= quotaVersions;
   }
 
   /// Returns false when the quota refuses it.
   boolean put(String name, int content) {
-    if (!hasRoom(name, 1)) {
+    var version = new Version(content, step, name);
+    if (!hasRoomFor(name, version)) {
       return false;
     }
-    add(name, new Version(content, step, name));
+    add(name, version);
     return true;
+  }
+
+  private boolean hasRoomFor(String name, Version version) {
+    int before = chargedVersions(WARD);
+    histories.computeIfAbsent(name, _ -> new ArrayList<>()).add(version);
+    int growth = chargedVersions(WARD) - before;
+    history(name).removeLast();
+    histories.remove(name, List.of());
+    return growth <= 0 || hasRoom(name, growth);
   }
 
   private void add(String name, Entry entry) {
@@ -144,8 +169,13 @@ final class FileModel {
     live(path).keySet().forEach(name -> add(name, new Marker(step, false, name)));
   }
 
-  void rename(String from, String to) {
-    if (put(to, contents(from).getLast())) {
+  /// @param atomic false if the copy needs its own space until the old name is deleted
+  void rename(String from, String to, boolean atomic) {
+    var copy = new Version(contents(from).getLast(), step, to);
+    uploads.put(copy, upload(history(from).getLast()));
+    boolean free = atomic && from.startsWith(WARD);
+    if (free || hasRoomFor(to, copy)) {
+      add(to, copy);
       leftByRenames.addAll(contents(from));
       renamedTo.put(history(from).getLast(), history(to).getLast());
       add(from, new Marker(step, true, from));
@@ -170,10 +200,9 @@ final class FileModel {
         names(from).stream()
             .filter(name -> answer == Conflicts.REPLACE || !conflicts.contains(name))
             .toList();
-    int versions = versionCount(from);
     if ((answer == Conflicts.CANCEL && sharesAName(from, to))
         || from.startsWith(VAULT)
-        || (from.startsWith(PLAIN) && !hasRoom(to, versions))
+        || (from.startsWith(PLAIN) && !hasRoom(to, live(from).size()))
         || (to.startsWith(PLAIN)
             && names(from).stream().anyMatch(name -> history(name).size() > 1))) {
       return false;
@@ -238,12 +267,16 @@ final class FileModel {
   }
 
   /// Adds the versions and delete markers by which the files become these.
-  void become(Map<String, Integer> wanted) {
+  ///
+  /// @param restored gives the version that is restored under a name, unless it is uploaded again
+  void become(Map<String, Integer> wanted, Function<String, Optional<Entry>> restored) {
     Map<String, Integer> before = live("");
     before.keySet().stream().filter(name -> !wanted.containsKey(name)).forEach(this::delete);
     wanted.forEach((name, content) -> {
       if (!content.equals(before.get(name))) {
-        add(name, new Version(content, step, name));
+        var version = new Version(content, step, name);
+        restored.apply(name).ifPresent(source -> uploads.put(version, upload(source)));
+        add(name, version);
       }
     });
     // Restoring a file under its former name and removing its present name is a rename too.

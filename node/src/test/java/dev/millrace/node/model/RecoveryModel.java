@@ -125,6 +125,13 @@ final class RecoveryModel {
                 && files.nameOf(it).isEmpty());
   }
 
+  /// The entry that a rewind should bring back under a name.
+  Optional<Entry> wanted(Rewind step, String name) {
+    return step.byAttacker()
+        ? newest(name).flatMap(it -> attacks.getOrDefault(it, Optional.empty()))
+        : Optional.ofNullable(saved.get(name));
+  }
+
   private boolean isRight(Rewind step, String name, Told told, Optional<Integer> after) {
     Optional<Entry> newest = newest(name);
     boolean unchanged = after.equals(content(newest));
@@ -132,10 +139,7 @@ final class RecoveryModel {
         || (step.byAttacker() && newest.filter(attacks::containsKey).isEmpty())) {
       return unchanged;
     }
-    Optional<Entry> wanted =
-        step.byAttacker()
-            ? newest.flatMap(it -> attacks.getOrDefault(it, Optional.empty()))
-            : Optional.ofNullable(saved.get(name));
+    Optional<Entry> wanted = wanted(step, name);
     if (wanted.isPresent() && files.nameOf(wanted.get()).isEmpty()) {
       // A delete marker leaves no trace, and a version leaves one only at its successor.
       return content(wanted).isEmpty()

@@ -38,6 +38,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.IntPredicate;
@@ -118,7 +119,7 @@ final class StoreModel {
     switch (step) {
       case Put it -> files.put(it.file(), it.content());
       case Move it -> move(it);
-      case Rename it -> files.rename(it.from(), it.to());
+      case Rename it -> files.rename(it.from(), it.to(), it.via() != Via.S3);
       case Delete it -> delete(it);
       case Restore it -> restore(it.path());
       case EmptyTrash it -> files.emptyTrash(it.folder(), it.via() == Via.CONSOLE);
@@ -134,9 +135,9 @@ final class StoreModel {
             .filter(it -> it.getKey().startsWith("made/"))
             .forEach(it -> savedDerived.put(it.getKey(), it.getValue()));
       }
-      case PutBack _ -> files.become(live);
+      case PutBack _ -> files.become(live, _ -> Optional.empty());
       case Rewind it -> {
-        files.become(live);
+        files.become(live, name -> recovery.wanted(it, name));
         resume(it.folder());
       }
       case Attack it -> recovery.attack(it);
@@ -316,7 +317,7 @@ final class StoreModel {
     rules.forEach(it -> facts.add("rule " + it.id() + " watches " + it.folder()));
     results.values().forEach(it -> facts.add(resultFact(it)));
     derived.forEach((name, origin) -> facts.add(derivedFact(name, origin)));
-    BUCKETS.forEach(it -> facts.add("the quota of " + it + " counts " + files.versionCount(it)));
+    BUCKETS.forEach(it -> facts.add("the quota of " + it + " counts " + files.chargedVersions(it)));
     return facts;
   }
 }

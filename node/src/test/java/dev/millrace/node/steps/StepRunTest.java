@@ -3,9 +3,12 @@ package dev.millrace.node.steps;
 import static dev.millrace.node.steps.StepNode.readOnly;
 import static dev.millrace.node.steps.StepNode.shell;
 import static dev.millrace.node.steps.StepNode.writable;
+import static java.io.OutputStream.nullOutputStream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.base.ByteUnits;
+import dev.millrace.client.operation.QuotaOperations;
+import dev.millrace.client.operation.RetentionOperations;
 import dev.millrace.model.FileAttributes;
 import dev.millrace.model.JobId;
 import dev.millrace.model.JobInfo;
@@ -14,6 +17,7 @@ import dev.millrace.model.Listed;
 import dev.millrace.model.Step;
 import dev.millrace.model.TaskLimits;
 import dev.millrace.node.fixture.Content;
+import dev.millrace.node.fixture.Lab;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -21,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -151,6 +156,62 @@ final class StepRunTest {
     assertThat(node.out(shell("cat /usr/stage/*/file | sort -u | wc -l", binds)))
         .isEqualTo("600\n");
     assertThat(node.out(shell("ls /w | wc -l", readOnly("/w", "many/")))).isEqualTo("1100\n");
+  }
+
+  @Test
+  void touchChmodAndRenameAreNotChargedAgain() {
+    node.put("charged/in/a", "x".repeat(100_000));
+    node.put("charged/kept", "y");
+    var bucket = new RetentionOperations.OfBucket(Lab.LAB);
+    long before = node.client.call(QuotaOperations.GET_BUCKET, bucket).usedBytes();
+
+    for (String script : List.of("touch in/a", "chmod 600 in/a", "mv in/a in/b", "mv in out")) {
+      node.out(shell("cd /w; " + script, writable("/w", "charged/")));
+      assertThat(node.client.call(QuotaOperations.GET_BUCKET, bucket).usedBytes())
+          .as(script)
+          .isEqualTo(before);
+    }
+  }
+
+  @Test
+  void aFolderTimeChangesWithItsEntriesOnly() {
+    node.put("timed/in/a", "a");
+    node.put("timed/in/sub/b", "b");
+    Step stat = shell("stat -c %y /w/in", readOnly("/w", "timed/"));
+    String first = node.out(stat);
+
+    node.put("timed/in/a", "changed");
+    node.put("timed/in/sub/c", "c");
+    assertThat(node.out(stat)).isEqualTo(first);
+
+    node.out(shell("sleep 1; rm -r /w/in/sub", writable("/w", "timed/")));
+    assertThat(node.out(stat)).isGreaterThan(first);
+  }
+
+  @Test
+  void twoStepsThatWriteTheSameBytesDoNotConflict() {
+    String script = "cd /w; echo same > small; yes | head -c 9000000 > large; sleep 1";
+    List<JobId> jobs =
+        Stream.of(1, 2)
+            .map(_ -> node.submit(shell(script, writable("/w", "same/")), Step.DEFAULT_LIMITS))
+            .toList();
+
+    for (JobId job : jobs) {
+      var ended = node.steps.follow(job, nullOutputStream(), nullOutputStream(), false);
+      assertThat(ended.state()).as("%s", ended.failure()).isEqualTo(JobState.SUCCEEDED);
+    }
+    assertThat(node.bytes("same/large")).hasSize(9_000_000);
+  }
+
+  @Test
+  void tooManyFilesGetAWarningAtOnceButMayBeTemporary() {
+    String script =
+        "cd /w; mkdir t; for i in $(seq 20001); do : > t/$i; done; rm -r t; echo done > result";
+
+    StepNode.Ended ended = node.run(shell(script, writable("/w", "excess/")));
+
+    assertThat(ended.err()).containsOnlyOnce("more than 20000 files");
+    assertThat(node.keys("excess/")).containsExactly("excess/result");
   }
 
   @Test

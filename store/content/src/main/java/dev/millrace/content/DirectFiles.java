@@ -197,6 +197,11 @@ public final class DirectFiles implements Files {
   }
 
   @Override
+  public List<VersionId> moveFolder(BucketName bucket, String from, String to) {
+    return gateway.moveFolder(bucket, from, to);
+  }
+
+  @Override
   public ObjectInfo setAttributes(ObjectRef current, FileAttributes file) {
     return gateway.setAttributes(current, file);
   }

@@ -37,6 +37,7 @@ import dev.millrace.model.VolumeId;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.LocatedVersion;
+import dev.millrace.model.catalog.ObjectCommand;
 import dev.millrace.model.catalog.Page;
 import dev.millrace.net.Catalog;
 import dev.millrace.net.LostChunks;
@@ -51,6 +52,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 
 /// Implements `Files` on top of a catalog, which holds the metadata, and a content store, which
 /// holds the bytes. A put first writes the bytes as chunks into volumes (groups of chunks), and
@@ -414,7 +416,15 @@ public final class LocalFiles implements Files {
   @Override
   public ObjectInfo copy(
       ObjectRef source, BucketName bucket, ObjectKey key, Optional<FileAttributes> file) {
-    return ObjectInfo.of(copies.copy(find(source), bucket, key, file, Optional.empty()));
+    StoredVersion from = find(source);
+    Optional<FileAttributes> attributes = file.or(() -> copies.refreshedTime(from, bucket, key));
+    return ObjectInfo.of(copies.copy(from, bucket, key, attributes, Optional.empty()));
+  }
+
+  @Override
+  public List<VersionId> moveFolder(BucketName bucket, String from, String to) {
+    var move = new ObjectCommand.MoveFolder(bucket, from, to, new VersionId(ids.timeOrdered()));
+    return IntStream.range(0, catalog.execute(move)).mapToObj(move::copyId).toList();
   }
 
   @Override

@@ -197,6 +197,7 @@ record LocalObjects(
     Stored shared = copies.shareOrRewrite(from, object.bucket(), object.key(), id);
     var stored =
         shared
+            .with(copies.refreshedTime(from, object.bucket(), object.key()).orElse(shared.file()))
             .withMetadata(OutputSourceMetadata.ofCopy(from.stored(), object.metadata()))
             .with(object.details().withContent(before.checksum(), before.parts()));
     return ObjectInfo.of(

@@ -9,6 +9,7 @@ import dev.millrace.model.BucketName;
 import dev.millrace.model.ByteRange;
 import dev.millrace.model.Content;
 import dev.millrace.model.FileAttributes;
+import dev.millrace.model.ListRequest;
 import dev.millrace.model.Manifest;
 import dev.millrace.model.ObjectDetails;
 import dev.millrace.model.ObjectInfo;
@@ -29,6 +30,7 @@ import dev.millrace.net.Catalog;
 import dev.millrace.net.VolumeLeases;
 import java.io.BufferedInputStream;
 import java.io.InputStream;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -118,6 +120,26 @@ final class VersionCopies {
     StoredVersion copy = ConditionalVersions.add(catalog, bucket, key, current, command);
     shortfall.ifPresent(missing -> LeasedChunkAllocator.logDegraded(bucket, id, missing));
     return copy;
+  }
+
+  /// Returns the source's attributes with the present time, if its copy takes the place of a file
+  /// with other content, even a deleted one. With its source's time, the copy could look older than
+  /// the results of the file that it replaces, and `make` or Snakemake would keep those results.
+  /// Restoring a version under its own key keeps its time.
+  Optional<FileAttributes> refreshedTime(StoredVersion source, BucketName bucket, ObjectKey key) {
+    FileAttributes file = source.stored().file();
+    if (file.modified().isEmpty() || (source.bucket().equals(bucket) && source.key().equals(key))) {
+      return Optional.empty();
+    }
+    // Two entries reach the newest file, even if a delete marker hides it.
+    var newest =
+        new ListRequest(bucket, key.value(), "", /* allVersions= */ true, Optional.empty(), 2);
+    return catalog.query(new CatalogQuery.ListObjects(newest)).entries().stream()
+        .filter(it -> it.key().equals(key) && !it.deleteMarker())
+        .findFirst()
+        .filter(replaced -> !replaced.etag().equals(source.etag()))
+        .map(_ -> Instant.ofEpochMilli(IdSource.millis(ids.timeOrdered())))
+        .map(now -> new FileAttributes(file.kind(), Optional.of(now), file.mode(), file.sparse()));
   }
 
   /// Moves a file's newest version to `key`. A single catalog command creates the copy and deletes

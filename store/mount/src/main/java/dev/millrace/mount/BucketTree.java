@@ -29,8 +29,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.atomic.LongAccumulator;
-import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -53,10 +51,6 @@ public final class BucketTree implements FileTree, AutoCloseable {
 
   /// The maximum number of names in a folder, because a listing is held entirely in memory.
   private static final int MAX_NAMES = 500_000;
-
-  /// The largest folder that is listed to detect changes by other clients. In a folder with more
-  /// names, only this mount's own changes update the modification time.
-  private static final int MAX_WATCHED_NAMES = 5000;
 
   private final Deadline deadline;
   private final StoredFolder store;
@@ -88,15 +82,15 @@ public final class BucketTree implements FileTree, AutoCloseable {
     IdSource ids = new IdSource(clock, new SecureRandom());
     this.store = new StoredFolder(files, bucket, prefix, deadline, ids, onPossibleCopy);
     this.lookupCache = new LookupCache(clock);
-    this.parts =
-        new OpenFile.Parts(store, new BlockCache(CACHE_BYTES), lookupCache, scratch, clock);
     this.times = new FolderTimes(clock);
+    this.parts =
+        new OpenFile.Parts(store, new BlockCache(CACHE_BYTES), lookupCache, times, scratch, clock);
   }
 
   /// Returns the operations with which this process tells the mount about files that its own jobs
   /// have changed in the store.
   public TreeSync treeSync() {
-    return new TreeSync(local, lookupCache, times);
+    return new TreeSync(local, lookupCache);
   }
 
   /// Sets the listener that receives the path of each file that a program creates.
@@ -126,56 +120,44 @@ public final class BucketTree implements FileTree, AutoCloseable {
     }
     return switch (lookUp(path)) {
       case Found.Nothing _ -> throw ENOENT.errnoException();
-      case Found.Folder _ ->
-          new Entry(
-              Entry.Kind.FOLDER, /* sizeBytes= */ 0, folderTime(path), FOLDER_MODE, /* links= */ 1);
+      case Found.Folder folder -> {
+        local.filesIn(path).forEach(OpenFile::awaitCreation);
+        Instant time = times.shown(path, folder.modified());
+        yield new Entry(Entry.Kind.FOLDER, /* sizeBytes= */ 0, time, FOLDER_MODE, /* links= */ 1);
+      }
       case Found.File file -> entry(file);
     };
   }
 
-  /// Like [#stat], but it doesn't list a folder to find its time.
   public Entry.Kind kind(String path) {
-    return local.file(path).isEmpty() && lookUp(path) instanceof Found.Folder
-        ? Entry.Kind.FOLDER
-        : stat(path).kind();
+    return stat(path).kind();
   }
 
   private static Entry entry(Found.File file) {
     return OpenFile.entry(file.sizeBytes(), file.createdMillis(), file.attributes());
   }
 
-  /// Returns a folder's modification time. The store keeps none, so [FolderTimes] lists the folder
-  /// to find out whether it has changed.
-  private Instant folderTime(String path) {
-    try {
-      return times.current(path, () -> contents(path));
-    } catch (MillraceException e) {
-      if (!path.isEmpty()) {
-        throw e;
-      }
-      return times.lastKnown(path); // The root must stay usable while the node is down.
-    }
-  }
-
-  /// Returns a folder's names and the time of its newest file, or empty if it is too large to
-  /// watch.
-  private Optional<FolderTimes.Contents> contents(String path) {
-    LongAccumulator newest = new LongAccumulator(Math::max, 0);
-    BiConsumer<String, Found> stored =
-        (_, found) -> {
-          if (found instanceof Found.File file) {
-            newest.accumulate(file.createdMillis());
-          }
-        };
-    return names(path, MAX_WATCHED_NAMES, stored)
-        .map(names -> new FolderTimes.Contents(names.keySet(), newest.get()));
-  }
-
   /// Looks up a path, and asks the store only if the answer isn't known locally or cached.
   private Found lookUp(String path) {
-    return path.isEmpty() || local.isFolder(path)
-        ? new Found.Folder()
-        : lookupCache.get(path).orElseGet(() -> find(path));
+    Optional<Found> cached = lookupCache.get(path);
+    if (!path.isEmpty() && !local.isFolder(path)) {
+      return cached.orElseGet(() -> find(path));
+    }
+    return cached.filter(Found.Folder.class::isInstance).orElseGet(() -> findKnownFolder(path));
+  }
+
+  /// Asks the store for the time of a folder that exists whatever the store says.
+  private Found findKnownFolder(String path) {
+    long stamp = lookupCache.stamp();
+    Found.Folder folder;
+    try {
+      folder = store.findFolder(path).orElse(Found.Folder.WITHOUT_TIME);
+    } catch (MillraceException _) {
+      // The root must stay usable while the node is down, and so must the way to open files.
+      return Found.Folder.WITHOUT_TIME;
+    }
+    lookupCache.put(path, folder, stamp);
+    return folder;
   }
 
   /// Always asks the store, and caches the result unless this mount changed anything meanwhile.
@@ -198,18 +180,6 @@ public final class BucketTree implements FileTree, AutoCloseable {
   @Override
   public Map<String, Entry.Kind> list(String path) {
     long stamp = lookupCache.stamp();
-    return names(
-            path,
-            MAX_NAMES,
-            (name, found) -> lookupCache.put(TreePaths.join(path, name), found, stamp))
-        .orElseThrow(EOVERFLOW::errnoException);
-  }
-
-  /// Returns the names in a folder, or empty if it has more than `maxNames`.
-  ///
-  /// @param stored receives each name that exists in the store
-  private Optional<Map<String, Entry.Kind>> names(
-      String path, int maxNames, BiConsumer<String, Found> stored) {
     // Collect local names first, because a new file may be stored and closed during the listing.
     Map<String, Entry.Kind> localNames = new LinkedHashMap<>();
     local.addTo(localNames, path);
@@ -218,17 +188,25 @@ public final class BucketTree implements FileTree, AutoCloseable {
     boolean complete =
         store.list(
             path,
-            maxNames,
+            MAX_NAMES,
             (name, found) -> {
               if (isFileName(name)) {
                 names.put(
                     name,
                     found instanceof Found.File file ? entry(file).kind() : Entry.Kind.FOLDER);
-                stored.accept(name, found);
+                // `find` has a second way to get a folder's time.
+                if (found.equals(Found.Folder.WITHOUT_TIME)) {
+                  lookupCache.put(TreePaths.join(path, name), new Found.Nothing(), stamp);
+                } else {
+                  lookupCache.put(TreePaths.join(path, name), found, stamp);
+                }
               }
             });
+    if (!complete) {
+      throw EOVERFLOW.errnoException();
+    }
     names.putAll(localNames);
-    return complete ? Optional.of(names) : Optional.empty();
+    return names;
   }
 
   /// Returns whether a segment of a key is valid as a file or folder name.
@@ -301,7 +279,7 @@ public final class BucketTree implements FileTree, AutoCloseable {
       Handle handle =
           new FileHandles.Writing(
               file, local, file.addWriter(/* truncate= */ true, /* wasOpen= */ false));
-      times.added(path);
+      times.entryChanged(path, parts.clock().currentMillis());
       createListener.accept(path);
       return handle;
     } catch (RuntimeException e) {
@@ -326,12 +304,31 @@ public final class BucketTree implements FileTree, AutoCloseable {
 
   @Override
   public void setModified(String path, Instant time) {
-    if (stat(path).kind() == Entry.Kind.FOLDER) {
-      times.set(path, time);
+    if (local.file(path).isEmpty() && lookUp(path) instanceof Found.Folder folder) {
+      setFolderTime(path, folder, time);
       return;
     }
     change(
         path, old -> new FileAttributes(old.kind(), Optional.of(time), old.mode(), old.sparse()));
+  }
+
+  /// Sets a folder's time in the store if possible, and otherwise only for this mount.
+  private void setFolderTime(String path, Found.Folder folder, Instant time) {
+    if (time.equals(times.shown(path, folder.modified()))) {
+      return;
+    }
+    long stamp = lookupCache.stamp();
+    Optional<Instant> stored = store.findFolder(path).flatMap(Found.Folder::modified);
+    lookupCache.put(path, new Found.Folder(stored), stamp);
+    times.set(path, time, stored);
+    try {
+      if (stored.isPresent() && store.storeFolderTime(path, time, time.isAfter(stored.get()))) {
+        lookupCache.forget(path);
+        times.forget(path);
+      }
+    } catch (MillraceException _) {
+      // `tar` and `rsync -a` must succeed even if the user may not write the folder's marker.
+    }
   }
 
   /// Changes a file's attributes. Changes to folders are silently ignored, so that `cp -a` and
@@ -372,8 +369,10 @@ public final class BucketTree implements FileTree, AutoCloseable {
             Optional.of(now),
             /* mode= */ Optional.empty(),
             /* sparse= */ false);
-    store.store(path, Optional.empty(), bytes.length, link, () -> new ByteArrayInputStream(bytes));
-    added(path);
+    added(
+        path,
+        store.store(
+            path, Optional.empty(), bytes.length, link, () -> new ByteArrayInputStream(bytes)));
   }
 
   /// Emulates a hard link by copying the file with its attributes.
@@ -383,9 +382,8 @@ public final class BucketTree implements FileTree, AutoCloseable {
     Found.File source = file(from);
     FileAttributes old = source.attributes();
     Optional<Instant> modified = Optional.of(entry(source).modified());
-    store.copy(
-        source.ref(), to, new FileAttributes(old.kind(), modified, old.mode(), old.sparse()));
-    added(to);
+    var attributes = new FileAttributes(old.kind(), modified, old.mode(), old.sparse());
+    added(to, store.copy(source.ref(), to, attributes));
   }
 
   /// Creates a folder by storing its marker. `store.key` is called first only to validate the name.
@@ -393,22 +391,20 @@ public final class BucketTree implements FileTree, AutoCloseable {
   @Override
   public void makeFolder(String path) {
     store.key(path);
-    store.storeFolder(path);
-    added(path);
-    times.replaced(path);
+    added(path, store.storeFolder(path, FileAttributes.NONE));
+    times.forget(path);
     if (find(path) instanceof Found.Nothing) {
       local.addFolder(path);
     }
   }
 
-  private void added(String path) {
-    lookupCache.forget(path);
-    times.added(path);
+  private void added(String path, Found.File file) {
+    entryChanged(path, file.createdMillis());
   }
 
-  private void removed(String path) {
+  private void entryChanged(String path, long timeMillis) {
     lookupCache.forget(path);
-    times.removed(path);
+    times.entryChanged(path, timeMillis);
   }
 
   /// Stores a marker for the parent folder of a path that is about to be removed, if the folder
@@ -417,7 +413,7 @@ public final class BucketTree implements FileTree, AutoCloseable {
     String folder = TreePaths.parent(path);
     if (store.isLastInFolder(path)) {
       try {
-        store.storeFolder(folder);
+        var _ = store.storeFolder(folder, FileAttributes.NONE);
       } catch (MillraceException _) {
         // Deleting must work even on a full disk or without write permission, so keep the folder in
         // memory instead.
@@ -432,9 +428,9 @@ public final class BucketTree implements FileTree, AutoCloseable {
   public void removeFolder(String path) {
     Optional<Found.File> marker = requireEmpty(path);
     preserveParentFolder(path);
-    marker.ifPresent(store::delete);
+    entryChanged(path, marker.map(store::delete).orElseGet(parts.clock()::currentMillis));
     local.dropFolder(path);
-    removed(path);
+    times.forget(path);
   }
 
   /// Fails with ENOTEMPTY unless a folder is empty.
@@ -456,12 +452,12 @@ public final class BucketTree implements FileTree, AutoCloseable {
     if (open.isEmpty()) {
       Found.File stored = file(path);
       preserveParentFolder(path);
-      store.delete(stored);
+      entryChanged(path, store.delete(stored));
     } else {
       preserveParentFolder(path);
       open.get().remove();
+      lookupCache.forget(path);
     }
-    removed(path);
   }
 
   /// Removes a file that is still open. Until it is closed, calls refer to it by the path `hidden`.
@@ -476,53 +472,68 @@ public final class BucketTree implements FileTree, AutoCloseable {
     if (!TreePaths.parent(from).equals(TreePaths.parent(to))) {
       preserveParentFolder(from);
     }
-    boolean replaces = !(lookUp(to) instanceof Found.Nothing);
     try {
       if (stat(from).kind() == Entry.Kind.FOLDER) {
         renameFolder(from, to);
       } else {
         local.file(from).ifPresent(OpenFile::store);
-        move(List.of(file(from)), from, to);
+        long timeMillis = moveFile(file(from), to).createdMillis();
+        times.entryChanged(from, timeMillis);
+        times.entryChanged(to, timeMillis);
         local.moveFile(from, to).ifPresent(open -> open.moveTo(to));
       }
     } finally {
       lookupCache.forget(from);
       lookupCache.forget(to);
     }
-    times.removed(from);
-    if (replaces) {
-      times.removed(to);
-    }
-    times.added(to);
   }
 
-  /// Renames a folder by moving its files. If it has `Limits.PAGE_ENTRIES` files or more, this
-  /// fails with EXDEV, as if the destination were on another file system. The `mv` command then
-  /// moves the folder file by file.
+  /// Renames a folder atomically. If it has too many files for that, this fails with EXDEV, as if
+  /// the destination were on another file system. The `mv` command then moves them one by one.
   private void renameFolder(String from, String to) {
     requireEmpty(to);
-    local.filesUnder(from).values().forEach(OpenFile::store);
-    List<Found.File> inside = store.filesUnder(from, Limits.PAGE_ENTRIES);
-    if (inside.size() == Limits.PAGE_ENTRIES) {
-      throw EXDEV.errnoException();
-    }
+    Map<String, OpenFile> open = local.filesUnder(from);
+    open.values().forEach(OpenFile::store);
     try {
-      move(inside, from, to);
+      store.moveFolder(from, to);
+    } catch (MillraceException e) {
+      switch (e.code()) {
+        case UNSUPPORTED -> moveEachFile(from, to);
+        case TOO_LARGE -> throw EXDEV.errnoException();
+        case PRECONDITION_FAILED -> throw ENOTEMPTY.errnoException();
+        case INVALID_KEY -> throw ENAMETOOLONG.errnoException();
+        default -> throw e;
+      }
     } finally {
       lookupCache.forgetAll();
     }
     local.moveFolder(from, to);
-    times.replaced(to);
+    times.moved(from, to);
+    times.forget(TreePaths.parent(from));
+    times.forget(TreePaths.parent(to));
+    open.forEach((path, file) -> {
+      if (find(to + path.substring(from.length())) instanceof Found.File moved) {
+        file.rebaseOnCopy(moved);
+      }
+    });
   }
 
-  /// Moves files to a new path. All new names are validated before any file is moved.
-  private void move(List<Found.File> files, String from, String to) {
+  /// Renames a small folder on a node that can't do so atomically. All new names are validated
+  /// before any file is moved.
+  private void moveEachFile(String from, String to) {
+    List<Found.File> files = store.filesUnder(from, Limits.PAGE_ENTRIES);
+    if (files.size() == Limits.PAGE_ENTRIES) {
+      throw EXDEV.errnoException();
+    }
     UnaryOperator<String> moved = path -> to + path.substring(from.length());
     files.forEach(file -> store.key(moved.apply(store.path(file))));
-    for (Found.File file : files) {
-      Found.File movedFile = store.move(file, moved.apply(store.path(file)));
-      local.file(store.path(file)).ifPresent(open -> open.rebaseOnCopy(movedFile));
-    }
+    files.forEach(file -> moveFile(file, moved.apply(store.path(file))));
+  }
+
+  private Found.File moveFile(Found.File file, String to) {
+    Found.File moved = store.move(file, to);
+    local.file(store.path(file)).ifPresent(open -> open.rebaseOnCopy(moved));
+    return moved;
   }
 
   @Override

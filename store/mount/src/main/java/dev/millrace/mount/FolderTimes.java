@@ -2,180 +2,89 @@ package dev.millrace.mount;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.millrace.base.Clock;
-import dev.millrace.base.Limits;
-import dev.millrace.base.LruMap;
-import java.time.Duration;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
+import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.Set;
-import java.util.function.Supplier;
+import java.util.TreeMap;
 
-/// Synthesizes the modification times of folders, which the store doesn't keep. A folder's time
-/// starts as the time of mounting, and advances when the names in the folder change. Thread-safe.
+/// Combines the modification times that the store keeps for folders with this mount's own changes.
+/// Thread-safe. See decision 278.
 ///
-/// To detect changes by other clients, this class keeps the sum of the hashes of each folder's
-/// names, and compares it with the sum from a new listing. A change made through this mount updates
-/// both the time and the sum immediately. If it left the sum alone, the next listing would advance
-/// the time again, and `tar` would report that the folder changed while it was being archived.
+/// Lookups are cached, so a stored time can be a second old. A change through this mount must show
+/// at once, and without another request. The store gives a folder the creation time of the version
+/// or delete marker that changed it, so the mount notes that time here until a lookup confirms it.
 ///
-/// Workflow engines compare a folder's time with the time that an earlier mount showed, so they
-/// need a time that doesn't depend on when it was mounted. For them, [#deriveFromContents] makes
-/// the time a function of the folder's stored contents.
+/// If the store gives no time for a folder, as a node of release 0.7 doesn't, the folder shows the
+/// time of mounting or of this mount's last change. A workflow engine then repeats work rather than
+/// skipping it.
 final class FolderTimes {
-  private static final int MAX_FOLDERS = 100_000;
+  private static final int MAX_NOTES = 100_000;
 
-  /// How long a listing stays valid for each page that it needed. For example, a folder that takes
-  /// three pages to list is listed again after three seconds.
-  private static final Duration LISTING_VALIDITY_PER_PAGE = Duration.ofSeconds(1);
+  private sealed interface Note {
+    Instant time();
+  }
 
-  /// How long to wait before trying again to list a folder that had too many names.
-  private static final Duration OVERSIZED_LISTING_VALIDITY = Duration.ofMinutes(10);
+  /// A change to the folder's entries. It applies until the stored time has caught up.
+  private record Changed(Instant time) implements Note {}
 
-  /// The time that `derive` uses in place of the newest file's, if the folder has no files.
-  private static final Instant WITHOUT_FILES = Instant.parse("2000-01-01T00:00:00Z");
+  /// A time that a program has set. It applies for as long as the stored time is `replaced`.
+  private record Set(Instant time, Optional<Instant> replaced) implements Note {}
 
-  /// The largest amount by which `derive` shifts a folder's time back, depending on the names in
-  /// it.
-  private static final Duration NAMES_OFFSET = Duration.ofSeconds(5);
-
-  /// What a listing found.
-  ///
-  /// @param newestMillis when the newest file directly in the folder was stored, or 0
-  record Contents(Set<String> names, long newestMillis) {}
-
-  /// What is known about one folder.
-  ///
-  /// @param nameHashSum the sum of the names' hashes, or empty if the names aren't known
-  /// @param dueNanos when the folder must be listed again
-  private record State(Instant time, Optional<Long> nameHashSum, long dueNanos) {}
-
-  private final Clock clock;
   private final Instant mounted;
 
   @GuardedBy("this")
-  private LruMap<String, State> folders = new LruMap<>(MAX_FOLDERS);
-
-  /// Whether [#deriveFromContents] has been called.
-  @GuardedBy("this")
-  private boolean derived;
-
-  /// The last time that [#nextUniqueTime] returned.
-  @GuardedBy("this")
-  private Instant latest;
+  private final NavigableMap<String, Note> notes = new TreeMap<>();
 
   FolderTimes(Clock clock) {
-    this.clock = clock;
     this.mounted = Instant.ofEpochMilli(clock.currentMillis());
-    this.latest = mounted;
   }
 
-  /// From now on, every listing computes its folder's time with [#derive].
-  synchronized void deriveFromContents() {
-    derived = true;
-  }
-
-  /// Derives a folder's time from its contents. It is the time of the newest file, minus an offset
-  /// that depends on the names, so that a deletion changes it too.
-  ///
-  /// @param sum the sum of the names' hashes
-  private static Instant derive(Contents contents, long sum) {
-    Instant base =
-        contents.newestMillis() > 0 ? Instant.ofEpochMilli(contents.newestMillis()) : WITHOUT_FILES;
-    return base.minusMillis(Math.floorMod(sum, NAMES_OFFSET.toMillis()));
-  }
-
-  /// Makes the next call of [#current] list this folder again.
-  synchronized void expire(String folder) {
-    State old = state(folder);
-    folders.put(folder, new State(old.time(), old.nameHashSum(), clock.nanoTime()));
-  }
-
-  /// Forgets all folders, so that [#current] lists each one again. Does nothing unless times are
-  /// derived from contents, because other times couldn't be recomputed.
-  synchronized void expireAll() {
-    if (derived) {
-      folders = new LruMap<>(MAX_FOLDERS);
+  /// Returns the time to show for a folder, given the one from its last lookup.
+  synchronized Instant shown(String folder, Optional<Instant> stored) {
+    Note note = notes.get(folder);
+    boolean applies =
+        switch (note) {
+          case null -> false;
+          case Changed(Instant time) -> stored.map(time::isAfter).orElse(true);
+          case Set set -> stored.isEmpty() || stored.equals(set.replaced());
+        };
+    if (note != null && applies) {
+      return note.time();
     }
+    notes.remove(folder);
+    return stored.orElse(mounted);
   }
 
-  /// Returns a folder's modification time, after listing the folder again if the last listing is
-  /// too old.
-  ///
-  /// @param listing returns the folder's contents, or empty if it has too many names
-  Instant current(String folder, Supplier<Optional<Contents>> listing) {
-    State before = state(folder);
-    if (clock.nanoTime() - before.dueNanos() >= 0) {
-      updateFromListing(folder, before, listing.get());
+  /// Records that this mount created, removed or renamed the entry at a path.
+  void entryChanged(String path, long timeMillis) {
+    put(TreePaths.parent(path), new Changed(Instant.ofEpochMilli(timeMillis)));
+  }
+
+  /// Records a time that a program has set, and that the store doesn't keep.
+  void set(String folder, Instant time, Optional<Instant> stored) {
+    put(folder, new Set(time, stored));
+  }
+
+  synchronized void forget(String folder) {
+    notes.remove(folder);
+  }
+
+  /// Records that this mount renamed a folder, which keeps its time and those of its subfolders.
+  synchronized void moved(String from, String to) {
+    // The paths below `from` sort before `from + "0"`, because '0' is the character after '/'.
+    Map<String, Note> below = notes.subMap(from + "/", from + "0");
+    Map<String, Note> moving = new TreeMap<>(below);
+    below.clear();
+    Optional.ofNullable(notes.remove(from)).ifPresent(note -> moving.put(from, note));
+    notes.remove(to);
+    moving.forEach((folder, note) -> notes.put(to + folder.substring(from.length()), note));
+  }
+
+  private synchronized void put(String folder, Note note) {
+    if (notes.size() >= MAX_NOTES) {
+      notes.pollFirstEntry();
     }
-    return lastKnown(folder);
-  }
-
-  Instant lastKnown(String folder) {
-    return state(folder).time();
-  }
-
-  private synchronized void updateFromListing(
-      String folder, State before, Optional<Contents> contents) {
-    if (!lastKnown(folder).equals(before.time())) {
-      return; // The listing may predate a concurrent change.
-    }
-    Optional<Set<String>> names = contents.map(Contents::names);
-    Optional<Long> nameHashSum = names.map(all -> all.stream().mapToLong(TreePaths::hash).sum());
-    Duration validFor =
-        names
-            .map(all ->
-                LISTING_VALIDITY_PER_PAGE.multipliedBy(1L + all.size() / Limits.PAGE_ENTRIES))
-            .orElse(OVERSIZED_LISTING_VALIDITY);
-    Instant time;
-    if (derived && contents.isPresent()) {
-      time = derive(contents.get(), nameHashSum.orElseThrow());
-    } else {
-      // Advance the time only if the names were known before, and have changed.
-      time =
-          before.nameHashSum().isEmpty() || before.nameHashSum().equals(nameHashSum)
-              ? before.time()
-              : nextUniqueTime();
-    }
-    folders.put(folder, new State(time, nameHashSum, clock.nanoTime() + validFor.toNanos()));
-  }
-
-  /// Records that this mount created a name.
-  void added(String path) {
-    update(TreePaths.parent(path), nextUniqueTime(), TreePaths.hash(TreePaths.fileName(path)));
-  }
-
-  /// Records that this mount removed a name.
-  void removed(String path) {
-    update(TreePaths.parent(path), nextUniqueTime(), -TreePaths.hash(TreePaths.fileName(path)));
-  }
-
-  /// Records that this mount put a different folder at a path.
-  synchronized void replaced(String folder) {
-    folders.put(folder, new State(nextUniqueTime(), Optional.empty(), clock.nanoTime()));
-  }
-
-  void set(String folder, Instant time) {
-    update(folder, time, /* nameHashDelta= */ 0);
-  }
-
-  private synchronized void update(String folder, Instant time, long nameHashDelta) {
-    State old = state(folder);
-    folders.put(
-        folder, new State(time, old.nameHashSum().map(sum -> sum + nameHashDelta), old.dueNanos()));
-  }
-
-  private synchronized State state(String folder) {
-    return folders
-        .get(folder)
-        .orElseGet(() -> new State(mounted, Optional.empty(), clock.nanoTime()));
-  }
-
-  /// Returns a time that is later than any returned before, so that no two changes get the same
-  /// time.
-  private synchronized Instant nextUniqueTime() {
-    Instant now = Instant.ofEpochMilli(clock.currentMillis());
-    latest = now.isAfter(latest) ? now : latest.plus(1, ChronoUnit.MICROS);
-    return latest;
+    notes.put(folder, note);
   }
 }

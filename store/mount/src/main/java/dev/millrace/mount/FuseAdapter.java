@@ -65,6 +65,7 @@ final class FuseAdapter implements FuseOperations {
 
   private final org.cryptomator.jfuse.api.Errno errnoValues;
   private final Consumer<MillraceException> onFailure;
+  private final SlowRequests slowRequests;
   private final Owner owner;
   private final Map<Long, Handle> handles = new ConcurrentHashMap<>();
   private final AtomicLong lastHandle = new AtomicLong();
@@ -77,7 +78,9 @@ final class FuseAdapter implements FuseOperations {
       boolean writable,
       Owner owner,
       org.cryptomator.jfuse.api.Errno errnoValues,
-      Consumer<MillraceException> onFailure) {
+      Consumer<MillraceException> onFailure,
+      SlowRequests slowRequests) {
+    this.slowRequests = slowRequests;
     this.tree = tree;
     this.writable = writable;
     this.owner = owner;
@@ -132,6 +135,7 @@ final class FuseAdapter implements FuseOperations {
   @Override
   public int getattr(String path, Stat stat, @Nullable FileInfo file) {
     return run(
+        "getattr",
         path,
         () -> {
           // An open file that has lost its path can only be found through its handle.
@@ -166,6 +170,7 @@ final class FuseAdapter implements FuseOperations {
   @Override
   public int readdir(String path, DirFiller filler, long offset, FileInfo file, int flags) {
     return run(
+        "readdir",
         path,
         () -> {
           String folder = treePath(path);
@@ -193,6 +198,7 @@ final class FuseAdapter implements FuseOperations {
   @Override
   public int readlink(String path, ByteBuffer target, long length) {
     return run(
+        "readlink",
         path,
         () -> {
           byte[] leadsTo = tree.readLink(treePath(path));
@@ -207,6 +213,7 @@ final class FuseAdapter implements FuseOperations {
     boolean truncate = openFlags.contains(StandardOpenOption.TRUNCATE_EXISTING);
     boolean writes = truncate || openFlags.contains(StandardOpenOption.WRITE);
     return run(
+        "open",
         path,
         () ->
             registerHandle(
@@ -219,6 +226,7 @@ final class FuseAdapter implements FuseOperations {
   @Override
   public int create(String path, int mode, FileInfo file) {
     return run(
+        "create",
         path,
         () -> registerHandle(tree.create(treePath(path), mode & FileAttributes.MODE_BITS), file));
   }
@@ -247,6 +255,7 @@ final class FuseAdapter implements FuseOperations {
   @Override
   public int read(String path, ByteBuffer target, long count, long offset, FileInfo file) {
     return resultOrErrno(
+        "read",
         path,
         () -> {
           handle(file).read(target, offset);
@@ -257,6 +266,7 @@ final class FuseAdapter implements FuseOperations {
   @Override
   public int write(String path, ByteBuffer source, long count, long offset, FileInfo file) {
     return resultOrErrno(
+        "write",
         path,
         () -> {
           if (file.getOpenFlags().contains(StandardOpenOption.APPEND)) {
@@ -270,17 +280,17 @@ final class FuseAdapter implements FuseOperations {
 
   @Override
   public int flush(String path, FileInfo file) {
-    return run(path, () -> handle(file).flush());
+    return run("flush", path, () -> handle(file).flush());
   }
 
   @Override
   public int fsync(String path, int onlyData, FileInfo file) {
-    return run(path, () -> handle(file).sync());
+    return run("fsync", path, () -> handle(file).sync());
   }
 
   @Override
   public int release(String path, FileInfo file) {
-    int result = run(path, () -> handle(file).close());
+    int result = run("release", path, () -> handle(file).close());
     handles.remove(file.getFh());
     return result;
   }
@@ -288,14 +298,17 @@ final class FuseAdapter implements FuseOperations {
   @Override
   public int truncate(String path, long sizeBytes, @Nullable FileInfo file) {
     return file == null
-        ? run(path, () -> tree.truncate(treePath(path), sizeBytes))
-        : run(path, () -> handle(file).resize(sizeBytes));
+        ? run("truncate", path, () -> tree.truncate(treePath(path), sizeBytes))
+        : run("truncate", path, () -> handle(file).resize(sizeBytes));
   }
 
   /// jFUSE has no callback for this operation, so `OperationTable` calls it directly. The same goes
   /// for [#copyRange], [#hardLink] and [#mknod].
   int fallocate(String path, int mode, long offset, long length, long handle) {
-    return run(path, () -> Allocation.apply(handle(handle), mode, offset, length, tree::freeBytes));
+    return run(
+        "fallocate",
+        path,
+        () -> Allocation.apply(handle(handle), mode, offset, length, tree::freeBytes));
   }
 
   /// Implements `copy_file_range` for a range that has the same offset in both files.
@@ -304,13 +317,14 @@ final class FuseAdapter implements FuseOperations {
   /// @param to the handle number of the target file
   int copyRange(String path, long from, long to, long offset, long length) {
     return resultOrErrno(
+        "copy_file_range",
         path,
         () -> (int) handle(to).copyFrom(handle(from), offset, Math.min(length, Integer.MAX_VALUE)));
   }
 
   @Override
   public int chmod(String path, int mode, @Nullable FileInfo file) {
-    return run(path, () -> tree.setMode(treePath(path), mode & FileAttributes.MODE_BITS));
+    return run("chmod", path, () -> tree.setMode(treePath(path), mode & FileAttributes.MODE_BITS));
   }
 
   /// Accepts only calls that leave the owner unchanged, because the store doesn't record owners.
@@ -325,19 +339,21 @@ final class FuseAdapter implements FuseOperations {
   @Override
   public int utimens(String path, TimeSpec read, TimeSpec modified, @Nullable FileInfo file) {
     return run(
+        "utimens",
         path,
         () -> modified.getOptional().ifPresent(time -> tree.setModified(treePath(path), time)));
   }
 
   @Override
   public int symlink(String target, String path) {
-    return run(path, () -> tree.makeLink(treePath(path), target));
+    return run("symlink", path, () -> tree.makeLink(treePath(path), target));
   }
 
   /// Creates a hard link, which the tree may emulate with a copy. Both names show the same inode
   /// number for as long as their attributes match.
   int hardLink(String from, String to) {
     return run(
+        "link",
         to,
         () -> {
           tree.duplicate(treePath(from), treePath(to));
@@ -360,12 +376,16 @@ final class FuseAdapter implements FuseOperations {
   }
 
   private int make(String path, Entry.Kind kind, int mode) {
-    return run(path, () -> tree.make(treePath(path), kind, mode & FileAttributes.MODE_BITS));
+    return run(
+        kind == Entry.Kind.FOLDER ? "mkdir" : "mknod",
+        path,
+        () -> tree.make(treePath(path), kind, mode & FileAttributes.MODE_BITS));
   }
 
   @Override
   public int rmdir(String path) {
     return run(
+        "rmdir",
         path,
         () -> {
           tree.removeFolder(treePath(path));
@@ -376,6 +396,7 @@ final class FuseAdapter implements FuseOperations {
   @Override
   public int unlink(String path) {
     return run(
+        "unlink",
         path,
         () -> {
           tree.remove(treePath(path));
@@ -389,6 +410,7 @@ final class FuseAdapter implements FuseOperations {
       return -EINVAL.number();
     }
     return run(
+        "rename",
         from,
         () -> {
           if (HIDDEN.matcher(to).matches()) {
@@ -403,6 +425,7 @@ final class FuseAdapter implements FuseOperations {
   @Override
   public int statfs(String path, Statvfs facts) {
     return run(
+        "statfs",
         path,
         () -> {
           // The tree only knows its free space, so that is reported as the total size too.
@@ -424,8 +447,9 @@ final class FuseAdapter implements FuseOperations {
     return path.substring(1);
   }
 
-  private int run(String path, Runnable call) {
+  private int run(String operation, String path, Runnable call) {
     return resultOrErrno(
+        operation,
         path,
         () -> {
           call.run();
@@ -434,8 +458,8 @@ final class FuseAdapter implements FuseOperations {
   }
 
   /// Returns the result of `call`, or a negative error number if it throws.
-  private int resultOrErrno(String path, IntSupplier call) {
-    try {
+  private int resultOrErrno(String operation, String path, IntSupplier call) {
+    try (var _ = slowRequests.begin(operation, () -> path)) {
       return call.getAsInt();
     } catch (Errno.ErrnoException e) {
       return -e.errno().number();

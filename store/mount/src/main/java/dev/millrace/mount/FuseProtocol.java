@@ -102,6 +102,7 @@ final class FuseProtocol {
   private static final Entry MOUNT_ROOT = new Entry(Entry.Kind.FOLDER, 0, Instant.EPOCH, 0555, 1);
 
   private final Owner owner;
+  private final SlowRequests slowRequests;
   private final Consumer<Throwable> onBug;
   private final Map<String, Integer> treeNumbers = new ConcurrentHashMap<>();
   private final Map<Integer, InodeTree> trees = new ConcurrentHashMap<>();
@@ -121,9 +122,14 @@ final class FuseProtocol {
 
   /// @param owner the user and group that all files are reported to belong to
   /// @param onBug receives unexpected exceptions, for which the program gets EIO
-  FuseProtocol(Owner owner, Consumer<Throwable> onBug) {
+  FuseProtocol(Owner owner, Consumer<Throwable> onBug, SlowRequests slowRequests) {
+    this.slowRequests = slowRequests;
     this.owner = owner;
     this.onBug = onBug;
+  }
+
+  SlowRequests slowRequests() {
+    return slowRequests;
   }
 
   void add(String name, InodeTree tree) {
@@ -144,7 +150,7 @@ final class FuseProtocol {
     int opcode = buffer.getInt(4);
     var request = new Request(buffer);
     int error = 0;
-    try {
+    try (var _ = slowRequests.begin(operationName(opcode), request::path)) {
       request.run(opcode);
     } catch (Errno.ErrnoException e) {
       error = e.errno().number();
@@ -158,6 +164,33 @@ final class FuseProtocol {
     int length = error == 0 ? request.out.position() : OUT_HEADER_BYTES;
     buffer.putInt(0, length).putInt(4, -error); // The request id is already in place.
     return length;
+  }
+
+  private static String operationName(int opcode) {
+    return switch (opcode) {
+      case LOOKUP -> "lookup";
+      case GETATTR -> "getattr";
+      case SETATTR -> "setattr";
+      case READLINK -> "readlink";
+      case SYMLINK -> "symlink";
+      case MKNOD -> "mknod";
+      case MKDIR -> "mkdir";
+      case UNLINK -> "unlink";
+      case RMDIR -> "rmdir";
+      case RENAME, RENAME2 -> "rename";
+      case LINK -> "link";
+      case OPEN -> "open";
+      case READ -> "read";
+      case WRITE -> "write";
+      case STATFS -> "statfs";
+      case RELEASE -> "release";
+      case OPENDIR -> "opendir";
+      case READDIR -> "readdir";
+      case ACCESS -> "access";
+      case CREATE -> "create";
+      case FALLOCATE -> "fallocate";
+      default -> "other";
+    };
   }
 
   private static int treeNumber(long nodeId) {
@@ -228,6 +261,12 @@ final class FuseProtocol {
 
     private long longAt(int offset) {
       return in.getLong(IN_HEADER_BYTES + offset);
+    }
+
+    /// The path of the file, or for a request that has a name, of its folder.
+    String path() {
+      InodeTree tree = trees.get(treeNumber(nodeId));
+      return tree == null ? "" : tree.describe(inode);
     }
 
     private boolean inMountRoot() {

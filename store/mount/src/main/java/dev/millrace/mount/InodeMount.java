@@ -1,5 +1,6 @@
 package dev.millrace.mount;
 
+import dev.millrace.base.Clock;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.ProcessUser;
 import java.lang.foreign.Arena;
@@ -53,10 +54,13 @@ public final class InodeMount implements AutoCloseable {
   /// @throws MillraceException UNSUPPORTED if FUSE does not work here; PRECONDITION_FAILED or
   ///   IO_ERROR if the folder is unusable
   public static InodeMount start(
-      MountPoint point, Supplier<Owner> owner, Consumer<Throwable> onBug) {
+      MountPoint point,
+      Supplier<Owner> owner,
+      Consumer<Throwable> onBug,
+      Consumer<SlowRequests.Report> onSlow) {
     Path library = FuseLibrary.usableLibrary();
     point.prepare();
-    var protocol = new FuseProtocol(owner.get(), onBug);
+    var protocol = new FuseProtocol(owner.get(), onBug, new SlowRequests(Clock.system(), onSlow));
     String options =
         "rw,nosuid,nodev,fsname=millrace,subtype="
             + MountPoint.SUBTYPE
@@ -64,6 +68,7 @@ public final class InodeMount implements AutoCloseable {
     Process guard = point.startGuard();
     try {
       var mount = new InodeMount(point, FuseDevice.mount(library, point, options), protocol, guard);
+      protocol.slowRequests().startWatching();
       mount.addThread();
       return mount;
     } catch (MillraceException e) {
@@ -140,6 +145,7 @@ public final class InodeMount implements AutoCloseable {
   /// Unmounts. The threads end when no program uses the mount any more.
   @Override
   public void close() {
+    protocol.slowRequests().close();
     if (mounted()) {
       point.unmount(guard);
     } else {

@@ -33,6 +33,10 @@ public interface InodeTree {
 
   Entry stat(int inode);
 
+  /// Returns one of an inode's paths for a message. It doesn't wait for other calls, and never
+  /// fails.
+  String describe(int inode);
+
   /// The names in a folder, including `.` and `..`.
   Map<String, Node> list(int folder);
 

@@ -82,6 +82,14 @@ final class LocalNames {
     return Optional.ofNullable(file);
   }
 
+  /// Returns the open files that are directly in a folder.
+  synchronized List<OpenFile> filesIn(String folder) {
+    return under(folder).entrySet().stream()
+        .filter(open -> TreePaths.parent(open.getKey()).equals(folder))
+        .map(Map.Entry::getValue)
+        .toList();
+  }
+
   synchronized boolean isFolder(String path) {
     return folders.contains(path) || hasNamesUnder(path);
   }

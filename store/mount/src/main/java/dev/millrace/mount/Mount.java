@@ -1,5 +1,7 @@
 package dev.millrace.mount;
 
+import dev.millrace.base.Clock;
+import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.ProcessUser;
 import dev.millrace.base.Waits;
@@ -46,11 +48,14 @@ public final class Mount implements AutoCloseable {
   private final MountPoint point;
   private final FuseAdapter adapter;
   private final Fuse fuse;
+  private final SlowRequests slowRequests;
 
   /// A helper process that unmounts the folder if this process dies.
   private final Process guard;
 
-  private Mount(MountPoint point, FuseAdapter adapter, Fuse fuse, Process guard) {
+  private Mount(
+      MountPoint point, FuseAdapter adapter, Fuse fuse, Process guard, SlowRequests slowRequests) {
+    this.slowRequests = slowRequests;
     this.point = point;
     this.adapter = adapter;
     this.fuse = fuse;
@@ -60,7 +65,8 @@ public final class Mount implements AutoCloseable {
   /// Mounts a tree, and returns once programs can use the folder. Creates the folder if it is
   /// missing.
   ///
-  /// @param onFailure receives, on any thread, the store errors that programs encounter
+  /// @param onFailure receives, on any thread, the store errors that programs encounter, and a
+  ///   TIMEOUT for each report of [SlowRequests]
   /// @throws MillraceException UNSUPPORTED if FUSE does not work here; PRECONDITION_FAILED or
   ///   IO_ERROR if the folder is unusable
   public static Mount start(
@@ -78,7 +84,12 @@ public final class Mount implements AutoCloseable {
     FuseBuilder builder = FuseLibrary.builder();
     point.prepare();
     boolean writable = use == Use.WRITING;
-    FuseAdapter adapter = new FuseAdapter(tree, writable, owner.get(), builder.errno(), onFailure);
+    var slowRequests =
+        new SlowRequests(
+            Clock.system(),
+            slow -> onFailure.accept(new MillraceException(ErrorCode.TIMEOUT, slow.message())));
+    var adapter =
+        new FuseAdapter(tree, writable, owner.get(), builder.errno(), onFailure, slowRequests);
     Process guard = point.startGuard();
     try {
       Fuse fuse = builder.build(adapter);
@@ -87,7 +98,8 @@ public final class Mount implements AutoCloseable {
         OperationTable.complete(fuse, adapter);
       }
       fuse.mount("millrace", point.path(), "-o", options(use));
-      return new Mount(point, adapter, fuse, guard);
+      slowRequests.startWatching();
+      return new Mount(point, adapter, fuse, guard, slowRequests);
     } catch (FuseMountFailedException | IllegalArgumentException | LinkageError e) {
       guard.destroyForcibly();
       throw FuseLibrary.unsupportedError(
@@ -119,6 +131,7 @@ public final class Mount implements AutoCloseable {
   /// operation on the [FileTree] is still blocked.
   @Override
   public void close() {
+    slowRequests.close();
     // The guard process does the unmounting. If the folder is already unmounted, just stop it.
     if (mounted()) {
       point.unmount(guard);

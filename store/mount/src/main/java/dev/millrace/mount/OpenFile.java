@@ -38,7 +38,12 @@ final class OpenFile {
   ///
   /// @param scratch the folder for spools
   record Parts(
-      StoredFolder store, BlockCache cache, LookupCache lookupCache, Path scratch, Clock clock) {}
+      StoredFolder store,
+      BlockCache cache,
+      LookupCache lookupCache,
+      FolderTimes times,
+      Path scratch,
+      Clock clock) {}
 
   /// How the file differs from the store.
   private enum State {
@@ -137,6 +142,14 @@ final class OpenFile {
     return state != State.STORED && !removed();
   }
 
+  /// If this is a new, empty file that is being stored, waits until that has finished. Such a file
+  /// is stored only after `close` has returned, and storing it changes the time of its folder.
+  void awaitCreation() {
+    if (base.isEmpty() && currentAttributes.sizeBytes() == 0) {
+      var _ = runIfGenerationCurrent(/* writersGeneration= */ 0, () -> {});
+    }
+  }
+
   /// Switches to `copy`, a version created by renaming the file or changing its attributes,
   /// provided that it has the same contents as the current base version.
   synchronized void rebaseOnCopy(Found.File copy) {
@@ -192,7 +205,9 @@ final class OpenFile {
       if (content instanceof StoredBytes && stored.sizeBytes() > 0) {
         parts.store().retain(stored);
       }
-      parts.store().delete(stored);
+      parts.times().entryChanged(currentPath, parts.store().delete(stored));
+    } else if (currentPath != null) {
+      parts.times().entryChanged(currentPath, parts.clock().currentMillis());
     }
     path = null;
   }
@@ -454,6 +469,7 @@ final class OpenFile {
     }
     // Assume failure. Each path that succeeds sets the state to STORED.
     state = State.FAILED;
+    boolean isNew = base.isEmpty();
     try {
       // A complete `copy_file_range` copy is stored by reference, unless someone else has changed
       // the file. Everything else is stored with a put.
@@ -464,6 +480,9 @@ final class OpenFile {
         switchTo(parts.store().copy(source.ref(), currentPath, currentAttributes.attributes()));
       } else {
         commit(currentPath, spool(currentAttributes.sizeBytes()));
+      }
+      if (isNew) {
+        parts.times().entryChanged(currentPath, base.orElseThrow().createdMillis());
       }
     } catch (MillraceException e) {
       throw new MillraceException(

@@ -34,6 +34,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
+import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -63,7 +64,15 @@ final class StoredFolder {
   sealed interface Found {
     record Nothing() implements Found {}
 
-    record Folder() implements Found {}
+    /// A folder, with its time if the store gives one.
+    record Folder(Optional<Instant> modified) implements Found {
+      static final Folder WITHOUT_TIME = new Folder(Optional.empty());
+
+      static Folder in(ListPage page, String prefix) {
+        return new Folder(
+            Optional.ofNullable(page.folderMillis().get(prefix)).map(Instant::ofEpochMilli));
+      }
+    }
 
     /// One exact version of a file.
     record File(
@@ -105,17 +114,30 @@ final class StoredFolder {
       throw ENAMETOOLONG.errnoException();
     }
     ListPage page = page(path, request(key, "/").limitedTo(LOOKUP_ENTRIES));
+    if (page.commonPrefixes().contains(key + "/")) {
+      Found.Folder folder = Found.Folder.in(page, key + "/");
+      // A user who may read the folder but not its parent gets its time only from inside.
+      return folder.modified().isPresent() ? folder : findFolder(path).orElse(folder);
+    }
     // Keys such as `a.txt` sort between `a` and `a/`. If they filled the page, the folder may come
     // later, so look inside it directly.
-    if (page.commonPrefixes().contains(key + "/")
-        || (page.next().isPresent() && !filesUnder(path, 1).isEmpty())) {
-      return new Found.Folder();
+    Optional<Found.Folder> later = page.next().flatMap(_ -> findFolder(path));
+    if (later.isPresent()) {
+      return later.get();
     }
     return page.entries().stream()
         .filter(listed -> listed.key().value().equals(key))
         .<Found>map(this::file)
         .findFirst()
         .orElseGet(Found.Nothing::new);
+  }
+
+  /// Looks up a folder by listing its first entry. The root always exists.
+  Optional<Found.Folder> findFolder(String folder) {
+    ListPage page = page(folder, request(folderPrefix(folder), "/").limitedTo(1));
+    return folder.isEmpty() || !page.entries().isEmpty() || !page.commonPrefixes().isEmpty()
+        ? Optional.of(Found.Folder.in(page, folderPrefix(folder)))
+        : Optional.empty();
   }
 
   /// Passes each file and subfolder in a folder to `consumer`, including those whose names aren't
@@ -135,7 +157,8 @@ final class StoredFolder {
         consumer.accept(listed.key().value().substring(head.length()), file(listed));
       }
       for (String inner : page.commonPrefixes()) {
-        consumer.accept(inner.substring(head.length(), inner.length() - 1), new Found.Folder());
+        consumer.accept(
+            inner.substring(head.length(), inner.length() - 1), Found.Folder.in(page, inner));
       }
       count += page.entries().size() + page.commonPrefixes().size();
       next = page.next().map(first::from);
@@ -156,12 +179,38 @@ final class StoredFolder {
   }
 
   /// Stores a folder as the console and S3 tools do: as an empty object whose key ends with `/`.
-  void storeFolder(String folder) {
+  Found.File storeFolder(String folder, FileAttributes attributes) {
     if (folderPrefix(folder).getBytes(UTF_8).length > Limits.KEY_BYTES) {
       throw ENAMETOOLONG.errnoException();
     }
-    PutRequest request = PutRequest.of(bucket, new ObjectKey(folderPrefix(folder)));
-    send(folder, request, InputStream::nullInputStream);
+    PutRequest request =
+        PutRequest.of(bucket, new ObjectKey(folderPrefix(folder))).with(attributes);
+    return send(folder, request, InputStream::nullInputStream);
+  }
+
+  /// Stores a folder's time in its marker, and returns whether the store keeps that time. It
+  /// doesn't for the root of a bucket, and it sets only an empty folder's time back.
+  ///
+  /// @param later whether `time` is later than the folder's stored time
+  boolean storeFolderTime(String folder, Instant time, boolean later) {
+    String key = folderPrefix(folder);
+    if (key.isEmpty()) {
+      return false;
+    }
+    // A marker is the first key of its folder.
+    List<Found.File> first = filesUnder(folder, 2);
+    Optional<Found.File> marker =
+        first.stream().findFirst().filter(file -> file.ref().key().value().equals(key));
+    if (!later && first.size() > marker.stream().count()) {
+      return false;
+    }
+    Optional<Integer> mode = marker.flatMap(file -> file.attributes().mode());
+    var attributes = new FileAttributes(FileAttributes.Kind.FILE, Optional.of(time), mode, false);
+    var _ =
+        marker.isPresent()
+            ? setAttributes(marker.get(), attributes)
+            : storeFolder(folder, attributes);
+    return true;
   }
 
   /// Returns up to `maxEntries` files at any depth under a folder.
@@ -330,14 +379,21 @@ final class StoredFolder {
     return written(call(to, _ -> files.move(file.ref(), bucket, key)));
   }
 
+  /// Renames a folder atomically. See [Files#moveFolder].
+  void moveFolder(String from, String to) {
+    var _ = call(from, _ -> files.moveFolder(bucket, folderPrefix(from), key(to).value() + "/"));
+  }
+
   /// Changes a file's attributes. Fails with INPUT_CHANGED when the key has a newer version.
   Found.File setAttributes(Found.File file, FileAttributes attributes) {
     return written(call(path(file), _ -> files.setAttributes(file.ref(), attributes)));
   }
 
-  /// Adds a delete marker. Fails with INPUT_CHANGED when the key has a newer version.
-  void delete(Found.File file) {
-    call(path(file), _ -> files.delete(bucket, file.ref().key(), file.ref().version()));
+  /// Adds a delete marker, and returns its time. Fails with INPUT_CHANGED when the key has a newer
+  /// version.
+  long delete(Found.File file) {
+    return call(path(file), _ -> files.delete(bucket, file.ref().key(), file.ref().version()))
+        .createdMillis();
   }
 
   /// Returns the key for a new name, after checking that the name is valid.

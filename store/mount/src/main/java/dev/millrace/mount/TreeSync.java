@@ -10,17 +10,10 @@ import java.util.function.Predicate;
 public final class TreeSync {
   private final LocalNames local;
   private final LookupCache lookupCache;
-  private final FolderTimes times;
 
-  TreeSync(LocalNames local, LookupCache lookupCache, FolderTimes times) {
+  TreeSync(LocalNames local, LookupCache lookupCache) {
     this.local = local;
     this.lookupCache = lookupCache;
-    this.times = times;
-  }
-
-  /// Gives each folder a time that depends only on its contents, and so is the same in every mount.
-  public void useStableFolderTimes() {
-    times.deriveFromContents();
   }
 
   /// Stores the unsaved changes of the open files that are at most `maxBytes` long and whose paths
@@ -45,15 +38,14 @@ public final class TreeSync {
   public void refresh(List<String> changed) {
     if (changed.stream().anyMatch(TreeSync::isFolder)) {
       lookupCache.forgetAll();
-      times.expireAll();
     }
     for (String path : changed) {
       // A folder appears with its first file, and disappears with its last.
       for (String at = path; !at.isEmpty(); at = TreePaths.parent(at)) {
         lookupCache.forget(at);
-        times.expire(TreePaths.parent(at));
       }
     }
+    lookupCache.forget("");
     local
         .filesUnder("")
         .forEach((path, file) -> {

@@ -13,6 +13,7 @@ import dev.millrace.content.LocalFiles;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.BucketSettings;
 import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectRef;
 import dev.millrace.net.BufferPool;
 import dev.millrace.net.LostChunks;
 import dev.millrace.testkit.MemoryCatalog;
@@ -34,6 +35,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -180,23 +183,75 @@ final class BucketTreeTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aLargeFolderIsRenamedInOneCommandAndKeepsItsTime(boolean versioned) {
+    store
+        .objects()
+        .createBucket(LAB, versioned ? BucketSettings.VERSIONED : BucketSettings.UNVERSIONED);
+    IntStream.range(0, 1100).forEach(i -> put("work/out/" + i, "x"));
+    try (BucketTree tree = mount()) {
+      tree.makeFolder("store");
+      Instant before = tree.stat("work/out").modified();
+      clock.advanceMillis(5000);
+      List<Object> commands = new ArrayList<>();
+      catalog.beforeCommand(commands::add);
+
+      tree.rename("work/out", "store/out");
+
+      // The first command is the marker that keeps `work`.
+      assertThat(commands).hasSize(2);
+      assertThat(tree.list("store/out")).hasSize(1100);
+      assertThat(tree.list("work")).isEmpty();
+      assertThat(tree.stat("store/out").modified()).isEqualTo(before);
+      assertThat(tree.stat("store").modified()).isAfter(before);
+    }
+  }
+
   @Test
-  void stableFolderTimesDependOnlyOnWhatIsStored() {
+  void aTouchedFolderKeepsItsTimeInOtherMountsUntilItChanges() {
     store.objects().createBucket(LAB, BucketSettings.VERSIONED);
-    put("in/a", "a");
-    put("in/b", "b");
-    try (BucketTree first = mount()) {
-      first.treeSync().useStableFolderTimes();
-      Instant before = first.stat("in").modified();
-      store.delete(LAB, new ObjectKey("top/in/a"));
-      first.treeSync().refresh(List.of("in/a"));
-      Instant after = first.stat("in").modified();
-      assertThat(after).isNotEqualTo(before);
-      clock.advanceMillis(3_600_000);
-      try (BucketTree second = mount()) {
-        second.treeSync().useStableFolderTimes();
-        assertThat(second.stat("in").modified()).isEqualTo(after);
-      }
+    put("full/a", "a");
+    Instant stored = Instant.ofEpochMilli(clock.currentMillis());
+    Instant past = Instant.parse("2001-02-03T04:05:06Z");
+    try (BucketTree tree = mount()) {
+      tree.makeFolder("empty");
+      tree.setModified("empty", past);
+      tree.setModified("full", past);
+      assertThat(tree.stat("full").modified()).isEqualTo(past);
+      assertThat(timesInNewMount("empty", "full")).containsExactly(past, stored);
+
+      clock.advanceMillis(5000);
+      Instant now = Instant.ofEpochMilli(clock.currentMillis());
+      tree.setModified("full", now);
+      put("empty/a", "a");
+      assertThat(timesInNewMount("empty", "full")).containsExactly(now, now);
+    }
+  }
+
+  @Test
+  void aCopyOverAnotherFileIsNewerThanItButOtherCopiesKeepTheirTime() {
+    store.objects().createBucket(LAB, BucketSettings.VERSIONED);
+    Instant past = Instant.parse("2001-02-03T04:05:06Z");
+    List.of("source", "input", "deleted").forEach(name -> put(name, name));
+    put("same", "source");
+    try (BucketTree tree = mount()) {
+      tree.setModified("source", past);
+      tree.remove("deleted");
+    }
+    clock.advanceMillis(5000);
+    for (String target : List.of("input", "deleted", "same", "new")) {
+      store.copy(
+          ObjectRef.current(LAB, new ObjectKey("top/source")), LAB, new ObjectKey("top/" + target));
+    }
+    Instant now = Instant.ofEpochMilli(clock.currentMillis());
+    assertThat(timesInNewMount("input", "deleted", "same", "new"))
+        .containsExactly(now, now, past, past);
+  }
+
+  private List<Instant> timesInNewMount(String... paths) {
+    try (BucketTree tree = mount()) {
+      return Stream.of(paths).map(path -> tree.stat(path).modified()).toList();
     }
   }
 
@@ -236,10 +291,12 @@ final class BucketTreeTest {
               });
       for (Runnable change : changes) {
         Instant before = tree.stat("d").modified();
+        clock.advanceMillis(1);
         change.run();
         Instant after = tree.stat("d").modified();
         clock.advanceMillis(2000);
         assertThat(tree.stat("d").modified()).isEqualTo(after).isAfter(before);
+        assertThat(timesInNewMount("d")).containsExactly(after);
       }
     }
   }

@@ -122,7 +122,9 @@ public final class RandomCalls {
             importOrder(Optional.of(values.versionId()))),
         new ObjectCommand.Promote(values.ref(), values.versionId()),
         new ObjectCommand.ImportDetails(values.ref(), details().tags(), details().lock()),
-        move());
+        move(),
+        new ObjectCommand.MoveFolder(
+            new BucketName("hot"), "a/", "b/c/", new VersionId(new Id128(4, 5))));
   }
 
   /// Has values of its own, as [#replaceChunks] has.
@@ -398,7 +400,7 @@ public final class RandomCalls {
           case CatalogCommand.ForgetChunks _ -> Done.DONE;
           case CatalogCommand.SetRegistry _ -> Done.DONE;
           case CatalogCommand.CondemnChunks _ -> new HashSet<>(values.some(4, values::chunk));
-          case CatalogCommand.RewrapKeys _ -> values.smallNatural();
+          case CatalogCommand.RewrapKeys _, ObjectCommand.MoveFolder _ -> values.smallNatural();
           case CatalogCommand.Fenced<R> fenced -> answer(fenced.command());
           case CatalogCommand.WithRecords<R> with -> answer(with.command());
           case IfReplaceable<R> guarded -> answer(guarded.command());

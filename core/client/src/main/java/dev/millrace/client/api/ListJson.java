@@ -11,8 +11,12 @@ import dev.millrace.model.Listed;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.VersionId;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /// Converts buckets and pages of bucket listings to and from the JSON of the HTTP API.
 public final class ListJson {
@@ -46,6 +50,12 @@ public final class ListJson {
         new JsonObject()
             .withObjects("entries", page.entries(), ListJson::of)
             .withTexts("commonPrefixes", page.commonPrefixes());
+    if (!page.folderMillis().isEmpty()) {
+      json.withObjects(
+          "folders",
+          List.copyOf(new TreeMap<>(page.folderMillis()).entrySet()),
+          it -> new JsonObject().with("prefix", it.getKey()).with("modifiedMillis", it.getValue()));
+    }
     page.next()
         .ifPresent(next ->
             json.with(
@@ -63,7 +73,17 @@ public final class ListJson {
                 new ListRequest.Cursor(
                     json.object("next").text("key"),
                     json.object("next").optionalParsed("version", VersionId::parse)))
-            : Optional.empty());
+            : Optional.empty(),
+        folderMillis(json));
+  }
+
+  private static Map<String, Long> folderMillis(JsonObject json) {
+    Map<String, Long> times = new HashMap<>();
+    if (json.has("folders")) {
+      json.objects("folders", folder -> folder)
+          .forEach(folder -> times.put(folder.text("prefix"), folder.number("modifiedMillis")));
+    }
+    return times;
   }
 
   private static JsonObject of(Listed listed) {
@@ -76,12 +96,17 @@ public final class ListJson {
             .with("sizeBytes", listed.sizeBytes())
             .with("etag", listed.etag())
             .with("createdMillis", listed.createdMillis());
+    listed
+        .shared()
+        .ifPresent(it ->
+            json.with(
+                "shared", new JsonObject().with("id", it.id()).with("current", it.current())));
     return listed.file().equals(FileAttributes.NONE)
         ? json
         : json.with("file", FileJson.of(listed.file()));
   }
 
-  /// Reads one entry. The API doesn't carry the last two components, `nullVersion` and `origin`.
+  /// Reads one entry. The API doesn't carry the components `nullVersion` and `origin`.
   private static Listed listed(JsonObject json) {
     return new Listed(
         new ObjectKey(json.text("key")),
@@ -93,6 +118,10 @@ public final class ListJson {
         json.number("createdMillis"),
         FileJson.in(json),
         false,
-        Optional.empty());
+        Optional.empty(),
+        Optional.of("shared")
+            .filter(json::has)
+            .map(json::object)
+            .map(it -> new Listed.SharedContent(it.text("id"), it.flag("current"))));
   }
 }

@@ -28,6 +28,7 @@ import dev.millrace.model.ObjectRef;
 import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.VersionId;
 import dev.millrace.model.VersionInfo;
+import dev.millrace.model.catalog.ObjectCommand;
 import dev.millrace.model.catalog.Page;
 import java.io.InputStream;
 import java.security.SecureRandom;
@@ -225,6 +226,24 @@ final class RemoteFiles implements Files {
         throw e;
       }
       return Files.super.move(current, bucket, key); // An older node refuses the parameter.
+    }
+  }
+
+  @Override
+  public List<VersionId> moveFolder(BucketName bucket, String from, String to) {
+    Target target =
+        ApiClient.path("folder-renames").segment(bucket.value()).with("from", from).with("to", to);
+    try {
+      return api.json(Call.of("POST", target)).texts("versions").stream()
+          .map(VersionId::parse)
+          .toList();
+    } catch (MillraceException e) {
+      // If the names are valid, INVALID_ARGUMENT means that the node is too old to have the route.
+      if (e.code() == ErrorCode.INVALID_ARGUMENT
+          && ObjectCommand.MoveFolder.areSeparate(from, to)) {
+        return Files.super.moveFolder(bucket, from, to);
+      }
+      throw e;
     }
   }
 

@@ -77,7 +77,8 @@ public record FeedOrigin(String principal, String address, Optional<FeedEntry.Ty
               .orElseGet(() -> of(with.command()));
       case IfReplaceable<?> guarded -> of(guarded.command());
       case CatalogCommand.IfCurrent<?> condition -> of(condition.command());
-      case CatalogCommand.CopyVersion _, ObjectCommand.Move _ -> NONE.as(FeedEntry.Type.COPIED);
+      case CatalogCommand.CopyVersion _, ObjectCommand.Move _, ObjectCommand.MoveFolder _ ->
+          NONE.as(FeedEntry.Type.COPIED);
       case ObjectCommand.Put put when put.source().isPresent() -> NONE.as(FeedEntry.Type.COPIED);
       default -> NONE;
     };

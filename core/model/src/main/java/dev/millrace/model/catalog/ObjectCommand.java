@@ -1,6 +1,9 @@
 package dev.millrace.model.catalog;
 
 import dev.millrace.base.Check;
+import dev.millrace.base.Id128;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
 import dev.millrace.model.Bucket;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.BucketSettings;
@@ -122,6 +125,46 @@ public sealed interface ObjectCommand<R> extends CatalogCommand<R> {
     public Move {
       keys = List.copyOf(keys);
       Check.that(keys.size() <= KEYS, "%d keys", keys.size());
+    }
+  }
+
+  /// Renames all current files below a prefix atomically, each as in [KeyMove.Current], and returns
+  /// their number. Fails with PRECONDITION_FAILED if `to` has any file other than its marker, and
+  /// with TOO_LARGE for more than [#FILES] files.
+  ///
+  /// @param from a prefix that ends with `/`. Neither it nor `to` may be inside the other
+  /// @param firstId the first of the consecutive ids for the new versions and delete markers
+  record MoveFolder(BucketName bucket, String from, String to, VersionId firstId)
+      implements ObjectCommand<Integer> {
+    /// More than one step can publish, but few enough for the catalog to hold in memory.
+    public static final int FILES = 25_000;
+
+    public MoveFolder {
+      if (!areSeparate(from, to)) {
+        throw MillraceException.invalid(
+            Text.printable("'" + from + "' to '" + to + "'")
+                + ": not two separate folders: end both with '/', and don't nest them");
+      }
+      // Both must be valid as the keys of folder markers.
+      var _ = List.of(new ObjectKey(from), new ObjectKey(to));
+    }
+
+    /// Whether both prefixes end with `/`, and neither is inside the other.
+    public static boolean areSeparate(String from, String to) {
+      return from.endsWith("/") && to.endsWith("/") && !from.startsWith(to) && !to.startsWith(from);
+    }
+
+    /// The id of the new version of the file with this index, in key order.
+    public VersionId copyId(int index) {
+      return id(2L * index);
+    }
+
+    public VersionId markerId(int index) {
+      return id(2L * index + 1);
+    }
+
+    private VersionId id(long offset) {
+      return new VersionId(new Id128(firstId.value().high(), firstId.value().low() + offset));
     }
   }
 

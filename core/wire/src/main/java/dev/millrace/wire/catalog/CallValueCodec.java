@@ -71,7 +71,9 @@ final class CallValueCodec {
 
   static Answer.Listing write(ListPage page) {
     Answer.Listing.Builder message =
-        Answer.Listing.newBuilder().addAllCommonPrefixes(page.commonPrefixes());
+        Answer.Listing.newBuilder()
+            .addAllCommonPrefixes(page.commonPrefixes())
+            .putAllFolderMillis(page.folderMillis());
     for (Listed entry : page.entries()) {
       Answer.Listing.Listed.Builder listed =
           Answer.Listing.Listed.newBuilder()
@@ -85,6 +87,9 @@ final class CallValueCodec {
               .setCreatedMillis(entry.createdMillis());
       FileCodec.write(entry.file()).ifPresent(listed::setFile);
       entry.origin().map(ImportCodec::write).ifPresent(listed::setOrigin);
+      entry
+          .shared()
+          .ifPresent(it -> listed.setSharedContent(it.id()).setSharedWithCurrent(it.current()));
       message.addEntries(listed);
     }
     page.next().map(CallValueCodec::write).ifPresent(message::setNext);
@@ -107,11 +112,15 @@ final class CallValueCodec {
               listed.getNullVersion(),
               listed.hasOrigin()
                   ? Optional.of(ImportCodec.read(listed.getOrigin()))
-                  : Optional.empty()));
+                  : Optional.empty(),
+              Optional.of(listed.getSharedContent())
+                  .filter(id -> !id.isEmpty())
+                  .map(id -> new Listed.SharedContent(id, listed.getSharedWithCurrent()))));
     }
     return new ListPage(
         entries,
         message.getCommonPrefixesList(),
-        message.hasNext() ? Optional.of(read(message.getNext())) : Optional.empty());
+        message.hasNext() ? Optional.of(read(message.getNext())) : Optional.empty(),
+        message.getFolderMillisMap());
   }
 }

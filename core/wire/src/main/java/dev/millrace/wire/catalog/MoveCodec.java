@@ -44,6 +44,22 @@ final class MoveCodec {
     return row;
   }
 
+  static ObjectCommandRow.MoveFolder.Builder write(ObjectCommand.MoveFolder move) {
+    return ObjectCommandRow.MoveFolder.newBuilder()
+        .setBucket(move.bucket().value())
+        .setFrom(move.from())
+        .setTo(move.to())
+        .setFirstId(write(move.firstId()));
+  }
+
+  static ObjectCommand.MoveFolder read(ObjectCommandRow.MoveFolder row) {
+    return new ObjectCommand.MoveFolder(
+        new BucketName(row.getBucket()),
+        row.getFrom(),
+        row.getTo(),
+        ValueCodec.versionId(row.getFirstId()));
+  }
+
   private static Id write(VersionId id) {
     return ValueCodec.write(id.value());
   }

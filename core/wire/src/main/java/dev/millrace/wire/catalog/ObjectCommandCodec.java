@@ -35,6 +35,7 @@ final class ObjectCommandCodec {
           ObjectCommand.ImportDetails _,
           ObjectCommand.Move _ ->
           ResultEncoding.DONE;
+      case ObjectCommand.MoveFolder _ -> ResultEncoding.COUNT;
       case ObjectCommand.Delete _ -> DELETION;
     };
   }
@@ -55,6 +56,7 @@ final class ObjectCommandCodec {
                   .setExpected(DetailsCodec.write(configure.expected()))
                   .setNext(DetailsCodec.write(configure.next())));
       case ObjectCommand.Put put -> row.setPut(write(put));
+      case ObjectCommand.MoveFolder move -> row.setMoveFolder(MoveCodec.write(move));
       case ObjectCommand.Move move -> row.setMove(MoveCodec.write(move));
       case ObjectCommand.Import<?> step -> ImportCodec.write(step);
       case ObjectCommand.Delete delete ->
@@ -135,6 +137,7 @@ final class ObjectCommandCodec {
           new ObjectCommand.Amend(ValueCodec.read(row.getAmend().getRef()), read(row.getAmend()));
       case IMPORT_OBJECT -> ImportCodec.read(row.getImportObject());
       case IMPORT_MARKER -> ImportCodec.read(row.getImportMarker());
+      case MOVE_FOLDER -> MoveCodec.read(row.getMoveFolder());
       case MOVE -> MoveCodec.read(row.getMove());
       case PROMOTE -> ImportCodec.read(row.getPromote());
       case IMPORT_DETAILS -> ImportCodec.read(row.getImportDetails());

@@ -25,6 +25,7 @@ import java.util.function.UnaryOperator;
 /// |---|---|---|---|
 /// | `usage` | a [QuotaScope] | `UsageRow` | the catalog |
 /// | `usage-cursor` | empty | progress of the initial count; empty when done | the catalog |
+/// | `usage-cursor` | `indexes` | the same for the indexes of format 14 | the catalog |
 /// | `quota` | a [QuotaScope] | `QuotaRow` | gateways |
 /// | `job-slots` | the id of an account | `SlotsRow` | gateways |
 ///
@@ -34,6 +35,7 @@ import java.util.function.UnaryOperator;
 public record QuotaRecords(Function<GetRecord, Optional<StoredRecord>> reader) {
   public static final String USAGE = "usage";
   public static final String CURSOR = "usage-cursor";
+  public static final String INDEXES = "indexes";
   public static final String QUOTA = "quota";
   private static final String SLOTS = "job-slots";
 
@@ -47,6 +49,17 @@ public record QuotaRecords(Function<GetRecord, Optional<StoredRecord>> reader) {
   /// Whether the usage totals cover all versions, including those that predate usage tracking.
   public boolean isCountComplete() {
     return cursor().filter(cursor -> cursor.length() == 0).isPresent();
+  }
+
+  /// Like [#cursor], for the indexes of shared content and of folders. It is absent before data
+  /// format 14.
+  public Optional<Bytes> indexCursor() {
+    return value(CURSOR, INDEXES);
+  }
+
+  /// Whether versions from before data format 14 are still waiting to be indexed.
+  public boolean isIndexing() {
+    return indexCursor().filter(cursor -> cursor.length() > 0).isPresent();
   }
 
   public StorageUse use(QuotaScope scope) {

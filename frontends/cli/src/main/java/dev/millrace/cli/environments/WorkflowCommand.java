@@ -109,7 +109,6 @@ public final class WorkflowCommand implements Command {
               /* onPossibleCopy= */ copied -> session.call(MoveOperations.NOTE_COPY, copied));
       // Engines compare a folder's time with the one that an earlier run saw, so it must be the
       // same in every mount.
-      tree.treeSync().useStableFolderTimes();
       if (tree.isEmpty()) {
         session.printNotice(Text.printable(stored.toString()) + " has no files yet");
       }

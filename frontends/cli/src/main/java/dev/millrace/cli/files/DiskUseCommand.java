@@ -21,6 +21,7 @@ import dev.millrace.model.BucketName;
 import dev.millrace.model.KeySelection;
 import dev.millrace.model.KeySelection.Reach;
 import dev.millrace.model.Listed;
+import dev.millrace.model.quota.VersionCharges;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Iterator;
@@ -174,6 +175,7 @@ public final class DiskUseCommand implements Command {
         throw selected.emptySelectionError(files);
       }
       Open root = new Open(name.path());
+      var charges = new VersionCharges();
       // The subfolders that contain the current key, outermost first, such as `a/` and `a/b/` for
       // `a/b/c`. Keys are sorted, so a folder is complete as soon as a key lies outside it.
       Deque<Open> open = new ArrayDeque<>();
@@ -181,6 +183,7 @@ public final class DiskUseCommand implements Command {
         session.stop().check();
         Listed listed = listing.next();
         String key = listed.key().value();
+        long bytes = charges.charge(listed) ? listed.sizeBytes() : 0;
         if (!totalOnly) {
           close(name, open, key);
           // Start a total for each of the key's folders that doesn't have one yet.
@@ -191,9 +194,9 @@ public final class DiskUseCommand implements Command {
               slash = key.indexOf('/', slash + 1)) {
             open.addLast(new Open(key.substring(0, slash + 1)));
           }
-          open.forEach(folder -> count(folder, listed));
+          open.forEach(folder -> count(folder, bytes));
         }
-        count(root, listed);
+        count(root, bytes);
         if (wholeBucket
             && totalOnly
             && root.count == MAX_LISTED_FILES
@@ -229,8 +232,8 @@ public final class DiskUseCommand implements Command {
           : Math.min(key.length(), selection.name().length() + 1);
     }
 
-    private static void count(Open folder, Listed listed) {
-      folder.bytes += listed.sizeBytes();
+    private static void count(Open folder, long bytes) {
+      folder.bytes += bytes;
       folder.count++;
     }
 

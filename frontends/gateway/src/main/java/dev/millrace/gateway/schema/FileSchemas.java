@@ -27,7 +27,22 @@ public final class FileSchemas {
   /// One page of a bucket's listing.
   ///
   /// @param next where the next page starts, or absent on the last page
-  public record Listing(List<Listed> entries, List<String> commonPrefixes, Optional<Cursor> next) {}
+  /// @param folders the modification times of the listed folder and of the common prefixes
+  public record Listing(
+      List<Listed> entries,
+      List<String> commonPrefixes,
+      Optional<List<Folder>> folders,
+      Optional<Cursor> next) {}
+
+  record Folder(String prefix, long modifiedMillis) {}
+
+  /// Stored bytes that an old version shares with other versions.
+  ///
+  /// @param current whether one of those is a current file
+  record SharedContent(String id, boolean current) {}
+
+  /// The new versions of the files in a renamed folder.
+  public record RenamedFolder(List<String> versions) {}
 
   record Listed(
       String key,
@@ -37,7 +52,8 @@ public final class FileSchemas {
       long sizeBytes,
       String etag,
       long createdMillis,
-      Optional<Attributes> file) {}
+      Optional<Attributes> file,
+      Optional<SharedContent> shared) {}
 
   record Cursor(String key, Optional<String> version) {}
 

@@ -10,6 +10,7 @@ import dev.millrace.mount.BlockCache;
 import dev.millrace.mount.InodeMount;
 import dev.millrace.mount.MountPoint;
 import dev.millrace.mount.Owner;
+import dev.millrace.mount.SlowRequests;
 import dev.millrace.sandbox.DiskScratch;
 import dev.millrace.sandbox.Folders;
 import dev.millrace.sandbox.RunAs;
@@ -130,7 +131,12 @@ public final class EncryptedScratch implements DiskScratch {
     if ((mount == null || !mount.mounted()) && clock.nanoTime() - nextTryNanos >= 0) {
       unmount();
       try {
-        mount = InodeMount.start(new MountPoint(point), EncryptedScratch::owner, this::logBug);
+        mount =
+            InodeMount.start(
+                new MountPoint(point),
+                EncryptedScratch::owner,
+                this::logBug,
+                EncryptedScratch::logSlow);
       } catch (MillraceException e) {
         LOG.warn("event=fuse-unavailable reason=\"{}\"", e.getMessage());
         nextTryNanos = clock.nanoTime() + RETRY_AFTER.toNanos();
@@ -145,6 +151,15 @@ public final class EncryptedScratch implements DiskScratch {
     return ProcessUser.isRoot()
         ? new Owner(RunAs.UNPRIVILEGED_HOST_ID, RunAs.UNPRIVILEGED_HOST_ID)
         : Owner.ofThisProcess();
+  }
+
+  private static void logSlow(SlowRequests.Report request) {
+    LOG.warn(
+        "event=slow-file-request operation={} path={} millis={} ended={}",
+        request.operation(),
+        request.path(),
+        request.time().toMillis(),
+        request.ended());
   }
 
   private void logBug(Throwable bug) {

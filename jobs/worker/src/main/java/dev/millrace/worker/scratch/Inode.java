@@ -10,6 +10,9 @@ import org.jspecify.annotations.Nullable;
 /// A file, link or folder in a command's temporary file system, a [ScratchTree]. The tree's lock
 /// guards the fields that aren't volatile.
 final class Inode {
+  /// The heap used by an inode and its folder entry, excluding their strings.
+  private static final int ENTRY_BYTES = 384;
+
   final int number;
   final Entry.Kind kind;
   final Map<String, Inode> children;
@@ -28,14 +31,20 @@ final class Inode {
   boolean attributesPending;
 
   /// The inode's most recent parent folder and name. The root is its own parent.
-  Inode parent = this;
+  volatile Inode parent = this;
 
-  String name = "";
+  volatile String name = "";
 
   /// Where a symbolic link leads.
   String target = "";
 
   boolean readOnly;
+
+  /// Whether this is in a writable attachment, so that the files created in it will be published.
+  boolean published;
+
+  /// Whether this file counts towards the limit on new files.
+  boolean counted;
 
   /// Whether this is a mount point or a folder above one, which can't be removed or renamed.
   boolean pinned;
@@ -68,6 +77,14 @@ final class Inode {
             ? target.getBytes(StandardCharsets.UTF_8).length
             : content.sizeBytes();
     return new Entry(kind, sizeBytes, modified, mode, links);
+  }
+
+  /// Estimates the heap that one name of this inode uses. A link's `target` counts only if the link
+  /// was created here. A stored link loads its target later, and the estimate must be the same when
+  /// the name is added and removed.
+  int heapBytes(String entryName) {
+    int targetLength = origin == null ? target.length() : 0;
+    return ENTRY_BYTES + Character.BYTES * (entryName.length() + targetLength);
   }
 
   /// One of the inode's absolute paths. It may be out of date if the file had hard links.

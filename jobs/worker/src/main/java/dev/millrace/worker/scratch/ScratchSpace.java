@@ -168,7 +168,7 @@ final class ScratchSpace implements AutoCloseable {
   }
 
   /// Remembers `why` if it is the first failure, and returns the exception for the caller to throw.
-  private synchronized Errno.ErrnoException fail(Errno number, MillraceException why) {
+  synchronized Errno.ErrnoException fail(Errno number, MillraceException why) {
     failure = failure.or(() -> Optional.of(why));
     return number.errnoException();
   }

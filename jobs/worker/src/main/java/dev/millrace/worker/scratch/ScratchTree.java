@@ -17,13 +17,14 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.time.Instant;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -39,9 +40,6 @@ import org.jspecify.annotations.Nullable;
 /// Thread-safe. The tree's lock is never held while a [FileContent] is read or changed, so a slow
 /// transfer delays only the programs that use that file.
 public final class ScratchTree implements InodeTree, AutoCloseable {
-  /// The heap used by an inode and its folder entry, excluding their strings.
-  private static final int ENTRY_BYTES = 384;
-
   private static final int HANDLE_BYTES = 128;
   private static final int ALL_PERMISSIONS = 0777;
 
@@ -59,8 +57,15 @@ public final class ScratchTree implements InodeTree, AutoCloseable {
   private final Upload.Source uploads;
   private final Clock clock;
 
+  /// Changed only under the tree's lock. [#describe] reads it without that lock.
+  private final Map<Integer, Inode> inodes = new ConcurrentHashMap<>();
+
+  /// The number of existing files and links that were created in writable attachments.
   @GuardedBy("this")
-  private final Map<Integer, Inode> inodes = new HashMap<>();
+  private int newFiles;
+
+  @GuardedBy("this")
+  private IntConsumer newFileCheck = _ -> {};
 
   @GuardedBy("this")
   private int lastNumber;
@@ -89,6 +94,7 @@ public final class ScratchTree implements InodeTree, AutoCloseable {
     Inode inode = newInode(stored.kind(), /* mode= */ 0, Instant.EPOCH);
     inode.origin = stored;
     inode.readOnly = readOnly;
+    inode.published = !readOnly;
     inode.attributesPending = true;
     inode.contentsPending = inode.kind != Entry.Kind.FILE;
     if (inode.kind != Entry.Kind.FOLDER) {
@@ -156,6 +162,7 @@ public final class ScratchTree implements InodeTree, AutoCloseable {
   private Inode addFolder(Inode parent, String name) {
     Inode folder = newInode(Entry.Kind.FOLDER, FOLDER_MODE, now());
     folder.readOnly = parent.readOnly;
+    folder.published = parent.published;
     add(parent, name, folder);
     return folder;
   }
@@ -188,18 +195,10 @@ public final class ScratchTree implements InodeTree, AutoCloseable {
     return folder.children;
   }
 
-  /// Estimates the heap that one name of an inode uses. A link's `target` counts only if the link
-  /// was created here. A stored link loads its target later, and the estimate must be the same when
-  /// the name is added and removed.
-  private static int heapBytes(String name, Inode inode) {
-    int targetLength = inode.origin == null ? inode.target.length() : 0;
-    return ENTRY_BYTES + Character.BYTES * (name.length() + targetLength);
-  }
-
   /// Links an inode under a name, and returns the inode that previously had that name, if any.
   @GuardedBy("this")
   private @Nullable Inode add(Inode folder, String name, Inode inode) {
-    space.takeHeap(heapBytes(name, inode));
+    space.takeHeap(inode.heapBytes(name));
     Inode replaced = children(folder).containsKey(name) ? unlink(folder, name) : null;
     folder.children.put(name, inode);
     inode.links++;
@@ -211,8 +210,10 @@ public final class ScratchTree implements InodeTree, AutoCloseable {
   @GuardedBy("this")
   private Inode unlink(Inode folder, String name) {
     Inode inode = Objects.requireNonNull(folder.children.remove(name));
-    space.releaseHeap(heapBytes(name, inode));
-    inode.links--;
+    space.releaseHeap(inode.heapBytes(name));
+    if (--inode.links == 0 && inode.counted) {
+      newFiles--;
+    }
     dropIfForgotten(inode);
     return inode;
   }
@@ -264,6 +265,11 @@ public final class ScratchTree implements InodeTree, AutoCloseable {
   @Override
   public synchronized Entry stat(int inode) {
     return inode(inode).entry();
+  }
+
+  @Override
+  public String describe(int inode) {
+    return Optional.ofNullable(inodes.get(inode)).map(Inode::path).orElse("");
   }
 
   @Override
@@ -397,18 +403,38 @@ public final class ScratchTree implements InodeTree, AutoCloseable {
   @Override
   public synchronized Node make(int folder, String name, Entry.Kind kind, int mode) {
     Inode parent = changeFolder(folder);
+    return addKernelReference(create(parent, name, kind, mode, /* target= */ ""));
+  }
+
+  /// Sets the check that receives the number of new files in writable attachments before each one
+  /// is created. If it throws, the program gets EDQUOT, and [#failure] returns the exception.
+  public synchronized void checkNewFiles(IntConsumer check) {
+    newFileCheck = check;
+  }
+
+  @GuardedBy("this")
+  private Inode create(Inode parent, String name, Entry.Kind kind, int mode, String target) {
+    boolean counted = parent.published && (kind == Entry.Kind.FILE || kind == Entry.Kind.LINK);
+    try {
+      if (counted) {
+        newFileCheck.accept(newFiles + 1);
+      }
+    } catch (MillraceException e) {
+      throw space.fail(Errno.EDQUOT, e);
+    }
     Inode inode = newInode(kind, mode, now());
+    inode.target = target;
+    inode.published = parent.published;
+    inode.counted = counted;
     add(parent, name, inode);
-    return addKernelReference(inode);
+    newFiles += counted ? 1 : 0;
+    return inode;
   }
 
   @Override
   public synchronized Node makeSymlink(int folder, String name, String target) {
     Inode parent = changeFolder(folder);
-    Inode inode = newInode(Entry.Kind.LINK, ALL_PERMISSIONS, now());
-    inode.target = target;
-    add(parent, name, inode);
-    return addKernelReference(inode);
+    return addKernelReference(create(parent, name, Entry.Kind.LINK, ALL_PERMISSIONS, target));
   }
 
   /// Creates a hard link. Linking a read-only or individually attached file fails with `EXDEV`, as

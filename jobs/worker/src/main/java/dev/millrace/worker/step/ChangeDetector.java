@@ -183,10 +183,7 @@ final class ChangeDetector {
               .formatted(Text.printable(key.value())));
     }
     if (writtenKeys.size() > PublishFiles.FILES) {
-      throw new MillraceException(
-          ErrorCode.TOO_LARGE,
-          "step: it wrote or renamed more than %s files, which is the limit for one job: write fewer, or pack them into an archive"
-              .formatted(PublishFiles.FILES));
+      throw NewFileLimit.exceeded();
     }
   }
 

@@ -35,8 +35,8 @@ import org.jspecify.annotations.Nullable;
 /// they were when the step was accepted. Nothing is fetched before it is needed, and each folder is
 /// listed at most once. Thread-safe.
 final class Snapshot implements AutoCloseable {
-  /// The modification time shown for a folder that has no marker (a stored key ending in `/`). It
-  /// must be the same in every run.
+  /// The modification time shown for a folder that has neither a stored time nor a marker (a key
+  /// ending in `/`). It must be the same in every run.
   private static final Instant FOLDER_TIME = Instant.parse("2000-01-01T00:00:00Z");
 
   static final int FOLDER_MODE = 0755;
@@ -183,6 +183,10 @@ final class Snapshot implements AutoCloseable {
     @GuardedBy("this")
     private Optional<Listed> marker = Optional.empty();
 
+    /// The folder's time when it was first listed. The catalog keeps no history of these times.
+    @GuardedBy("this")
+    private Optional<Instant> time = Optional.empty();
+
     /// The request for the next unread page, or empty once the whole listing has been read.
     @GuardedBy("this")
     private Optional<ListRequest> next;
@@ -204,6 +208,11 @@ final class Snapshot implements AutoCloseable {
     @GuardedBy("this")
     private void readPage() {
       ListPage page = list(next.orElseThrow());
+      if (time.isEmpty()) {
+        time =
+            Optional.ofNullable(page.folderMillis().get(request.prefix()))
+                .map(Instant::ofEpochMilli);
+      }
       int nameStart = request.prefix().length();
       for (Listed listed : page.entries()) {
         String name = listed.key().value().substring(nameStart);
@@ -247,8 +256,9 @@ final class Snapshot implements AutoCloseable {
     }
 
     @Override
-    public Entry entry() {
-      Instant modified = marker().map(Snapshot::modified).orElse(FOLDER_TIME);
+    public synchronized Entry entry() {
+      Instant fallback = marker().map(Snapshot::modified).orElse(FOLDER_TIME);
+      Instant modified = time.orElse(fallback);
       int mode = marker().flatMap(listed -> listed.file().mode()).orElse(FOLDER_MODE);
       return new Entry(Entry.Kind.FOLDER, /* sizeBytes= */ 0, modified, mode, /* links= */ 1);
     }

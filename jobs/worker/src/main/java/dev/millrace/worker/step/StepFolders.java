@@ -26,6 +26,7 @@ import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -84,6 +85,11 @@ final class StepFolders implements AutoCloseable {
     // The root comes from the image, and `/dev/shm` from the sandbox unless the step binds it.
     paths.removeIf(path -> path.equals("/") || (path.equals(SHARED_MEMORY) && !isBind(path)));
     this.tree = scratch.newTree(scratchBytes, this::beginUpload);
+  }
+
+  /// Enforces the [NewFileLimit] while the command runs. That needs FUSE.
+  void limitNewFiles(Consumer<String> onWarning) {
+    tree.checkNewFiles(new NewFileLimit(onWarning));
   }
 
   private boolean isBind(String path) {

@@ -15,7 +15,9 @@ import dev.millrace.worker.executable.ContainerRun;
 import dev.millrace.worker.executable.Environments;
 import dev.millrace.worker.executable.StepCall;
 import dev.millrace.worker.executable.UnpackedImage;
-import java.io.OutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -59,13 +61,9 @@ public final class StepRun {
     }
     StepWriter.Version stdout = writer.beginStream("stdout");
     StepWriter.Version stderr = writer.beginStream("stderr");
+    BlockOutput errors = logged(stderr, context::log);
     var container =
-        new ContainerRun(
-            machine.sandbox(),
-            options,
-            context,
-            logged(stdout, stdoutLog),
-            logged(stderr, context::log));
+        new ContainerRun(machine.sandbox(), options, context, logged(stdout, stdoutLog), errors);
     // `snapshot` is a read-only view of the bound files as they were when the step was accepted.
     // `held` keeps the unpacked image on disk, and `folders` is the tree that the container sees.
     try (var snapshot = new Snapshot(data::listMounted, file -> open(data, file));
@@ -80,6 +78,14 @@ public final class StepRun {
                 machine.scratch().orElseThrow(),
                 options.limits().scratchBytes())) {
       context.whenCancelled(_ -> snapshot.cancel());
+      folders.limitNewFiles(warning -> {
+        byte[] line = warning.getBytes(StandardCharsets.UTF_8);
+        try {
+          errors.write(line, 0, line.length);
+        } catch (IOException e) {
+          throw new UncheckedIOException(e);
+        }
+      });
       UnpackedImage unpacked = held.image().orElseThrow(StepRun::noImage);
       ImageRoot root;
       try {
@@ -147,10 +153,10 @@ public final class StepRun {
 
   /// Writes a stream to both its stored file and the live log. Both get the same bytes, so a client
   /// that follows the log can continue in the stored file.
-  private static OutputStream logged(StepWriter.Version stream, Log log) {
+  private static BlockOutput logged(StepWriter.Version stream, Log log) {
     return new BlockOutput() {
       @Override
-      public void write(byte[] source, int offset, int length) {
+      public synchronized void write(byte[] source, int offset, int length) {
         log.add(source, offset, length);
         stream.write(source, offset, length);
       }

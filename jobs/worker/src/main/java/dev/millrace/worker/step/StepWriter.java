@@ -2,9 +2,11 @@ package dev.millrace.worker.step;
 
 import dev.millrace.base.BlockOutput;
 import dev.millrace.base.ByteUnits;
+import dev.millrace.base.Digests;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Limits;
 import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
 import dev.millrace.content.ContentWriter;
 import dev.millrace.model.Content;
 import dev.millrace.model.FileAttributes;
@@ -20,6 +22,7 @@ import dev.millrace.program.StoredFile;
 import dev.millrace.worker.data.TaskData;
 import dev.millrace.worker.scratch.Upload;
 import java.io.OutputStream;
+import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -48,6 +51,10 @@ public final class StepWriter implements AutoCloseable {
   /// to be a temporary file, and enough ids must remain for the files that are published.
   private static final int MAX_EARLY_VERSIONS = 40_000;
 
+  /// The largest early upload that gets an MD5, by which the catalog can tell that two steps wrote
+  /// the same bytes. Hashing is slower than the rest of an upload, so larger files go without.
+  private static final long MAX_EARLY_MD5_BYTES = 128 * ByteUnits.MIB;
+
   /// How many small files are stored concurrently, so that they share their disk syncs.
   private static final int SMALL_FILES_AT_ONCE = 256;
 
@@ -58,6 +65,9 @@ public final class StepWriter implements AutoCloseable {
 
   /// The space that inline content takes in the report, in addition to its bytes.
   private static final int INLINE_OVERHEAD_BYTES = 48;
+
+  /// An upper estimate of a file's entry in the report, without its key and any inline content.
+  private static final int ENTRY_BYTES = 128;
 
   private final TaskData data;
   private final TaskOrder order;
@@ -87,10 +97,12 @@ public final class StepWriter implements AutoCloseable {
   /// Starts uploading a file that the command is still writing. Returns empty if too many uploads
   /// are in progress, or too many version ids have been used.
   Optional<Upload> beginEarlyUpload(ObjectKey key) {
-    return nextIndex.get() < MAX_EARLY_VERSIONS && earlyUploads.tryAcquire()
-        ? Optional.of(
-            new Version(key, /* inline= */ false, /* md5= */ false, earlyUploads::release))
-        : Optional.empty();
+    if (nextIndex.get() >= MAX_EARLY_VERSIONS || !earlyUploads.tryAcquire()) {
+      return Optional.empty();
+    }
+    var version = new Version(key, /* inline= */ false, /* md5= */ false, earlyUploads::release);
+    version.earlyMd5 = Digests.md5();
+    return Optional.of(version);
   }
 
   /// Begins standard output or standard error.
@@ -108,6 +120,9 @@ public final class StepWriter implements AutoCloseable {
     List<ChangeDetector.NewFile> large = new ArrayList<>();
     Set<Version> used = new HashSet<>();
     long inlineBytes = 0;
+    // Leave space for every file's name and attributes, so that many small files still fit.
+    long namesBytes = files.stream().mapToLong(it -> it.key().utf8().length + ENTRY_BYTES).sum();
+    long maxInlineBytes = Math.min(StepReport.MAX_INLINE_BYTES, StepReport.MAX_BYTES - namesBytes);
     for (ChangeDetector.NewFile file : files) {
       long sizeBytes = file.content().sizeBytes();
       // Reuse a finished early upload that has the file's exact bytes. If several hard links refer
@@ -116,7 +131,7 @@ public final class StepWriter implements AutoCloseable {
           && used.add(early)) {
         written.add(early.finishAs(file.key(), file.attributes()));
       } else if (sizeBytes <= Limits.INLINE_BYTES
-          && (inlineBytes += sizeBytes + INLINE_OVERHEAD_BYTES) <= StepReport.MAX_INLINE_BYTES) {
+          && (inlineBytes += sizeBytes + INLINE_OVERHEAD_BYTES) <= maxInlineBytes) {
         inline.add(file);
       } else {
         (sizeBytes <= Limits.FRAME_BYTES ? small : large).add(file);
@@ -160,6 +175,10 @@ public final class StepWriter implements AutoCloseable {
     private final Runnable whenEnded;
     private @Nullable ContentWriter writer;
     private ContentWriter.@Nullable Written written;
+
+    /// The digest of an early upload, until it exceeds [#MAX_EARLY_MD5_BYTES].
+    private @Nullable MessageDigest earlyMd5;
+
     private long sizeBytes;
     private boolean discarded;
 
@@ -215,6 +234,11 @@ public final class StepWriter implements AutoCloseable {
                 .formatted(ByteUnits.format(maxBytes)));
       }
       writer().write(source, offset, length);
+      if (sizeBytes > MAX_EARLY_MD5_BYTES) {
+        earlyMd5 = null;
+      } else if (earlyMd5 != null) {
+        earlyMd5.update(source, offset, length);
+      }
     }
 
     @Override
@@ -238,10 +262,12 @@ public final class StepWriter implements AutoCloseable {
     }
 
     /// Ends the version, and describes it under its final name.
-    Written finishAs(ObjectKey key, FileAttributes attributes) {
+    synchronized Written finishAs(ObjectKey key, FileAttributes attributes) {
       ContentWriter.Written result = finished();
+      Optional<String> md5 =
+          result.md5().or(() -> Optional.ofNullable(earlyMd5).map(it -> Text.hex(it.digest())));
       return new Written(
-          key, output.version(), result.sizeBytes(), result.md5(), result.content(), attributes);
+          key, output.version(), result.sizeBytes(), md5, result.content(), attributes);
     }
 
     /// Ends a standard stream. An empty one is not stored.

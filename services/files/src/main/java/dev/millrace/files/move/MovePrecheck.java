@@ -17,6 +17,7 @@ import dev.millrace.model.catalog.ObjectChecks;
 import dev.millrace.model.catalog.ObjectCommand;
 import dev.millrace.model.quota.QuotaScope;
 import dev.millrace.model.quota.StorageUse;
+import dev.millrace.model.quota.VersionCharges;
 import dev.millrace.net.Catalog;
 import dev.millrace.records.UncheckedVersionLookup;
 import dev.millrace.records.move.Move;
@@ -51,6 +52,7 @@ final class MovePrecheck {
   private final long nowMillis;
   private final boolean withHistories;
   private final List<KeyScope> conflicts = new ArrayList<>();
+  private final VersionCharges charges = new VersionCharges();
   private final Map<QuotaScope, StorageUse> quotaChanges = new HashMap<>();
 
   /// The first destination folder that already has files, among the renames that the user asked
@@ -224,7 +226,7 @@ final class MovePrecheck {
     key.history()
         .forEach(entry -> newestStoredMillis = Math.max(newestStoredMillis, entry.storedMillis()));
     return key.history().stream()
-        .filter(entry -> !entry.deleteMarker())
+        .filter(charges::charge)
         .map(entry -> StorageUse.ofVersions(entry.sizeBytes(), 1))
         .reduce(StorageUse.NONE, StorageUse::plus);
   }

@@ -6,15 +6,19 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.model.DeleteMarker;
 import dev.millrace.model.JobInfo;
 import dev.millrace.model.JobSpec;
+import dev.millrace.model.KeyScope;
 import dev.millrace.model.ListRequest;
 import dev.millrace.model.Listed;
 import dev.millrace.model.ObjectRef;
+import dev.millrace.model.VersionId;
 import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.catalog.MoveRecord;
 import dev.millrace.model.catalog.SourceRecords;
 import dev.millrace.net.Catalog;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /// Looks up details that the audit log needs but that a call doesn't return. It checks no
 /// permissions. Thread-safe.
@@ -65,5 +69,12 @@ record AuditDetailsLookup(Catalog catalog) {
     } catch (MillraceException _) {
       return Optional.empty();
     }
+  }
+
+  /// Returns the moves that created these versions in a folder.
+  List<MoveRecord> movesInto(KeyScope folder, Set<VersionId> copies) {
+    return MoveRecord.arriving(catalog::query, folder)
+        .filter(move -> move.copy().filter(copies::contains).isPresent())
+        .toList();
   }
 }

@@ -62,6 +62,11 @@ record AuditTrail(Caller caller, Audit audit, StoredQuotas quotas) {
     recordAction(AuditEvent.download(version.ref(), version.producer()));
   }
 
+  /// Writes the buffered entries now.
+  void flush() {
+    audit.flush();
+  }
+
   void recordRefusal(Right right, BucketName bucket, String key) {
     audit.recordDenial(caller, right.word(), bucket + "/" + key);
   }

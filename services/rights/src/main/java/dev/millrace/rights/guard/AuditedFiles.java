@@ -8,6 +8,7 @@ import dev.millrace.model.BucketName;
 import dev.millrace.model.ByteRange;
 import dev.millrace.model.DeleteMarker;
 import dev.millrace.model.FileAttributes;
+import dev.millrace.model.KeyScope;
 import dev.millrace.model.ListPage;
 import dev.millrace.model.ListRequest;
 import dev.millrace.model.ObjectInfo;
@@ -17,11 +18,13 @@ import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.VersionId;
 import dev.millrace.model.VersionInfo;
 import dev.millrace.model.catalog.FeedEntry;
+import dev.millrace.model.catalog.MoveRecord;
 import dev.millrace.model.catalog.Page;
 import dev.millrace.wire.catalog.AuditEvent;
 import java.io.InputStream;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 
 /// Wraps a [Files] API, and writes successful changes and started downloads to the audit log. It
@@ -32,6 +35,9 @@ import java.util.function.Function;
 /// follow. Running a change inside `trail.origin()` tells the feed who made it, and `as(COPIED)`
 /// lists the new version there as a copy.
 final class AuditedFiles implements Files {
+  /// A large folder's entries are written in portions, because the log's buffer is bounded.
+  private static final int MOVES_PER_FLUSH = 5000;
+
   private final Files files;
   private final AuditTrail trail;
   private final AuditDetailsLookup detailsLookup;
@@ -141,6 +147,26 @@ final class AuditedFiles implements Files {
     trail.recordAction(AuditEvent.copy(current, copy.ref()));
     trail.recordAction("delete", current);
     return copy;
+  }
+
+  @Override
+  public List<VersionId> moveFolder(BucketName bucket, String from, String to) {
+    List<VersionId> copies =
+        trail.origin().as(FeedEntry.Type.COPIED).call(() -> files.moveFolder(bucket, from, to));
+    int recorded = 0;
+    // Each file gets the same two entries as in `move`.
+    for (MoveRecord move : detailsLookup.movesInto(new KeyScope(bucket, to), Set.copyOf(copies))) {
+      var source =
+          new ObjectRef(
+              bucket, new ObjectKey(move.from().path()), Optional.of(move.versions().getFirst()));
+      var copy = new ObjectRef(bucket, new ObjectKey(move.to().path()), move.copy());
+      trail.recordAction(AuditEvent.copy(source, copy));
+      trail.recordAction("delete", source);
+      if (++recorded % MOVES_PER_FLUSH == 0) {
+        trail.flush();
+      }
+    }
+    return copies;
   }
 
   @Override

@@ -4,6 +4,7 @@ import static dev.millrace.rights.guard.AccessErrors.withRedactedErrors;
 
 import dev.millrace.client.Files;
 import dev.millrace.client.OpenObject;
+import dev.millrace.client.access.Caller;
 import dev.millrace.client.access.Right;
 import dev.millrace.client.s3.S3Action;
 import dev.millrace.model.Bucket;
@@ -200,6 +201,20 @@ final class UserFiles implements Files {
     ObjectKey to = permissions.require(Right.WRITE, bucket, key);
     ObjectRef permitted = withPermittedTags(from, KeyScope.of(bucket, to));
     return withRedactedErrors(() -> files.move(permitted, bucket, to));
+  }
+
+  @Override
+  public List<VersionId> moveFolder(BucketName bucket, String from, String to) {
+    String source =
+        permissions.require(Right.DELETE, bucket, permissions.require(Right.READ, bucket, from));
+    String target = permissions.require(Right.WRITE, bucket, to);
+    Caller caller = permissions.caller();
+    // The catalog can't apply a policy to each file's tags, so such files are moved one by one.
+    if (denials.mayDeny(caller, S3Action.GET_OBJECT_TAGGING, new KeyScope(bucket, source))
+        || denials.mayDeny(caller, S3Action.TAG_NEW_OBJECT, new KeyScope(bucket, target))) {
+      return Files.super.moveFolder(bucket, from, to);
+    }
+    return withRedactedErrors(() -> files.moveFolder(bucket, source, target));
   }
 
   @Override

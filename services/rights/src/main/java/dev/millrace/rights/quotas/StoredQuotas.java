@@ -40,7 +40,7 @@ public final class StoredQuotas {
   /// Continues counting while `keepCounting` returns true, and returns whether everything has been
   /// counted.
   boolean countWhile(BooleanSupplier keepCounting) {
-    while (!records.isCountComplete()) {
+    while (!records.isCountComplete() || records.isIndexing()) {
       if (!keepCounting.getAsBoolean()) {
         return false;
       }

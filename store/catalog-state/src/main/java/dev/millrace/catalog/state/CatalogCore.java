@@ -88,11 +88,15 @@ public final class CatalogCore {
     var usage = new UsageCounter(overlay);
     RecordApplier applier = new RecordApplier(overlay, entry.format(), usage);
     // The first entry of a higher format records that format (from format `IDS` on). It also starts
-    // building the data that newer formats add: the job index, the usage totals for quotas, and the
-    // record of the gaps that destroyed versions leave in file histories.
+    // building the data that newer formats add: the job index, the usage totals for quotas, the
+    // indexes of shared content and folders, and the record of the gaps that destroyed versions
+    // leave in file histories.
     if (entry.format() >= FeatureFormat.IDS
         && entry.format() > new Rows(overlay).counterValue(Rows.Counter.FORMAT)) {
       overlay.put(Table.META, Rows.Counter.FORMAT.key(), Keys.number(entry.format()));
+      if (entry.format() >= FeatureFormat.RELEASE_08) {
+        usage.indexes().begin();
+      }
       if (entry.format() >= FeatureFormat.INDEXES) {
         // Each call processes one batch of existing rows, which is all of them in a small catalog.
         applier.indexJobs();
@@ -176,6 +180,7 @@ public final class CatalogCore {
         JobAudit.append(overlay, command, records, time.millis());
       }
       records.forEach(applier::replay);
+      usage.indexes().folders().finishCommand(time.millis());
       if (format >= FeatureFormat.INDEXES) {
         FeedRows.append(overlay, command, records, time.millis());
       }

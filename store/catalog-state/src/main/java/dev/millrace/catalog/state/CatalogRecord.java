@@ -42,6 +42,12 @@ sealed interface CatalogRecord {
   /// The change feeds report that a file's current version has been renamed.
   record MoveAnnounced(ObjectVersion before, ObjectVersion after) implements CatalogRecord {}
 
+  /// A file has arrived under this key by a rename, which changes the time of its folder.
+  record FileRenamed(long bucketId, String key) implements CatalogRecord {}
+
+  /// All files of a folder are renamed, so its time and those of its subfolders go with them.
+  record FolderRenamed(long bucketId, String from, String to) implements CatalogRecord {}
+
   /// A version is removed, and its chunks each lose a reference.
   record VersionRemoved(long bucketId, ObjectVersion version) implements CatalogRecord {}
 

@@ -137,6 +137,10 @@ final class CommandDecider {
     };
   }
 
+  int format() {
+    return format;
+  }
+
   private JobDecider jobs() {
     return new JobDecider(this, rows, timeMillis, format, records);
   }

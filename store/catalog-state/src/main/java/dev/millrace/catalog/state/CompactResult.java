@@ -113,7 +113,7 @@ record CompactResult(long number, long millis) {
           condemn.chunks().stream()
               .filter(chunk -> rows.condemnedAtMillis(chunk).isPresent())
               .collect(Collectors.toUnmodifiableSet());
-      case CatalogCommand.RewrapKeys _ -> (int) number;
+      case CatalogCommand.RewrapKeys _, ObjectCommand.MoveFolder _ -> (int) number;
       case CatalogCommand.AcceptJob accept -> rows.requireJob(accept.id());
       case CatalogCommand.PublishFiles publish -> rows.requireJob(publish.id());
       case PublishStep publish -> rows.requireJob(publish.id());

@@ -105,6 +105,7 @@ public final class EntryCodec {
           CatalogCommand.ChangeVolume _,
           CatalogCommand.SetRegistry _ ->
           FeatureFormat.CLUSTER;
+      case ObjectCommand.MoveFolder _ -> FeatureFormat.RELEASE_08;
       case ObjectCommand.Move _ -> FeatureFormat.MOVES;
       case ObjectCommand.Import<?> _ -> FeatureFormat.INDEXES;
       case CatalogCommand.ChangeRecords _, CatalogCommand.ReplaceChunks _, ObjectCommand<?> _ ->

@@ -8,15 +8,20 @@ import dev.millrace.model.ListPage;
 import dev.millrace.model.ListRequest;
 import dev.millrace.model.Listed;
 import dev.millrace.model.ObjectKey;
+import dev.millrace.model.StoredVersion;
 import dev.millrace.wire.catalog.ListingRow;
+import dev.millrace.wire.catalog.RowCodec;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// Builds one page of an S3-style listing of a bucket, from the catalog's sorted tables. It seeks
 /// past the rows that it doesn't need, so the cost depends on what is returned rather than on what
@@ -98,7 +103,22 @@ final class Listing {
         more = walk(cursor);
       }
     }
-    return new ListPage(entries, commonPrefixes, more ? last : Optional.empty());
+    return new ListPage(entries, commonPrefixes, more ? last : Optional.empty(), folderMillis());
+  }
+
+  /// Returns the times of the listed folder and of its subfolders on this page. They are the
+  /// present times, even in a listing as of an earlier position.
+  private Map<String, Long> folderMillis() {
+    Map<String, Long> times = new HashMap<>();
+    if (request.delimiter().equals("/")
+        && !request.allVersions()
+        && VersionIndexes.isComplete(rows.view())) {
+      for (String folder :
+          Stream.concat(Stream.of(request.prefix()), commonPrefixes.stream()).toList()) {
+        FolderRows.millis(rows.view(), bucketId, folder).ifPresent(it -> times.put(folder, it));
+      }
+    }
+    return times;
   }
 
   /// Fills the page, and returns whether more entries follow.
@@ -168,6 +188,14 @@ final class Listing {
   private void add(CatalogView.RowCursor cursor, byte[] key, boolean current) {
     Listed listed =
         ListingRow.read(cursor.value()).listed(new ObjectKey(new String(key, UTF_8)), current);
+    if (request.allVersions()
+        && !current
+        && !listed.deleteMarker()
+        && !request.bucket().system()
+        && RowCodec.version(request.bucket(), listed.key(), cursor.value())
+            instanceof StoredVersion old) {
+      listed = listed.with(SharedContentRows.describe(rows.view(), bucketId, old));
+    }
     entries.add(listed);
     last =
         Optional.of(

@@ -49,12 +49,13 @@ final class MoveRules {
 
   /// @param lockCheckMillis the time against which object locks are checked. After a clock jump it
   ///   can be earlier than the command's time, so that no lock expires too soon
-  MoveRules(ObjectState state, long lockCheckMillis, ObjectCommand.Move command) {
+  MoveRules(
+      ObjectState state, long lockCheckMillis, BucketName from, BucketName to, List<KeyMove> keys) {
     this.state = state;
     this.lockCheckMillis = lockCheckMillis;
-    this.source = state.bucket(command.from());
-    this.target = state.bucket(command.to());
-    this.keys = command.keys();
+    this.source = state.bucket(from);
+    this.target = state.bucket(to);
+    this.keys = keys;
   }
 
   CatalogCommand.Done decide() {
@@ -106,6 +107,7 @@ final class MoveRules {
     return () -> {
       long sequence = state.add(target, key.to(), key.copy(), stored).sequence();
       var _ = state.addDeleteMarker(source, key.from(), key.marker());
+      state.noteArrival(target, key.to());
       state.recordFormerName(
           new MoveRecord(
               from(key),
@@ -157,6 +159,7 @@ final class MoveRules {
       if (sourceIsLive) {
         // Report the rename in the change feeds.
         state.announceMove(newest, moved.getLast());
+        state.noteArrival(target, key.to());
       }
     };
   }

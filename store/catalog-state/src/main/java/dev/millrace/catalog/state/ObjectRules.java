@@ -48,7 +48,9 @@ final class ObjectRules {
       case ObjectCommand.Put put -> put(put);
       case ObjectCommand.Delete delete -> delete(delete);
       case ObjectCommand.Amend amend -> amend(amend);
-      case ObjectCommand.Move move -> new MoveRules(state, lockCheckMillis, move).decide();
+      case ObjectCommand.Move move ->
+          new MoveRules(state, lockCheckMillis, move.from(), move.to(), move.keys()).decide();
+      case ObjectCommand.MoveFolder move -> new FolderMove(state, move).decide(lockCheckMillis);
       case ObjectCommand.Import<?> step -> new ImportRules(state, lockCheckMillis).decide(step);
     };
   }

@@ -87,6 +87,11 @@ record ObjectState(
     records.add(new CatalogRecord.MoveAnnounced(before, after));
   }
 
+  /// Notes that a rename has put a file under this key.
+  void noteArrival(Bucket bucket, ObjectKey key) {
+    records.add(new CatalogRecord.FileRenamed(bucket.id(), key.value()));
+  }
+
   void recordFormerName(MoveRecord move) {
     records.add(new CatalogRecord.RecordsChanged(move.creation()));
   }

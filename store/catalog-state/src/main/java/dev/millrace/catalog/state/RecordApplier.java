@@ -89,6 +89,7 @@ final class RecordApplier {
       case CatalogRecord.BucketRemoved removed -> {
         tables.remove(Table.BUCKETS, Keys.bucket(removed.bucket().name()));
         usage.removeQuota(removed.bucket().name());
+        usage.indexes().folders().removeRoot(removed.bucket().id());
       }
       case CatalogRecord.UsageCounted _ -> usage.countNextBatch();
       case CatalogRecord.VersionAdded(long bucketId, ObjectVersion version) ->
@@ -97,6 +98,10 @@ final class RecordApplier {
           usage.count(bucketId, version, /* added= */ false, () -> remove(bucketId, version));
       case CatalogRecord.VersionMoved moved -> move(moved);
       case CatalogRecord.MoveAnnounced _ -> {} // Only the change feed records this; see FeedRows.
+      case CatalogRecord.FileRenamed(long bucketId, String key) ->
+          usage.indexes().folders().fileRenamedTo(bucketId, key);
+      case CatalogRecord.FolderRenamed(long bucketId, String from, String to) ->
+          usage.indexes().folders().folderRenamed(bucketId, from, to);
       case CatalogRecord.VersionChanged changed ->
           tables.put(
               Table.VERSIONS,
@@ -199,6 +204,7 @@ final class RecordApplier {
   private void replace(CatalogRecord.ChunksReplaced replaced) {
     StoredVersion after = replaced.after();
     tables.put(Table.VERSIONS, versionKey(replaced.bucketId(), after), RowCodec.write(after));
+    usage.indexes().replaceChunks(replaced.bucketId(), replaced.before(), after);
     List<ChunkId> old = chunks(replaced.before());
     List<ChunkId> current = chunks(after);
     int[] changed =

@@ -39,7 +39,8 @@ public final class RowExport {
   }
 
   /// Exports the rows that aren't versions. The cluster registry and the leases are left out of
-  /// `META`, because they describe the current machines.
+  /// `META`, because they describe the current machines. So are the references to shared content,
+  /// which can be derived.
   public void exportNonVersionRows(Consumer<CatalogRow> sink) {
     for (Table table : Table.values()) {
       if (table != Table.VERSIONS
@@ -50,7 +51,9 @@ public final class RowExport {
             new byte[0],
             row -> {
               if (table != Table.META
-                  || !(RegistryRow.isRegistryKey(row.key()) || LeaseRows.isLeaseKey(row.key()))) {
+                  || !(RegistryRow.isRegistryKey(row.key())
+                      || LeaseRows.isLeaseKey(row.key())
+                      || SharedContentRows.isContentKey(row.key()))) {
                 sink.accept(row);
               }
             });

@@ -13,8 +13,9 @@ import dev.millrace.model.Volume;
 import dev.millrace.model.VolumeId;
 import dev.millrace.wire.catalog.RowCodec;
 import java.util.Arrays;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
@@ -27,8 +28,8 @@ public final class RowImport {
 
   private final CatalogTables tables;
 
-  /// The ids of the buckets that have been imported so far.
-  private final Set<Long> buckets = new HashSet<>();
+  /// The names of the buckets that have been imported so far, by their ids.
+  private final Map<Long, BucketName> buckets = new HashMap<>();
 
   /// The ids of buckets that imported versions belong to, but whose own rows weren't in the backup.
   private final Set<Long> missingBucketIds = new TreeSet<>();
@@ -49,7 +50,7 @@ public final class RowImport {
     Overlay changes = new Overlay(tables);
     for (CatalogRow row : rows) {
       changes.put(row.table(), row.key(), row.value());
-      row.bucket().ifPresent(bucket -> buckets.add(bucket.id()));
+      row.bucket().ifPresent(bucket -> buckets.put(bucket.id(), bucket.name()));
       // Chunks are referenced by file versions, by task outputs, and by `HELD` rows, which keep a
       // job's inputs until the job ends. A version is also indexed here.
       List<ChunkId> referencedChunks =
@@ -71,10 +72,11 @@ public final class RowImport {
 
   /// Writes the derived rows by which a version is looked up and listed, and returns the version.
   private ObjectVersion index(CatalogRow row, Overlay changes) {
-    // No derived row contains the bucket's name, so any name will do.
-    ObjectVersion version = row.version(BucketName.CATALOG);
+    BucketName bucket = buckets.get(row.bucketId());
+    ObjectVersion version =
+        row.version(bucket == null ? standInBucket(row.bucketId()).name() : bucket);
     highestSequence = Math.max(highestSequence, version.sequence());
-    if (!buckets.contains(row.bucketId())) {
+    if (bucket == null) {
       missingBucketIds.add(row.bucketId());
     }
     byte[] key = Keys.keyOfVersion(row.key());
@@ -89,7 +91,9 @@ public final class RowImport {
     byte[] object = Keys.object(row.bucketId(), key);
     // A key's newest version is exported first, so the first one seen is its current version. That
     // is listed in `OBJECTS` if it has content, and in `DELETED` if it is a delete marker.
-    if (!Arrays.equals(object, lastObject)) {
+    boolean current = !Arrays.equals(object, lastObject);
+    new VersionIndexes(changes, new UsageTotals(changes)).restore(row.bucketId(), version, current);
+    if (current) {
       changes.put(
           version instanceof StoredVersion ? Table.OBJECTS : Table.DELETED,
           object,
@@ -121,7 +125,7 @@ public final class RowImport {
     Overlay changes = new Overlay(tables);
     List<Bucket> standIns = missingBucketIds.stream().map(RowImport::standInBucket).toList();
     standIns.forEach(it -> changes.put(Table.BUCKETS, Keys.bucket(it.name()), RowCodec.write(it)));
-    Stream.concat(buckets.stream(), missingBucketIds.stream())
+    Stream.concat(buckets.keySet().stream(), missingBucketIds.stream())
         .forEach(id -> raiseCounter(changes, Rows.Counter.BUCKET, id));
     try (CatalogView.RowCursor chunks = tables.range(Table.CHUNKS, new byte[0])) {
       for (; chunks.valid(); chunks.next()) {

@@ -11,6 +11,8 @@ import dev.millrace.base.Text;
 import dev.millrace.model.Bucket;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.Content;
+import dev.millrace.model.Extent;
+import dev.millrace.model.FileAttributes;
 import dev.millrace.model.Job;
 import dev.millrace.model.JobFiles;
 import dev.millrace.model.Manifest;
@@ -27,6 +29,7 @@ import dev.millrace.model.catalog.CatalogCommand.PublishedFile;
 import dev.millrace.model.catalog.PublishStep;
 import dev.millrace.model.catalog.SourceRecords;
 import dev.millrace.model.task.StepReport;
+import dev.millrace.wire.FeatureFormat;
 import dev.millrace.wire.catalog.ListingRow;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -35,6 +38,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Decides the catalog changes with which a step ends. A step is a job that runs one command of a
@@ -43,6 +47,8 @@ import java.util.stream.Stream;
 /// the changes is applied, and the step's files are saved in a conflict folder instead. See
 /// decision 255.
 final class StepCommit {
+  private static final int OWNER_EXECUTES = 0100;
+
   /// Appends the changes for new versions and delete markers to `records`.
   private final CommandDecider decider;
 
@@ -99,7 +105,10 @@ final class StepCommit {
             .toList();
     // Add the file changes tentatively, and then check them for conflicts.
     int first = records.size();
-    decider.addVersions(bucket, files);
+    Map<Boolean, List<PublishedFile>> byDuplicate =
+        files.stream().collect(Collectors.partitioningBy(this::isStoredConcurrently));
+    List<PublishedFile> duplicates = byDuplicate.getOrDefault(true, List.of());
+    decider.addVersions(bucket, byDuplicate.getOrDefault(false, List.of()));
     report.removed().stream()
         .filter(key -> !isFolderCreatedConcurrently(key))
         .forEach(this::remove);
@@ -111,6 +120,13 @@ final class StepCommit {
       // `changes` is a view of `records`, so this takes the tentative changes back.
       changes.clear();
       files.forEach(file -> results.add(inConflictFolder(file)));
+    } else if (!duplicates.isEmpty()) {
+      records.add(
+          new CatalogRecord.ChunksOffered(
+              duplicates.stream()
+                  .flatMap(file -> file.stored().content().extents().stream())
+                  .map(Extent::chunk)
+                  .toList()));
     }
     report
         .stdout()
@@ -250,6 +266,24 @@ final class StepCommit {
   private boolean isFolderCreatedConcurrently(ObjectKey key) {
     return key.value().endsWith("/")
         && current(key).filter(row -> row.sequence() > policy.cutoff().orElseThrow()).isPresent();
+  }
+
+  /// Whether someone else has stored the same file under this key since the step started. As on a
+  /// disk, it doesn't matter who wrote it, so their version stays and there is no conflict.
+  private boolean isStoredConcurrently(PublishedFile file) {
+    Stored stored = file.stored();
+    return decider.format() >= FeatureFormat.RELEASE_08
+        && current(file.key())
+            .filter(row -> row.sequence() > policy.cutoff().orElseThrow())
+            .filter(
+                row -> row.sizeBytes() == stored.sizeBytes() && row.etag().equals(stored.etag()))
+            .filter(row -> row.file().kind() == stored.file().kind())
+            .filter(row -> isExecutable(row.file()) || !isExecutable(stored.file()))
+            .isPresent();
+  }
+
+  private static boolean isExecutable(FileAttributes file) {
+    return (file.mode().orElse(0) & OWNER_EXECUTES) != 0;
   }
 
   private Optional<ListingRow> current(ObjectKey key) {

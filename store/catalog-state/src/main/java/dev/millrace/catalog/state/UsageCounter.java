@@ -24,7 +24,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// Tracks the storage used by buckets and accounts, and enforces their quotas, while one entry of
-/// the catalog's log is applied. See decision 106.
+/// the catalog's log is applied. See decision 106. Every version is charged in full here, and
+/// [VersionIndexes] then takes off those that share their content with another.
 ///
 /// Usage totals exist only from data format 9 on, so a catalog that is upgraded to that format must
 /// also count the rows that it already has. It does so in batches while writes continue: first the
@@ -41,7 +42,7 @@ final class UsageCounter {
   static final int BATCH_ROWS = 5000;
 
   /// A batch also ends after this many bytes, because the row of a large file is large.
-  private static final long BATCH_BYTES = 16 * ByteUnits.MIB;
+  static final long BATCH_BYTES = 16 * ByteUnits.MIB;
 
   private static final List<Table> TABLES = List.of(Table.VERSIONS, Table.OBJECTS);
 
@@ -50,6 +51,7 @@ final class UsageCounter {
 
   private final UsageTotals totals;
   private final UsageCharges charges;
+  private final VersionIndexes indexes;
 
   /// The position up to which rows have been counted. It is null before counting has begun, and
   /// empty once all rows are counted.
@@ -59,11 +61,16 @@ final class UsageCounter {
     this.tables = tables;
     this.totals = new UsageTotals(tables);
     this.charges = new UsageCharges(tables, totals);
+    this.indexes = new VersionIndexes(tables, totals);
     this.cursor =
         new QuotaRecords(get -> RecordRows.get(tables, get))
             .cursor()
             .map(Bytes::toArray)
             .orElse(null);
+  }
+
+  VersionIndexes indexes() {
+    return indexes;
   }
 
   /// Checks the changes that a command is about to make (`records`) against the quotas, without
@@ -80,19 +87,28 @@ final class UsageCounter {
         charges.registerOwner(job);
       }
     }
-    List<UsageCharges.Charge> all = new ArrayList<>();
+    List<CatalogRecord> changes = new ArrayList<>();
     for (CatalogRecord record : records) {
+      if (record instanceof CatalogRecord.VersionMoved moved
+          && moved.bucketId() != moved.toBucketId()) {
+        changes.add(new CatalogRecord.VersionRemoved(moved.bucketId(), moved.before()));
+        changes.add(new CatalogRecord.VersionAdded(moved.toBucketId(), moved.after()));
+      } else {
+        changes.add(record);
+      }
+    }
+    List<UsageCharges.Charge> all = new ArrayList<>();
+    for (CatalogRecord record : changes) {
       if (record instanceof CatalogRecord.VersionAdded added) {
         charges.chargeFor(added.version(), /* added= */ true).ifPresent(all::add);
       } else if (record instanceof CatalogRecord.VersionRemoved removed) {
         charges.chargeFor(removed.version(), /* added= */ false).ifPresent(all::add);
-      } else if (record instanceof CatalogRecord.VersionMoved moved
-          && moved.bucketId() != moved.toBucketId()) {
-        charges.chargeFor(moved.before(), /* added= */ false).ifPresent(all::add);
-        charges.chargeFor(moved.after(), /* added= */ true).ifPresent(all::add);
       }
     }
-    totals.requireWithinQuotas(all);
+    if (all.stream().map(UsageCharges.Charge::scope).anyMatch(totals::isLimited)) {
+      all.addAll(indexes.corrections(changes));
+      totals.requireWithinQuotas(all);
+    }
   }
 
   /// Updates the usage totals for a version that is added or removed.
@@ -108,11 +124,11 @@ final class UsageCounter {
     // and after the write.
     byte[] object = Keys.object(bucketId, key);
     if (version.bucket().system() || !isAlreadyCounted(Table.OBJECTS, object)) {
-      write.run();
+      indexes.update(bucketId, version, added, write);
       return;
     }
     StorageUse before = current(tables.get(Table.OBJECTS, object));
-    write.run();
+    indexes.update(bucketId, version, added, write);
     totals.add(
         QuotaScope.of(version.bucket()),
         current(tables.get(Table.OBJECTS, object)).plus(before.negated()));
@@ -147,6 +163,10 @@ final class UsageCounter {
       byte[] next = countAfter(cursor == null ? new byte[1] : cursor);
       cursor = next;
       RecordRows.writeWithoutRevision(tables, QuotaRecords.CURSOR, "", Optional.of(next));
+    }
+    // Shared content corrects the totals, so it is indexed only after they are complete.
+    if (cursor.length == 0) {
+      indexes.indexNextBatch();
     }
   }
 

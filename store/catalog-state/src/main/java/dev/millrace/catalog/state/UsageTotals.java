@@ -32,6 +32,12 @@ final class UsageTotals {
         .ifPresent(creator -> totals.put(creator, use(creator).plus(change)));
   }
 
+  /// Whether a scope, or the account that created it, has a limit.
+  boolean isLimited(QuotaScope scope) {
+    return quota(scope).hasLimits()
+        || quota(scope).creatorScope().filter(creator -> quota(creator).hasLimits()).isPresent();
+  }
+
   /// Sums these charges for each scope, and fails with QUOTA_EXCEEDED if a scope's quota doesn't
   /// allow its sum (see [Quota#require]).
   void requireWithinQuotas(List<UsageCharges.Charge> charges) {

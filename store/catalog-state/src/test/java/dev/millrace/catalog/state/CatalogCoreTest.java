@@ -310,7 +310,7 @@ final class CatalogCoreTest {
     ListRequest request = first;
     while (true) {
       ListPage page = new Queries(tables).execute(new CatalogQuery.ListObjects(request));
-      entries.addAll(page.entries());
+      page.entries().forEach(entry -> entries.add(entry.with(Optional.empty())));
       prefixes.addAll(page.commonPrefixes());
       int size = page.entries().size() + page.commonPrefixes().size();
       assertThat(size).isLessThanOrEqualTo(first.limit());

@@ -33,6 +33,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -84,6 +85,46 @@ public final class Invariants {
     checkDescent(view);
     checkJobIndex(view);
     checkUsage(view);
+    checkFolders(view);
+  }
+
+  /// Exactly the folders that have files have a row, and it counts their entries.
+  private static void checkFolders(CatalogView view) {
+    if (!VersionIndexes.isComplete(view)) {
+      return;
+    }
+    Map<Long, BucketName> buckets = new Rows(view).bucketNames();
+    Map<String, Set<String>> entries = new HashMap<>();
+    try (CatalogView.RowCursor rows = view.range(Table.OBJECTS, new byte[0])) {
+      for (; rows.valid(); rows.next()) {
+        if (!Objects.requireNonNull(buckets.get(Keys.bucketOf(rows.key()))).system()) {
+          String folder = Keys.bucketOf(rows.key()) + ":";
+          for (String name : textAfter(rows.key(), Keys.BUCKET_BYTES).split("(?<=/)", -1)) {
+            entries.computeIfAbsent(folder, _ -> new HashSet<>()).add(name);
+            folder += name;
+          }
+        }
+      }
+    }
+    Map<String, Long> counted = new HashMap<>();
+    byte[] prefix = "folder/".getBytes(StandardCharsets.UTF_8);
+    try (CatalogView.RowCursor rows = view.range(Table.META, prefix)) {
+      for (; rows.valid(); rows.next()) {
+        byte[] key = Arrays.copyOfRange(rows.key(), prefix.length, rows.key().length);
+        counted.put(
+            Keys.bucketOf(key) + ":" + textAfter(key, Keys.BUCKET_BYTES),
+            Keys.number(rows.value()));
+      }
+    }
+    // The root of an empty bucket keeps its row.
+    counted.entrySet().removeIf(it -> it.getValue() == 0 && it.getKey().endsWith(":"));
+    assertThat(counted.keySet()).isEqualTo(entries.keySet());
+    entries.forEach(
+        (folder, names) -> assertThat(counted).containsEntry(folder, (long) names.size()));
+  }
+
+  private static String textAfter(byte[] key, int offset) {
+    return new String(key, offset, key.length - offset, StandardCharsets.UTF_8);
   }
 
   /// Complete totals say the same as the tables of versions and objects.
@@ -92,9 +133,12 @@ public final class Invariants {
     var records = new QuotaRecords(queries::execute);
     for (Bucket bucket :
         queries.execute(new CatalogQuery.ListBuckets(Optional.empty())).entries()) {
-      if (records.isCountComplete() && !bucket.name().system()) {
+      if (records.isCountComplete() && !records.isIndexing() && !bucket.name().system()) {
         StorageUse counted = records.use(QuotaScope.of(bucket.name()));
-        LongSummaryStatistics all = sizes(view, Table.VERSIONS, bucket);
+        LongSummaryStatistics all =
+            VersionIndexes.isComplete(view)
+                ? charged(view, bucket)
+                : sizes(view, Table.VERSIONS, bucket);
         LongSummaryStatistics current = sizes(view, Table.OBJECTS, bucket);
         assertThat(counted)
             .isEqualTo(
@@ -103,6 +147,33 @@ public final class Invariants {
                     .plus(StorageUse.ofUpload(counted.uploadBytes())));
       }
     }
+  }
+
+  /// The sizes of all current files, and of one version for each content that only old ones have.
+  private static LongSummaryStatistics charged(CatalogView view, Bucket bucket) {
+    LongSummaryStatistics sizes = sizes(view, Table.OBJECTS, bucket);
+    Map<List<Object>, Long> old = new HashMap<>();
+    Set<List<Object>> current = new HashSet<>();
+    try (CatalogView.RowCursor rows = view.range(Table.VERSIONS, Keys.number(bucket.id()))) {
+      Set<ObjectKey> seen = new HashSet<>();
+      for (; rows.valid(); rows.next()) {
+        var version =
+            new CatalogRow(Table.VERSIONS, rows.key(), rows.value()).version(bucket.name());
+        boolean newest = seen.add(version.key());
+        if (version instanceof StoredVersion it) {
+          List<Object> content =
+              List.of(it.stored().content().firstChunk(), it.sizeBytes(), it.etag());
+          if (newest) {
+            current.add(content);
+          } else {
+            old.put(content, it.sizeBytes());
+          }
+        }
+      }
+    }
+    old.keySet().removeAll(current);
+    old.values().forEach(sizes::accept);
+    return sizes;
   }
 
   private static LongSummaryStatistics sizes(CatalogView view, Table table, Bucket bucket) {

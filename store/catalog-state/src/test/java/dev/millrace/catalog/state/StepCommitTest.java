@@ -143,6 +143,30 @@ final class StepCommitTest extends AbstractResultsTest {
   }
 
   @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void theSameBytesFromSomeoneElseAreNoConflictUnlessTheModeMatters(boolean executable) {
+    start();
+    StoredVersion theirs = save("p/shared");
+    StepReport.Written own = file("p/shared");
+    written.add(
+        new StepReport.Written(
+            own.key(),
+            own.version(),
+            100,
+            Optional.of(theirs.etag()),
+            own.content(),
+            executable ? SCRIPT : FileAttributes.NONE));
+    write("p/own");
+
+    Job ended = (Job) run(command());
+
+    assertThat(ended.state()).isEqualTo(executable ? JobState.FAILED : JobState.SUCCEEDED);
+    assertThat(current("p/shared")).isEqualTo(theirs);
+    assertThat(keys(bucket).contains("p/own")).isEqualTo(!executable);
+    assertThat(ask(new CatalogQuery.ListGarbage(Optional.empty(), 10))).hasSize(executable ? 0 : 1);
+  }
+
+  @ParameterizedTest
   @CsvSource({"true, write", "false, write", "true, remove", "false, remove"})
   void aConflictAppliesNothingAndKeepsBothSides(boolean versioned, String change) {
     bucket = create(new BucketName("project"), versioned);

@@ -25,6 +25,7 @@ import dev.millrace.model.StoredVersion;
 import dev.millrace.model.UploadPart;
 import dev.millrace.model.VersionId;
 import dev.millrace.model.catalog.CatalogCommand;
+import dev.millrace.model.catalog.ObjectCommand;
 import dev.millrace.model.catalog.Precondition;
 import dev.millrace.model.catalog.RecordChange;
 import dev.millrace.model.quota.Quota;
@@ -35,12 +36,14 @@ import dev.millrace.testkit.TestCommands;
 import dev.millrace.testkit.TestValues;
 import dev.millrace.wire.FeatureFormat;
 import dev.millrace.wire.catalog.QuotaRecords;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -88,18 +91,77 @@ final class UsageCounterTest extends AbstractResultsTest {
 
   @Test
   void aRestorePassesAQuotaOnceAllMastersAgreeOnThat() {
+    format = FeatureFormat.INDEXES;
     makeBuckets();
     limit(DATA, 100, "");
     ObjectRef old = ObjectRef.of((StoredVersion) run(put(BUCKET, "a", 100)));
     var restore = TestCommands.copyVersion(old, BUCKET, old.key(), newId(), Optional.empty());
     var copy = TestCommands.copyVersion(old, BUCKET, new ObjectKey("b"), newId(), Optional.empty());
 
-    format = FeatureFormat.INDEXES;
     assertThat(run(restore)).isEqualTo(REFUSED);
     format = FeatureFormat.MOVES;
     assertThat(run(copy)).isEqualTo(REFUSED);
     assertThat(run(restore)).isInstanceOf(StoredVersion.class);
     assertThat(records.use(DATA).bytes()).isEqualTo(200);
+  }
+
+  @Test
+  void aFullQuotaAllowsWhatAddsNoContentButNotASecondFile() {
+    makeBuckets();
+    limit(DATA, Long.MAX_VALUE, ANNA);
+    limit(ACCOUNT, 100, "");
+    var first = (StoredVersion) run(put(BUCKET, "d/a", 100));
+    var touch =
+        TestCommands.copyVersion(
+            ObjectRef.of(first), BUCKET, first.key(), newId(), Optional.of(FileAttributes.NONE));
+    assertThat(run(touch)).isInstanceOf(StoredVersion.class);
+    var firstId = new VersionId(new Id128(9, 0));
+    assertThat(run(new ObjectCommand.MoveFolder(BUCKET, "d/", "e/", firstId))).isEqualTo(1);
+    destroy(first);
+    assertThat(records.use(ACCOUNT)).isEqualTo(new StorageUse(100, 1, 100, 1, 0));
+
+    var moved = ObjectRef.current(BUCKET, new ObjectKey("e/a"));
+    assertThat(run(TestCommands.copyVersion(moved, BUCKET, first.key(), newId(), Optional.empty())))
+        .isEqualTo(REFUSED);
+    assertThat(run(put(BUCKET, "e/a", 100))).isEqualTo(REFUSED);
+    run(new CatalogCommand.AddDeleteMarker(BUCKET, moved.key(), newId()));
+    assertThat(records.use(ACCOUNT)).isEqualTo(new StorageUse(100, 1, 0, 0, 0));
+  }
+
+  @Test
+  void anUpgradeRefundsSharedContentInBatchesWhileFilesChange() {
+    var random = new SplittableRandom(Seeds.seed("anUpgradeRefundsSharedContent"));
+    format = FeatureFormat.RELEASE_07;
+    makeBuckets();
+    Supplier<String> anyKey = () -> "f" + random.nextInt(9) + "/" + random.nextInt(200);
+    List<StoredVersion> versions = new ArrayList<>();
+    Supplier<CatalogCommand<?>> anyCopy =
+        () ->
+            TestCommands.copyVersion(
+                ObjectRef.of(versions.get(random.nextInt(100))),
+                BUCKET,
+                new ObjectKey(anyKey.get()),
+                newId(),
+                Optional.empty());
+    IntStream.range(0, 100)
+        .forEach(_ -> versions.add((StoredVersion) run(put(BUCKET, anyKey.get(), 7))));
+    Iterator<Object> copies =
+        together(Stream.generate(anyCopy).limit(UsageCounter.BATCH_ROWS * 5 / 2).toList())
+            .iterator();
+    assertThat(records.use(DATA).files()).isEqualTo(100 + UsageCounter.BATCH_ROWS * 5 / 2);
+
+    format = FeatureFormat.RELEASE_08;
+    run(new CatalogCommand.Touch(Optional.empty()));
+    assertThat(records.isIndexing()).isTrue();
+    while (records.isIndexing()) {
+      for (int i = 0; i < 200; i++) {
+        run(anyCopy.get());
+        destroy((StoredVersion) copies.next());
+        run(new CatalogCommand.AddDeleteMarker(BUCKET, new ObjectKey(anyKey.get()), newId()));
+      }
+      run(new CatalogCommand.CountUsage());
+    }
+    Invariants.check(tables);
   }
 
   @Test

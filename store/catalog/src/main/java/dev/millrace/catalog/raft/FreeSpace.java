@@ -303,7 +303,7 @@ final class FreeSpace {
       case CatalogCommand.RestoreJob c -> false;
       case CatalogCommand.IndexJobs c -> false;
       case CatalogCommand.CountUsage c -> false;
-      case ObjectCommand.Put _, ObjectCommand.Move _ -> false;
+      case ObjectCommand.Put _, ObjectCommand.Move _, ObjectCommand.MoveFolder _ -> false;
       case ObjectCommand.Import<?> c -> false;
       case ObjectCommand.MakeBucket c -> false;
       // Any amendment except tagging is allowed, such as removing a lock that prevents a delete.
