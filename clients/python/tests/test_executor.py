@@ -553,6 +553,36 @@ def test_files_that_a_call_leaves_open_are_closed(mr: millrace.Client, place: st
     assert gzip.decompress(compressed) == plain == zipfile.ZipFile(io.BytesIO(archive)).read("a") == b"whole"
 
 
+def test_finalizers_run_once_and_owners_first(mr: millrace.Client, place: str) -> None:
+    script = """
+import dbm.dumb, shelve
+class Log:
+    def __init__(self, file): self.file, self.lines = file, []
+    def write(self, line): self.lines.append(line)
+    def __del__(self): self.file.write("".join(self.lines))
+inner = Log(open("log", "w"))
+outer = Log(inner)
+inner.write("a")
+outer.write("b")
+shelf = shelve.Shelf(dbm.dumb.open("shelf"), writeback=True)
+for number in range(40):
+    shelf[str(number)] = []
+    shelf[str(number)].append("entry")
+"""
+    with pytest.warns(millrace.MillraceWarning, match="left files open"), mr.executor(output=place) as executor:
+        executor.submit(lambda: exec(script, vars(sys.modules["__main__"]))).result()
+    assert mr.open(f"{place}log").read() == b"ab"
+    assert mr.open(f"{place}shelf.dat").read().count(b"entry") == 40
+
+
+def test_a_limit_that_may_have_cut_a_result_warns(mr: millrace.Client) -> None:
+    def complain() -> None:
+        print("Too many open files", file=sys.stderr)
+
+    with pytest.warns(millrace.MillraceWarning, match="may be incomplete.*open files"), mr.executor() as executor:
+        executor.submit(complain).result()
+
+
 def test_work_that_is_not_stored_is_reported(mr: millrace.Client, place: str) -> None:
     def lose(kind: str) -> None:
         if kind == "outside":

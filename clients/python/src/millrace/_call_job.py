@@ -25,6 +25,8 @@ from ._stored_files import reference, with_field
 _POLL_MILLIS = 1000
 _PAUSE_SECONDS = 0.1
 # A task is set aside when its program has failed this often.
+# The other notes of a job that stores no files concern the runner, and not its calls.
+_NOTES_ABOUT_RESULTS = "the result may be incomplete", "the image's entry point"
 _TRIES = 2
 # The clocks of a gateway and of a master may differ.
 _CLOCK_MILLIS = 3_600_000
@@ -167,9 +169,12 @@ class CallJob:
                 news = not ended and len(self.runs) > 1 and (status["piecesDone"] > done or status["piecesFailed"])
                 finished, faults = self._tasks() if news else (set(), [])
                 with contextlib.nullcontext() if ended else tolerating("JOB_FAILED"):  # the next look says why
-                    while done < len(self.runs) and (ended or done in finished):
+                    # The last run waits for the end of the job, which brings the notes.
+                    while done < len(self.runs) and (ended or (done in finished and done < len(self.runs) - 1)):
                         read = functools.partial(self._report, batch.positions[self.runs[done][0]])
-                        yield self.runs[done], patiently(read, self.is_wanted)
+                        notes = status.get("notes", []) if done == len(self.runs) - 1 else []
+                        about_result = [note for note in notes if note.startswith(_NOTES_ABOUT_RESULTS)]
+                        yield self.runs[done], _with_notes(patiently(read, self.is_wanted), about_result)
                         done += 1
                 own = [attempt["detail"] for attempt in faults if attempt["task"] == str(done)]
                 if len(own) >= _TRIES and status["piecesFailed"]:

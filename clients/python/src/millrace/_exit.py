@@ -12,12 +12,14 @@ import os
 import stat
 import sys
 import threading
+import types
 from typing import Any
 
 _LISTED_NAMES = 5
 _DESCRIPTORS = "/proc/self/fd"
 # Checking against the abstract class io.IOBase would be several times slower.
 _FILE: Any = io.RawIOBase.__mro__[-2]
+_CODE = type, types.ModuleType, types.FunctionType, types.FrameType
 
 
 class CallExit:
@@ -34,7 +36,7 @@ class CallExit:
         self.needs_shutdown = False
 
     def run(self) -> None:
-        """Waits for threads and child processes, runs the exit handlers, and closes files."""
+        """Waits for threads and child processes, runs the exit handlers and finalizers, and closes files."""
         if os.getpid() != self._process:  # The call has forked, and returned twice.
             return
         vars(threading)["_shutdown"]()
@@ -50,6 +52,7 @@ class CallExit:
             self.notes.append(
                 f"a call left files open, which may be incomplete ({listed}): close them before it returns"
             )
+        _run_finalizers()
         _close_files()
         self.needs_shutdown = self._open_files() != []
 
@@ -81,6 +84,46 @@ class CallExit:
 def _instances(*classes: type) -> "list[Any]":
     """Only objects that the call has created, because the runner has frozen all earlier ones."""
     return [value for value in gc.get_objects() if issubclass(type(value), classes)]
+
+
+def _run_finalizers() -> None:
+    """Runs `__del__` of the objects that are still alive, such as a shelf, which writes its cache only then.
+
+    As at a real shutdown, an object comes before those that it holds, because it may still write to them.
+    """
+    objects = gc.get_objects()
+    classes = {kind for kind in set(map(type, objects)) if hasattr(kind, "__del__") and not issubclass(kind, _FILE)}
+    pending = {id(value): value for value in objects if type(value) in classes}
+    if not pending:
+        return
+    finalize: Any = _call_del
+    with contextlib.suppress(ImportError, AttributeError):
+        import ctypes
+
+        # This also marks the object, so that Python never finalizes it a second time.
+        finalize = ctypes.PYFUNCTYPE(None, ctypes.py_object)(("PyObject_CallFinalizer", ctypes.pythonapi))
+    for value in _owners_first(pending):
+        finalize(value)
+
+
+def _call_del(value: Any) -> None:
+    with contextlib.suppress(Exception):
+        value.__del__()
+
+
+def _owners_first(objects: "dict[int, Any]") -> "list[Any]":
+    """Sorts objects topologically by their references. Paths through code don't count, since they lead everywhere."""
+    order, seen = [], set()
+    stack = [(value, False) for value in objects.values()]
+    while stack:
+        value, is_done = stack.pop()
+        if is_done:
+            order.append(value)
+        elif id(value) not in seen and not issubclass(type(value), _CODE):
+            seen.add(id(value))
+            stack += [(value, True)] if id(value) in objects else []
+            stack += [(held, False) for held in gc.get_referents(value) if gc.is_tracked(held)]
+    return order[::-1]
 
 
 def _close_files() -> None:

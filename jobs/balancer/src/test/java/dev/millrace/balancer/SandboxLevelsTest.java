@@ -7,7 +7,9 @@ import static dev.millrace.base.SandboxLevel.WATCHED;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.millrace.balancer.admission.ReuseCheck;
 import dev.millrace.balancer.reuse.JobContent;
+import dev.millrace.base.Bytes;
 import dev.millrace.base.Clock;
 import dev.millrace.base.IdSource;
 import dev.millrace.base.SandboxLevel;
@@ -19,11 +21,16 @@ import dev.millrace.model.JobOptions;
 import dev.millrace.model.JobProgress;
 import dev.millrace.model.JobSandbox;
 import dev.millrace.model.JobState;
+import dev.millrace.model.Manifest;
 import dev.millrace.model.ObjectRef;
+import dev.millrace.model.Priority;
 import dev.millrace.model.Program;
 import dev.millrace.model.ProgramSettings;
 import dev.millrace.model.SandboxPolicy;
 import dev.millrace.model.Sha256;
+import dev.millrace.model.TaskId;
+import dev.millrace.model.TaskLimits;
+import dev.millrace.model.TaskResult;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.cluster.Equipment;
@@ -31,6 +38,7 @@ import dev.millrace.model.image.ImageInfo;
 import dev.millrace.model.task.JobProgram;
 import dev.millrace.model.task.WorkerOffer;
 import dev.millrace.net.SandboxSettings;
+import dev.millrace.program.RunNotes;
 import dev.millrace.sandbox.SandboxRequest;
 import dev.millrace.testkit.TestValues;
 import java.security.SecureRandom;
@@ -39,6 +47,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -54,6 +63,7 @@ final class SandboxLevelsTest {
   private final ObjectRef input = fixture.put("in", "a\nb\n");
   private SandboxPolicy policy = SandboxPolicy.NEW_STORE;
   private boolean onlyOwner = true;
+  private JobOptions options = JobOptions.USUAL;
   private Balancer jobs;
 
   SandboxLevelsTest() {
@@ -95,7 +105,10 @@ final class SandboxLevelsTest {
             inputs,
             inputs.stream().map(ref -> ref.key().value()).toList(),
             Optional.of(JobFixture.BUCKET),
-            Optional.of(JobFixture.OUT));
+            Optional.of(JobFixture.OUT),
+            options,
+            JobRequest.Reuse.ALLOWED,
+            List.of());
     return ended(jobs.submit(request.withSandbox(Optional.of(new JobSandbox(NONE, trusted)))));
   }
 
@@ -274,6 +287,42 @@ final class SandboxLevelsTest {
     repeatAsOldRelease(run(program, true).job().id());
     assertThat(computes(program, true)).isEqualTo(doubtful);
     assertThat(computes(program, true)).isFalse();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, false", "false, true", "true, false", "true, true"})
+  void aResultIsReusedUnderHigherLimitsUnlessALimitMayHaveCutIt(boolean each, boolean doubtful) {
+    jobs = workers.alone(FULL);
+    String text = doubtful ? "cat; echo Too many open files >&2" : "cat";
+    Program program = each ? each(text) : command(text);
+    JobId first = run(program, true).job().id();
+    assertThat(jobs.progress(first).notes())
+        .filteredOn(note -> note.contains("limit"))
+        .hasSize(doubtful ? 1 : 0);
+    assertThat(computes(program, true)).isFalse();
+    options = new JobOptions(TaskLimits.USUAL.times(2), false, Priority.NORMAL);
+    assertThat(computes(program, true)).isEqualTo(doubtful);
+  }
+
+  @Test
+  void aResultWithAPieceFromAnOlderWorkerIsNotMarkedAsWithinItsLimits() {
+    Function<Map<String, Long>, TaskResult> piece =
+        counters ->
+            new TaskResult(
+                new TaskId(0, 0),
+                0,
+                1,
+                Manifest.EMPTY,
+                counters,
+                Bytes.EMPTY,
+                MixedWorkers.node(1),
+                0,
+                0,
+                Optional.empty());
+    TaskResult checked = piece.apply(Map.of(RunNotes.LIMITS_CHECKED, 1L));
+    TaskResult old = piece.apply(Map.of(RunNotes.RUNS, 1L));
+    assertThat(ReuseCheck.notesToPublish(List.of(checked), List.of())).hasSize(1);
+    assertThat(ReuseCheck.notesToPublish(List.of(checked, old), List.of())).isEmpty();
   }
 
   @ParameterizedTest

@@ -39,6 +39,13 @@ public final class RunNotes {
   /// follows.
   public static final String STOPPED = "stopped ";
 
+  /// The prefix of a counter that reports a limit which may have affected the result. The rest of
+  /// the note follows.
+  public static final String LIMIT = "the result may be incomplete, because ";
+
+  /// Counts the runs that were checked for refusals by a limit, which workers do since release 0.8.
+  public static final String LIMITS_CHECKED = "limits checked";
+
   /// Counts the runs without the bubblewrap sandbox in which the command mentioned `/program` or
   /// `/with`. Those folders exist only in that sandbox, so they were replaced by real paths.
   public static final String REAL_PATHS = "real paths";
@@ -105,6 +112,8 @@ public final class RunNotes {
     return counter.startsWith(DISCARDED)
         || counter.startsWith(NOTE)
         || counter.startsWith(STOPPED)
+        || counter.startsWith(LIMIT)
+        || counter.equals(LIMITS_CHECKED)
         || counter.startsWith(SHARED_FOLDER)
         || counter.equals(REAL_PATHS)
         || counter.equals(OTHER_SEPARATOR);
@@ -162,11 +171,19 @@ public final class RunNotes {
   ///   one stage, these are the same as `pieces`
   public static List<String> fromTaskCounters(
       Program program, List<TaskResult> pieces, List<TaskResult> lastStage) {
+    List<TaskResult> all = Stream.concat(pieces.stream(), lastStage.stream()).toList();
+    List<String> notes =
+        all.stream()
+            .flatMap(task -> task.counters().keySet().stream())
+            .filter(counter -> counter.startsWith(LIMIT))
+            .distinct()
+            .sorted()
+            .collect(Collectors.toCollection(ArrayList::new));
     if (!(program instanceof Program.Executable command)) {
-      return program.isQuery() ? reported(pieces) : List.of();
+      return program.isQuery() ? reported(pieces) : notes;
     }
-    List<String> notes = inputKindNotes(command, pieces);
-    notes.addAll(reported(pieces));
+    notes.addAll(inputKindNotes(command, pieces));
+    notes.addAll(reported(all));
     splitInputWarning(command, pieces).ifPresent(notes::add);
     if (sum(pieces, ESCAPED_QUOTES) > 0) {
       notes.add(
@@ -187,7 +204,6 @@ public final class RunNotes {
               .formatted(chosen.isEmpty() ? "tab" : "'" + Text.printable(chosen) + "'"));
     }
     frequentKey(sum(pieces, LINES), lastStage).ifPresent(notes::add);
-    List<TaskResult> all = Stream.concat(pieces.stream(), lastStage.stream()).toList();
     names(all, DISCARDED)
         .ifPresent(files ->
             notes.add(

@@ -31,6 +31,7 @@ final class BubblewrapStarter implements ProgramStarter {
   private final WarmShells shells;
   private final Tools tools;
   private final ProcessIds ids;
+  private final VisibleLimits visibleLimits;
   private final Set<String> unsupportedOptions;
   private final UnaryOperator<List<String>> optionsFilter;
 
@@ -57,6 +58,7 @@ final class BubblewrapStarter implements ProgramStarter {
     this.shells = shells;
     this.tools = tools;
     this.ids = new ProcessIds(resources, shells.shell());
+    this.visibleLimits = new VisibleLimits(resources, exposedFiles);
     this.optionsFilter = optionsFilter;
     // Find out which optional flags this version of bubblewrap lacks, from its help text. If there
     // is no help text, assume that it has them all.
@@ -202,6 +204,13 @@ final class BubblewrapStarter implements ProgramStarter {
                   ? Optional.empty()
                   : resources.scratch().orElseThrow().open(request.limits());
           scratch.ifPresent(folder -> shell.cleanup().add(folder.remove()));
+          List<String> extraOptions = new ArrayList<>(moreOptions);
+          // Only users' commands, which have further options, need this. Millrace's own programs
+          // are told their limits.
+          if (!moreOptions.isEmpty()) {
+            extraOptions.addAll(
+                visibleLimits.options(request.limits(), shell.cgroup(), shell.cleanup()));
+          }
           List<String> options =
               optionsFilter.apply(
                   BwrapOptions.of(
@@ -210,9 +219,15 @@ final class BubblewrapStarter implements ProgramStarter {
                       request,
                       files,
                       scratch.map(DiskScratch.Folder::path),
-                      moreOptions,
+                      extraOptions,
                       unsupportedOptions));
           handOverStreams(shell.process());
+          var temporaryFiles =
+              new TemporaryFiles(
+                  shell.process().pid(),
+                  request.limits().scratchBytes(),
+                  foldersInMemory(request, /* withScratch= */ hasScratch && scratch.isEmpty()),
+                  scratch);
           Cgroup cgroup = shell.cgroup();
           // Enforce the limits by polling. If memory runs out between two polls, the kernel should
           // kill this program rather than the node.
@@ -220,10 +235,7 @@ final class BubblewrapStarter implements ProgramStarter {
             PolledGroup.preferAsOomVictim(shell.process().pid());
             cgroup =
                 PolledGroup.forBubblewrap(
-                    cgroup,
-                    shell.process().toHandle(),
-                    request.limits(),
-                    /* scratchInMemory= */ hasScratch && scratch.isEmpty());
+                    cgroup, shell.process().toHandle(), request.limits(), temporaryFiles);
           }
           shell.execute(request, nulSeparated(options), inputs, wrapped(command));
           return resources.watch(
@@ -234,8 +246,19 @@ final class BubblewrapStarter implements ProgramStarter {
                   /* programStarted= */ () -> ran(shell.files().status()),
                   /* killGroup= */ () -> {},
                   shell.cleanup(),
-                  scratch));
+                  temporaryFiles));
         });
+  }
+
+  private static List<String> foldersInMemory(SandboxRequest request, boolean withScratch) {
+    List<String> folders = new ArrayList<>(List.of(TemporaryFiles.SHARED_MEMORY));
+    if (withScratch) {
+      folders.add(ImageRoot.SCRATCH);
+    }
+    request
+        .image()
+        .ifPresent(image -> folders.addAll(new ImageMounts(image, request).writableFolders()));
+    return folders;
   }
 
   /// Transfers ownership of a pipe to the programs' user. A program that opens `/dev/stdin` reopens

@@ -15,8 +15,8 @@ import java.util.TreeMap;
 /// would silently omit namespaces that the machine doesn't allow.
 ///
 /// The root and `/dev` are temporary file systems, which are writable until `--remount-ro`.
-/// `/dev/shm` is also a temporary file system. Its size equals the program's memory limit, so that
-/// it adds no tighter limit of its own.
+/// `/dev/shm` is also a temporary file system. [TemporaryFiles] explains its size, and that of
+/// `/tmp`.
 ///
 /// bubblewrap reads the options from a file, because everyone on the machine, including the
 /// program, could read them on a command line.
@@ -84,11 +84,11 @@ final class BwrapOptions {
             .map(mounts -> mounts.rootOptions(!unsupportedOptions.contains(OVERLAY)))
             .orElseGet(() -> hostFiles(view, exposedFiles)));
     add(options, "--proc /proc --dev /dev");
-    long scratch = request.limits().scratchBytes();
-    addTemporary(unsupportedOptions, options, "/dev/shm", request.limits().memoryBytes());
+    long capacity = TemporaryFiles.capacityBytes(request.limits());
+    addTemporary(unsupportedOptions, options, TemporaryFiles.SHARED_MEMORY, capacity);
     onDisk.ifPresentOrElse(
         folder -> options.addAll(List.of("--bind", folder.toString(), "/tmp")),
-        () -> addTemporary(unsupportedOptions, options, "/tmp", scratch));
+        () -> addTemporary(unsupportedOptions, options, "/tmp", capacity));
     // Provide `/out` for output files, and the hook that makes Python flush its log output. A
     // container image that has its own mounts or working folder gets neither.
     if (request.image().map(ImageRoot::usesDefaultLayout).orElse(true)) {

@@ -2,6 +2,7 @@ package dev.millrace.sandbox;
 
 import java.nio.file.Path;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,14 +26,28 @@ record CgroupMounts(Map<Controller, Place> v1, Optional<Place> v2) {
   /// @param group the cgroup's name within the kernel's hierarchy
   record Place(Path mount, Path processCgroup, Path group) {}
 
+  /// Stands for version 2, which has no controller names in `/proc/self/cgroup`.
+  static final String V2 = "";
+
   private static final Pattern OCTAL = Pattern.compile("\\\\([0-7]{3})");
   private static final int MOUNT_ROOT = 3;
   private static final int MOUNT_POINT = 4;
 
   /// Parses the contents of `/proc/self/mountinfo` and `/proc/self/cgroup`.
   static CgroupMounts parse(String mounts, String groups) {
+    Map<String, Place> places = places(mounts, groups);
     Map<Controller, Place> v1 = new EnumMap<>(Controller.class);
-    Optional<Place> v2 = Optional.empty();
+    for (Controller controller : Controller.values()) {
+      Optional.ofNullable(places.get(controller.kernelName()))
+          .ifPresent(place -> v1.put(controller, place));
+    }
+    return new CgroupMounts(v1, Optional.ofNullable(places.get(V2)));
+  }
+
+  /// Like [#parse], but returns every hierarchy, under the kernel's name for each of its
+  /// controllers or under [#V2].
+  static Map<String, Place> places(String mounts, String groups) {
+    Map<String, Place> places = new HashMap<>();
     for (String line : mounts.lines().toList()) {
       // A line looks like `30 25 0:26 / /sys/fs/cgroup/memory rw - cgroup cgroup rw,memory`. The
       // fields after the dash are the file system type, the source and the options.
@@ -47,19 +62,17 @@ record CgroupMounts(Map<Controller, Place> v1, Optional<Place> v2) {
       }
       Path root = Path.of(unescaped(before[MOUNT_ROOT]));
       Path mount = Path.of(unescaped(before[MOUNT_POINT]));
-      if (after[0].equals("cgroup2")) {
-        v2 = v2.or(() -> place(root, mount, groups, ""));
-      } else if (after[0].equals("cgroup")) {
-        List<String> options = List.of(after[2].split(","));
-        for (Controller controller : Controller.values()) {
-          String name = controller.kernelName();
-          if (options.contains(name)) {
-            place(root, mount, groups, name).ifPresent(place -> v1.putIfAbsent(controller, place));
-          }
-        }
+      List<String> names =
+          switch (after[0]) {
+            case "cgroup2" -> List.of(V2);
+            case "cgroup" -> List.of(after[2].split(","));
+            default -> List.of();
+          };
+      for (String name : names) {
+        place(root, mount, groups, name).ifPresent(place -> places.putIfAbsent(name, place));
       }
     }
-    return new CgroupMounts(v1, v2);
+    return places;
   }
 
   /// Locates this process's cgroup under a mount, or returns empty if it is outside the mounted

@@ -36,14 +36,15 @@ final class ExitClassifier {
     if (observed.cause() == Cause.OUT_OF_TIME) {
       return new SandboxEnd.OutOfTime(limits.timeMillis());
     }
+    // Files in memory count towards both limits, and more memory wouldn't help them.
+    if (observed.cause() == Cause.OUT_OF_SCRATCH) {
+      return new SandboxEnd.OutOfScratch();
+    }
     if (observed.ranOutOfMemory() || observed.cause() == Cause.OUT_OF_MEMORY) {
       return new SandboxEnd.OutOfMemory(limits.memoryBytes());
     }
     if (observed.cause() == Cause.OUT_OF_PROCESSES) {
       return new SandboxEnd.OutOfProcesses();
-    }
-    if (observed.cause() == Cause.OUT_OF_SCRATCH) {
-      return new SandboxEnd.OutOfScratch();
     }
     if (observed.cause() == Cause.KILLED) {
       return new SandboxEnd.Signalled(SIGKILL);

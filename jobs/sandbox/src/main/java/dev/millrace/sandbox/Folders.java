@@ -107,6 +107,9 @@ public final class Folders {
   /// Whether a folder that a program may be changing holds more than `limitBytes`. Every entry
   /// counts as at least one sector, which bounds the walk.
   static boolean exceeds(Path folder, long limitBytes) {
+    if (limitBytes < 0) {
+      return true;
+    }
     long sumBytes = 0;
     Deque<Path> unlisted = new ArrayDeque<>(List.of(folder));
     while (!unlisted.isEmpty()) {

@@ -70,7 +70,7 @@ final class ImageMounts {
     this.files = new ImageFiles(image.host());
     // Collect all mount points: the sandbox's own folders (`SCRATCH` is `/tmp`), the folders for
     // the request's read-only files, the binds, and the working folder if it must be created.
-    List<String> folders = new ArrayList<>(List.of("/proc", "/dev", ImageRoot.SCRATCH));
+    List<String> folders = new ArrayList<>(List.of("/proc", "/dev", "/sys", ImageRoot.SCRATCH));
     request.folders().forEach(folder -> folders.add(folder.inside()));
     if (!request.files().isEmpty()) {
       folders.add(ReadOnlyFile.FOLDER);
@@ -93,6 +93,11 @@ final class ImageMounts {
       mountPoints.put(working, Need.FOLDER);
     }
     writableFolders.forEach(folder -> mountPoints.put(folder, Need.FOLDER));
+  }
+
+  /// The image's writable folders, without those that another mount replaces.
+  List<String> writableFolders() {
+    return writableFolders.stream().map(Path::toString).toList();
   }
 
   /// Whether the sandbox must create the working folder.

@@ -10,7 +10,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.Stream;
 
 /// Starts sandboxed programs on a machine where namespaces, and therefore bubblewrap, aren't
@@ -95,7 +94,13 @@ final class LandlockStarter implements ProgramStarter {
     PythonSite.relocate(environment, exposedFiles);
     environment.putIfAbsent("TZ", "UTC"); // as in a namespace, which hides /etc/localtime
     if (level() == SandboxLevel.RESTRICTED) {
-      avoidDeniedPaths(request, paths, environment);
+      // Git fails if `/etc/gitconfig` exists but is unreadable.
+      environment.putIfAbsent("GIT_CONFIG_NOSYSTEM", "1");
+    }
+    // Millrace's own JVMs don't need the options, and would echo them into their error messages.
+    if (!request.command().contains("/program/java/bin/java")) {
+      environment.merge(
+          "JAVA_TOOL_OPTIONS", javaOptions(request, paths), (given, added) -> added + " " + given);
     }
     Path startScript =
         folder.write(
@@ -121,21 +126,13 @@ final class LandlockStarter implements ProgramStarter {
             /* programStarted= */ () -> true,
             /* killGroup= */ () -> {},
             cleanup,
-            /* scratch= */ Optional.empty()));
+            TemporaryFiles.none()));
   }
 
-  /// Sets variables that keep common programs away from paths which Landlock denies. Git fails if
-  /// `/etc/gitconfig` exists but is unreadable, and Java ignores `TMPDIR`.
-  private static void avoidDeniedPaths(
-      SandboxRequest request, RealPaths paths, Map<String, String> environment) {
-    environment.putIfAbsent("GIT_CONFIG_NOSYSTEM", "1");
-    // Millrace's own JVMs don't need the option, and would echo it into their error messages.
-    if (!request.command().contains("/program/java/bin/java")) {
-      environment.merge(
-          "JAVA_TOOL_OPTIONS",
-          "-Djava.io.tmpdir=" + paths.scratch(),
-          (given, added) -> added + " " + given);
-    }
+  /// Java ignores `TMPDIR`, and finds no [VisibleLimits] without a mount namespace.
+  private static String javaOptions(SandboxRequest request, RealPaths paths) {
+    return "-Djava.io.tmpdir=%s -XX:MaxRAM=%d -XX:ActiveProcessorCount=%d"
+        .formatted(paths.scratch(), request.limits().memoryBytes(), request.limits().wholeCores());
   }
 
   private static void joinCgroup(Cgroup cgroup, Process process) {

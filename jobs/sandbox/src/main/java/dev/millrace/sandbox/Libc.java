@@ -21,6 +21,7 @@ final class Libc {
   static final int SIGSTOP = 19;
 
   private static final int O_CLOEXEC = 02000000;
+  private static final int O_PATH = 010000000;
   private static final int F_SETPIPE_SZ = 1031;
   private static final long NS_GET_USERNS = 0xB701;
 
@@ -49,7 +50,18 @@ final class Libc {
           FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_LONG),
           Linker.Option.firstVariadicArg(2));
 
+  private static final MethodHandle STAT_FILE_SYSTEM =
+      function("fstatvfs", FunctionDescriptor.of(JAVA_INT, JAVA_INT, ADDRESS));
+
+  /// The size of `struct statvfs`, in 64-bit words.
+  private static final int STATVFS_WORDS = 14;
+
   private Libc() {}
+
+  /// The space in use on a file system.
+  ///
+  /// @param full whether no block or no inode is left
+  record Usage(long bytes, boolean full) {}
 
   @SuppressWarnings("restricted") // each signature is from the function's manual page
   private static MethodHandle function(
@@ -88,8 +100,32 @@ final class Libc {
 
   /// Opens a file for reading, and returns its descriptor, or -1.
   static int open(Path file) {
+    return open(file, O_CLOEXEC);
+  }
+
+  /// Returns a descriptor that only refers to a file and can't read it, or -1.
+  static int openPath(Path file) {
+    return open(file, O_CLOEXEC | O_PATH);
+  }
+
+  /// Measures the file system that holds an open file. It appears empty if that fails.
+  static Usage usage(int descriptor) {
     try (Arena arena = Arena.ofConfined()) {
-      return (int) OPEN.invokeExact(arena.allocateFrom(file.toString()), O_CLOEXEC);
+      MemorySegment result = arena.allocate(JAVA_LONG, STATVFS_WORDS);
+      var _ = (int) STAT_FILE_SYSTEM.invokeExact(descriptor, result);
+      // The fields begin with f_bsize, f_frsize, f_blocks, f_bfree, f_bavail, f_files and f_ffree.
+      long[] field = result.toArray(JAVA_LONG);
+      return new Usage(
+          (field[2] - field[3]) * field[1],
+          (field[2] > 0 && field[3] == 0) || (field[5] > 0 && field[6] == 0));
+    } catch (Throwable e) {
+      throw new IllegalStateException("bug: fstatvfs", e);
+    }
+  }
+
+  private static int open(Path file, int flags) {
+    try (Arena arena = Arena.ofConfined()) {
+      return (int) OPEN.invokeExact(arena.allocateFrom(file.toString()), flags);
     } catch (Throwable e) {
       throw new IllegalStateException("bug: open", e);
     }

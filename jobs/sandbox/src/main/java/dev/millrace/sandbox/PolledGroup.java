@@ -7,10 +7,12 @@ import dev.millrace.sandbox.launcher.ProcessTree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -47,7 +49,7 @@ final class PolledGroup implements Cgroup {
   private final SandboxLimits limits;
 
   /// The sandbox's in-memory file systems, whose files count towards the memory limit.
-  private final List<String> inMemoryMounts;
+  private final TemporaryFiles temporaryFiles;
 
   private final Optional<Path> onDisk;
 
@@ -78,33 +80,30 @@ final class PolledGroup implements Cgroup {
       Cgroup cgroup,
       ProcessHandle root,
       SandboxLimits limits,
-      List<String> inMemoryMounts,
+      TemporaryFiles temporaryFiles,
       Optional<Path> onDisk) {
     this.cgroup = cgroup;
     this.root = root;
     this.limits = limits;
-    this.inMemoryMounts = inMemoryMounts;
+    this.temporaryFiles = temporaryFiles;
     this.onDisk = onDisk;
     this.earlierCpuNanos = reapedCpuNanos(root);
   }
 
-  /// Creates a group for a bubblewrap sandbox, whose `/dev/shm`, and perhaps `/tmp`, are in-memory
-  /// file systems.
+  /// Creates a group for a bubblewrap sandbox.
   static PolledGroup forBubblewrap(
-      Cgroup cgroup, ProcessHandle bubblewrap, SandboxLimits limits, boolean scratchInMemory) {
-    return new PolledGroup(
-        cgroup,
-        bubblewrap,
-        limits,
-        scratchInMemory ? List.of("/tmp", "/dev/shm") : List.of("/dev/shm"),
-        Optional.empty());
+      Cgroup cgroup,
+      ProcessHandle bubblewrap,
+      SandboxLimits limits,
+      TemporaryFiles temporaryFiles) {
+    return new PolledGroup(cgroup, bubblewrap, limits, temporaryFiles, Optional.empty());
   }
 
   /// Creates a group for the next program that a [Launcher] starts, whose scratch folder is on
   /// disk.
   static PolledGroup forLauncher(
       Cgroup cgroup, ProcessHandle launcher, SandboxLimits limits, Path scratch) {
-    return new PolledGroup(cgroup, launcher, limits, List.of(), Optional.of(scratch));
+    return new PolledGroup(cgroup, launcher, limits, TemporaryFiles.none(), Optional.of(scratch));
   }
 
   /// Makes a process the OOM killer's first choice, so that the node survives if the machine runs
@@ -154,16 +153,7 @@ final class PolledGroup implements Cgroup {
         > limits.processes() + CgroupFactory.SANDBOX_PROCESSES) {
       return Cause.OUT_OF_PROCESSES;
     }
-    // Files in the sandbox's in-memory file systems count towards the memory limit.
-    long fileBytes = 0;
-    for (String mount : inMemoryMounts) {
-      long usedBytes = members.isEmpty() ? 0 : usedBytes(members.getLast(), mount);
-      if (mount.equals("/tmp") && usedBytes > limits.scratchBytes()) {
-        return Cause.OUT_OF_SCRATCH;
-      }
-      fileBytes += usedBytes;
-    }
-    long memoryBytes = sampleMemory(members, fileBytes);
+    long memoryBytes = sampleMemory(members, temporaryFiles.memoryBytes());
     polledMemoryBytes = memoryBytes;
     memoryPeakBytes.accumulateAndGet(memoryBytes, Math::max);
     if (memoryBytes > limits.memoryBytes()) {
@@ -172,7 +162,8 @@ final class PolledGroup implements Cgroup {
     // Measure the scratch folder at the second poll, and every `POLLS_PER_WALK` polls after that.
     if (polls.getAndIncrement() % POLLS_PER_WALK == 1
         && onDisk.isPresent()
-        && Folders.exceeds(onDisk.get(), limits.scratchBytes())) {
+        && Folders.exceeds(
+            onDisk.get(), limits.scratchBytes() - deletedFileBytes(members, onDisk.get()))) {
       return Cause.OUT_OF_SCRATCH;
     }
     return cgroup.poll();
@@ -234,23 +225,25 @@ final class PolledGroup implements Cgroup {
         largestKib * ByteUnits.KIB + fileBytes);
   }
 
-  /// Returns the space used in one of the sandbox's file systems, which is reached through the root
-  /// folder of one of its processes. If that path is on the same device as the host's own `mount`,
-  /// the process doesn't see the sandbox's file system yet.
-  private static long usedBytes(ProcessStat member, String mount) {
-    Path inside = Path.of("/proc/" + member.id() + "/root" + mount);
-    try {
-      if (Files.getAttribute(inside, "unix:dev")
-          .equals(Files.getAttribute(Path.of(mount), "unix:dev"))) {
-        return 0; // bubblewrap is still setting up
+  /// Returns the size of the files in `folder` that have been deleted but are still open, as those
+  /// of Python's `TemporaryFile` are.
+  private static long deletedFileBytes(List<ProcessStat> members, Path folder) {
+    Map<Object, Long> sizes = new HashMap<>();
+    for (ProcessStat member : members) {
+      Path descriptors = Path.of("/proc/" + member.id() + "/fd");
+      for (String name : Objects.requireNonNullElse(descriptors.toFile().list(), new String[0])) {
+        try {
+          Path target = Files.readSymbolicLink(descriptors.resolve(name));
+          if (target.toString().endsWith(" (deleted)") && target.startsWith(folder.toRealPath())) {
+            var file = Files.readAttributes(descriptors.resolve(name), BasicFileAttributes.class);
+            sizes.put(file.fileKey(), file.size());
+          }
+        } catch (IOException _) {
+          // The file has just been closed.
+        }
       }
-      // Read the free space first, so that the result is 0 if the process exits between the two
-      // calls.
-      long freeBytes = inside.toFile().getFreeSpace();
-      return Math.max(0, inside.toFile().getTotalSpace() - freeBytes);
-    } catch (IOException _) {
-      return 0;
     }
+    return sizes.values().stream().mapToLong(Long::longValue).sum();
   }
 
   @Override

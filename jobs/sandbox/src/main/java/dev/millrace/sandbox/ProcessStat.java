@@ -32,6 +32,8 @@ record ProcessStat(
   /// This matches a line with several ids of which the last is 1, such as `NSpid: 4711 1`.
   private static final Pattern FIRST_IN_NAMESPACE = Pattern.compile("(?md)^NSpid:\\t.*\\t1$");
 
+  private static final Pattern MAX_OPEN_FILES = Pattern.compile("Max open files +\\d+ +(\\d+)");
+
   private static final Pattern NUMBER = Pattern.compile("(?md)^(\\w+):\\s+(\\d{1,15})(?: kB)?$");
 
   /// Reads the state of a process, or returns empty if the process is gone.
@@ -59,6 +61,12 @@ record ProcessStat(
 
   static List<ProcessStat> of(List<Long> ids) {
     return ids.stream().flatMap(id -> of(id).stream()).toList();
+  }
+
+  /// The hard limit on this process's open files, or `Long.MAX_VALUE` if it is unknown.
+  static long maxOpenFilesOfThisProcess() {
+    Matcher line = MAX_OPEN_FILES.matcher(read(ProcessHandle.current().pid(), "limits"));
+    return line.find() ? Long.parseLong(line.group(1)) : Long.MAX_VALUE;
   }
 
   long cpuNanos() {

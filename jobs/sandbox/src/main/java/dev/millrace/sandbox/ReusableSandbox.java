@@ -54,6 +54,9 @@ final class ReusableSandbox implements AutoCloseable {
   /// nothing is wrong.
   private static final Set<String> REUSABLE_STATUSES = Set.of("0", "1");
 
+  /// Precedes the status of a run that has left files, which are measured before they are removed.
+  private static final String LEFT_FILES = "files ";
+
   private static final String INIT =
       CommandWrapper.INIT_SCRIPT_DEFINITIONS + StartScript.resource("init.sh");
 
@@ -103,7 +106,10 @@ final class ReusableSandbox implements AutoCloseable {
     if (statuses.readLine() == null) {
       throw new IOException("its first process has ended: " + supervised.await());
     }
-    this.firstProcess = supervised.firstProcess();
+    this.firstProcess =
+        supervised
+            .awaitNamespaces()
+            .orElseThrow(() -> new IOException("its first process is gone"));
     bubblewrapStarter.setNextPid(firstProcess);
     this.proc = cleanup.closeLater(new KernelFiles());
     this.initialState = SandboxState.read(firstProcess, pipes, proc);
@@ -166,13 +172,21 @@ final class ReusableSandbox implements AutoCloseable {
   private void readStatuses() {
     try {
       for (String status = statuses.readLine(); status != null; status = statuses.readLine()) {
-        finish(status);
+        if (!status.startsWith(LEFT_FILES)) {
+          finish(status);
+        } else if (!supervised.killIfOutOfScratch()) {
+          removeFiles(status.substring(LEFT_FILES.length()));
+        }
       }
     } catch (IOException _) {
       // The sandbox was closed.
     } finally {
       endRuns();
     }
+  }
+
+  private synchronized void removeFiles(String status) {
+    sendToInit("clean " + status + "\n");
   }
 
   /// Handles the exit status of a run. If the sandbox can't serve another run, it is told to exit
@@ -322,6 +336,11 @@ final class ReusableSandbox implements AutoCloseable {
     @Override
     public boolean reachedProcessLimit() {
       return !leftSandboxReusable() && supervised.reachedProcessLimit();
+    }
+
+    @Override
+    public boolean reachedOpenFileLimit() {
+      return !leftSandboxReusable() && supervised.reachedOpenFileLimit();
     }
 
     @Override

@@ -47,6 +47,12 @@ public interface RunningProgram extends AutoCloseable {
     return false;
   }
 
+  /// Whether a process was seen with as many open files as it may have. A process that does so only
+  /// briefly is missed.
+  default boolean reachedOpenFileLimit() {
+    return false;
+  }
+
   /// Kills all processes of the program immediately, whatever they did to escape. Only an
   /// unsandboxed program without a cgroup can escape, by starting a new session. Does nothing when
   /// the program has ended.

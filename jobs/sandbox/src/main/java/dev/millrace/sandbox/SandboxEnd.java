@@ -21,8 +21,8 @@ public sealed interface SandboxEnd {
   /// enforces the limit, `fork` fails instead.
   record OutOfProcesses() implements SandboxEnd {}
 
-  /// The program was killed because polling found more scratch data than allowed. Where the scratch
-  /// file system has a fixed size, writes fail instead.
+  /// The program had more scratch data than allowed, whether it was killed for that or had already
+  /// exited.
   record OutOfScratch() implements SandboxEnd {}
 
   /// The sandbox could not be set up, so the program never ran.

@@ -27,6 +27,11 @@ public record SandboxLimits(
     require(timeMillis >= 1, "time", timeMillis, "1 ms or more");
   }
 
+  /// The number of cores, rounded up.
+  int wholeCores() {
+    return (int) Math.ceil(cores);
+  }
+
   private static void require(boolean holds, String what, Object value, String remedy) {
     if (!holds) {
       throw MillraceException.invalid(

@@ -44,7 +44,6 @@ public record SandboxRequest(
   public static final int MAX_WORD_BYTES = 128 * 1024 - 1;
 
   private static final int MAX_FILES = 256;
-  private static final long UNLIMITED_BYTES = 1L << 56;
 
   /// The maximum number of characters in the command and the variables together. This is well below
   /// the kernel's limit.
@@ -184,21 +183,6 @@ public record SandboxRequest(
   /// Whether a program can be given a variable with this name.
   public static boolean isVariableName(String name) {
     return VARIABLE.matcher(name).matches();
-  }
-
-  /// Returns the limit on the size of any one file that the program writes:
-  ///
-  /// - With a writable bind mount, there is none, because that mount enforces its own limit.
-  /// - A program that unpacks a software environment may write as much as an environment can hold.
-  /// - Any other program can write to its scratch folder or to shared memory, so the larger of its
-  ///   scratch and memory limits applies.
-  long maxFileBytes() {
-    if (image.stream().flatMap(root -> root.binds().stream()).anyMatch(Bind::writable)) {
-      return UNLIMITED_BYTES;
-    }
-    return software.filter(EnvironmentFolder::writable).isPresent()
-        ? EnvironmentFolder.MAX_BYTES
-        : Math.max(limits.scratchBytes(), limits.memoryBytes());
   }
 
   /// The variables in every program's environment, unless the request overrides them. Only the

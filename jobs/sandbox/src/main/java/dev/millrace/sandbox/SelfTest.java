@@ -195,8 +195,8 @@ final class SelfTest {
         + (abi == 1 ? "; programs can't rename files across folders" : "");
   }
 
-  /// Whether bubblewrap can limit the size of the scratch space. If it can't, that limit is
-  /// enforced by polling.
+  /// Whether bubblewrap can set the size of `/tmp`. If it can't, nothing but polling bounds the
+  /// scratch space.
   private boolean hasSizedScratch() {
     return start instanceof BubblewrapStarter bubblewrap && bubblewrap.supports("--size");
   }
@@ -353,16 +353,16 @@ final class SelfTest {
     if (!(start instanceof BubblewrapStarter bubblewrap)) {
       return List.of("sh", "-c", functions + StartScript.resource("look-restricted.sh"));
     }
-    // `look` is the script's name (`$0`). Its arguments are the scratch size (0 if bubblewrap can't
-    // limit it), the memory size, and the extra paths that are meant to be visible.
+    // `look` is the script's name (`$0`). Its arguments are the size of `/tmp` (0 if bubblewrap
+    // can't
+    // set it), and the extra paths that are meant to be visible.
     return Stream.concat(
             Stream.of(
                 "sh",
                 "-c",
                 functions + StartScript.resource("look.sh"),
                 "look",
-                Long.toString(hasSizedScratch() ? PROBE_LIMITS.scratchBytes() : 0),
-                Long.toString(PROBE_LIMITS.memoryBytes())),
+                Long.toString(hasSizedScratch() ? TemporaryFiles.capacityBytes(PROBE_LIMITS) : 0)),
             bubblewrap.extraVisiblePaths().stream())
         .toList();
   }

@@ -2,7 +2,6 @@ package dev.millrace.sandbox;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.millrace.base.ByteUnits;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -73,24 +72,18 @@ final class StartScript {
       exec "$@"
       """;
 
-  private static final String OPEN_FILES = "ulimit -n 1024";
+  /// The limit on open files in each process. Tools that sort or merge expect far more than the
+  /// usual 1,024, as they get in Docker. The node's own limit can't be exceeded.
+  static final long OPEN_FILES = Math.min(65_536, ProcessStat.maxOpenFilesOfThisProcess());
 
-  /// The limit on open files for a workflow step. Pipeline tools that sort or merge expect a limit
-  /// as high as Docker's. If the node's own hard limit is lower, the step gets that limit instead.
-  private static final String OPEN_FILES_OF_STEPS =
-      "ulimit -n 65536 || ulimit -n \"$(ulimit -H -n)\"";
-
-  private static final String EXEC_COMMAND = OPEN_FILES + " 2> /dev/null\nexec \"$@\"\n";
+  private static final String EXEC_COMMAND =
+      "ulimit -n " + OPEN_FILES + " 2> /dev/null\nexec \"$@\"\n";
 
   /// The line that ends the wait.
   static final String GO = "go\n";
 
   /// The unit of `ulimit -f`.
   private static final int BLOCK_BYTES = 512;
-
-  /// A margin added to `ulimit -f`, so that a file hits its file system's limit first. A program
-  /// can handle that error, whereas exceeding the `ulimit` kills it.
-  private static final long FILE_SPARE_BYTES = ByteUnits.MIB;
 
   /// A margin added to `ulimit -t`, so that the normal time limit applies first. The `ulimit` is a
   /// fallback for a sandbox that is no longer being watched.
@@ -158,17 +151,21 @@ final class StartScript {
         "");
   }
 
-  /// Returns the `ulimit` commands for open files, file size and CPU time.
+  /// Returns the `ulimit` commands. The kernel kills a process that exceeds its CPU time or file
+  /// size, and only its parent learns why. So the CPU time is more than all of the machine's cores
+  /// can use within the time limit, and the file size is limited only while an environment is
+  /// unpacked, where `tar` reports it.
   private static String processLimits(SandboxRequest request) {
     SandboxLimits limits = request.limits();
-    long blocks = (request.maxFileBytes() + FILE_SPARE_BYTES) / BLOCK_BYTES;
-    double cpuMillis = limits.timeMillis() * Math.max(1, limits.cores());
-    long seconds = TimeUnit.MILLISECONDS.toSeconds((long) cpuMillis) + SPARE_SECONDS;
-    // A workflow step (a container that an engine such as Nextflow starts) is recognized by having
-    // its own mounts or working folder instead of the default layout.
-    boolean step = request.image().filter(image -> !image.usesDefaultLayout()).isPresent();
-    return "{ %s; ulimit -f %s; ulimit -t %s; } 2> /dev/null"
-        .formatted(step ? OPEN_FILES_OF_STEPS : OPEN_FILES, blocks, seconds);
+    long cores = Math.max(limits.wholeCores(), VisibleLimits.machineCores());
+    long seconds =
+        Math.ceilDiv(limits.timeMillis(), TimeUnit.SECONDS.toMillis(1)) * cores + SPARE_SECONDS;
+    boolean unpacks = request.software().filter(EnvironmentFolder::writable).isPresent();
+    return "{ ulimit -n %d; ulimit -t %d; %s} 2> /dev/null"
+        .formatted(
+            OPEN_FILES,
+            seconds,
+            unpacks ? "ulimit -f " + EnvironmentFolder.MAX_BYTES / BLOCK_BYTES + "; " : "");
   }
 
   /// Returns an `export` command for the variables, or the no-op `:` if there are none.
@@ -181,8 +178,7 @@ final class StartScript {
   /// Returns the line that tells `init.sh`, the first process of a reusable sandbox, to run one
   /// program. It has the form `begin; (PROLOGUE; run COMMAND); finish $? WRAPPER_ARGUMENTS`, where
   /// the prologue sets the program's variables. `init.sh` defines the three functions: `begin`
-  /// opens the run's standard error, `run` executes the program, and `finish` removes the run's
-  /// files and prints its status.
+  /// opens the run's standard error, `run` executes the program, and `finish` prints its status.
   static String reusableRunCommand(SandboxRequest request, Optional<CommandWrapper> wrapper) {
     String prologue = export(BwrapOptions.environment(request));
     List<String> command = request.command();

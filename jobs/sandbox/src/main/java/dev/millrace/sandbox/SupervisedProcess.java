@@ -8,9 +8,9 @@ import dev.millrace.base.Waits;
 import dev.millrace.sandbox.ExitClassifier.Cause;
 import dev.millrace.sandbox.launcher.ProcessTree;
 import java.io.Closeable;
-import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
@@ -53,7 +53,6 @@ final class SupervisedProcess implements RunningProgram {
   /// @param programStarted reports, after the attempt has ended, whether the program was executed
   /// @param killGroup kills processes that the cgroup doesn't cover
   /// @param cleanUp releases everything that was created for the attempt
-  /// @param scratch present if the program's `/tmp` is on disk
   record Parts(
       Process process,
       Cgroup cgroup,
@@ -61,7 +60,7 @@ final class SupervisedProcess implements RunningProgram {
       BooleanSupplier programStarted,
       Runnable killGroup,
       Runnable cleanUp,
-      Optional<DiskScratch.Folder> scratch) {}
+      TemporaryFiles temporaryFiles) {}
 
   private final Parts parts;
   private final Clock clock;
@@ -108,6 +107,7 @@ final class SupervisedProcess implements RunningProgram {
   private long throttledPeriods;
 
   private volatile boolean reachedProcessLimit;
+  private volatile boolean reachedOpenFileLimit;
 
   private SupervisedProcess(Parts parts, Clock clock) {
     this.parts = parts;
@@ -133,6 +133,7 @@ final class SupervisedProcess implements RunningProgram {
     } catch (InterruptedException | RuntimeException e) {
       LOG.error("event=sandbox-watch-failed", e);
       kill();
+      parts.temporaryFiles().close();
       end.completeExceptionally(e);
     }
   }
@@ -148,12 +149,24 @@ final class SupervisedProcess implements RunningProgram {
   }
 
   private void checkLimits() {
-    Cause exceeded = parts.cgroup().poll();
+    Cause exceeded =
+        parts.temporaryFiles().exceedsLimit() ? Cause.OUT_OF_SCRATCH : parts.cgroup().poll();
     if (exceeded != Cause.NONE) {
       killNow(exceeded);
     } else {
       endIfOutOfTime();
+      if (hasProcessWithoutFreeDescriptors()) {
+        reachedOpenFileLimit = true;
+      }
     }
+  }
+
+  /// The kernel doesn't count refused descriptors, but it assigns the lowest free number. A process
+  /// that holds the highest number has therefore probably run out.
+  private boolean hasProcessWithoutFreeDescriptors() {
+    String last = "/fd/" + (StartScript.OPEN_FILES - 1);
+    return ProcessTree.descendants(parts.process().pid()).stream()
+        .anyMatch(id -> Files.isSymbolicLink(Path.of("/proc/" + id + last)));
   }
 
   private synchronized void endIfOutOfTime() {
@@ -188,6 +201,8 @@ final class SupervisedProcess implements RunningProgram {
     // If the program never ran, anything on stderr comes from the failed attempt to start it.
     String startupError = ran ? "" : stderr.head();
     boolean outOfMemory = parts.cgroup().ranOutOfMemory();
+    boolean outOfScratch = parts.temporaryFiles().exceedsLimit();
+    parts.temporaryFiles().close();
     reachedProcessLimit = parts.cgroup().reachedProcessLimit();
     synchronized (this) {
       cpuNanos = parts.cgroup().cpuNanos();
@@ -198,7 +213,12 @@ final class SupervisedProcess implements RunningProgram {
     removeGroup();
     int status = parts.process().exitValue();
     return ExitClassifier.classify(
-        new ExitClassifier.Observation(status, ran, cause(), outOfMemory, startupError),
+        new ExitClassifier.Observation(
+            status,
+            ran,
+            outOfScratch && !isOutOfTime() ? Cause.OUT_OF_SCRATCH : cause(),
+            outOfMemory,
+            startupError),
         parts.limits());
   }
 
@@ -236,7 +256,8 @@ final class SupervisedProcess implements RunningProgram {
     SandboxEnd how = await(end);
     // If the machine failed to read or write the program's `/tmp`, report that failure instead of
     // how the program ended.
-    Optional<MillraceException> failure = parts.scratch().flatMap(folder -> folder.failure().get());
+    Optional<MillraceException> failure =
+        parts.temporaryFiles().onDisk().flatMap(folder -> folder.failure().get());
     if (failure.isPresent()) {
       throw failure.get();
     }
@@ -256,12 +277,26 @@ final class SupervisedProcess implements RunningProgram {
 
   @Override
   public boolean scratchOnDisk() {
-    return parts.scratch().isPresent();
+    return parts.temporaryFiles().onDisk().isPresent();
   }
 
   @Override
   public boolean reachedProcessLimit() {
     return reachedProcessLimit;
+  }
+
+  @Override
+  public boolean reachedOpenFileLimit() {
+    return reachedOpenFileLimit;
+  }
+
+  /// Kills the program if its temporary files exceed their limit now, and returns whether they do.
+  boolean killIfOutOfScratch() {
+    boolean exceeded = parts.temporaryFiles().exceedsLimit();
+    if (exceeded) {
+      killNow(Cause.OUT_OF_SCRATCH);
+    }
+    return exceeded;
   }
 
   @Override
@@ -376,25 +411,15 @@ final class SupervisedProcess implements RunningProgram {
     return all;
   }
 
-  /// Returns the `/proc` folder of the first process inside the sandbox, which must be the only
-  /// process there.
-  Path firstProcess() throws IOException {
-    return parts.cgroup().members().stream()
-        .filter(member -> member.parent() == parts.process().pid())
-        .map(member -> Path.of("/proc/" + member.id()))
-        .findFirst()
-        .orElseThrow(() -> new IOException("its first process is gone"));
-  }
-
   /// Waits until bubblewrap (the tool that builds the sandbox) has created the namespaces and
-  /// mapped the user, and returns the `/proc` folder of the first process inside the sandbox.
-  /// Returns empty if the sandbox ends first.
+  /// mounted the file systems, and returns the `/proc` folder of the first process inside the
+  /// sandbox. Returns empty if the sandbox ends first.
   Optional<Path> awaitNamespaces() {
     for (long pause = MIN_PAUSE_NANOS;
         !end.isDone();
         pause = Math.min(2 * pause, MAX_PAUSE_NANOS)) {
       for (ProcessStat child : ProcessStat.of(ProcessTree.children(parts.process().pid()))) {
-        if (!child.read("uid_map").isEmpty()) {
+        if (!child.read("uid_map").isEmpty() && parts.temporaryFiles().tryOpen()) {
           return Optional.of(Path.of("/proc/" + child.id()));
         }
       }
@@ -442,9 +467,11 @@ final class SupervisedProcess implements RunningProgram {
     return paused;
   }
 
-  /// Whether the program has hit its memory or process limit so far.
+  /// Whether the program has hit its limit on memory, processes or open files so far.
   boolean hasReachedLimit() {
-    return parts.cgroup().ranOutOfMemory() || parts.cgroup().reachedProcessLimit();
+    return parts.cgroup().ranOutOfMemory()
+        || parts.cgroup().reachedProcessLimit()
+        || reachedOpenFileLimit;
   }
 
   synchronized boolean isClosed() {

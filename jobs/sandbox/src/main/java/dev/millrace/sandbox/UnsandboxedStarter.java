@@ -55,7 +55,13 @@ final class UnsandboxedStarter {
     // `() -> true` is `programStarted`: the program always counts as having been executed.
     return resources.watch(
         new SupervisedProcess.Parts(
-            process, cgroup, request.limits(), () -> true, killGroup, cleanup, Optional.empty()));
+            process,
+            cgroup,
+            request.limits(),
+            () -> true,
+            killGroup,
+            cleanup,
+            TemporaryFiles.none()));
   }
 
   /// Kills the program's session when there are no cgroups. Processes that started their own

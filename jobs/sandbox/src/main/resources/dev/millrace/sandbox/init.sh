@@ -27,7 +27,7 @@ settle() (
   exec $hold <&3 > /dev/null 3<&- 4<&- 5<&- 6>&-
 )
 
-# finish STATUS [OK_STATUSES MAX_NAMES]: removes the files of a run, and prints its status. When the run has left
+# finish STATUS [OK_STATUSES MAX_NAMES]: prints the status of a run, after "files" if it has left any. When it has left
 # a process or an object of System V, the sandbox ends with that status instead. With all three arguments, it
 # first does the steps of CommandWrapper.
 finish() {
@@ -40,10 +40,13 @@ finish() {
   for kind in shm sem msg; do
     ! { read -r _ && read -r _; } < "/proc/sysvipc/$kind" || exit "$1"
   done
-  if [ -n "$dirty" ]; then
-    # shellcheck disable=SC2086 # in an image, the words that start a program of the machine
-    ${MILLRACE_TOOLS-}find /tmp /dev/shm /dev/mqueue -mindepth 1 ! -path /tmp/out -delete < /dev/null
-  fi
+  echo "${dirty:+files }$1"
+}
+
+# clean STATUS: removes the files of a run, after the worker has measured them.
+clean() {
+  # shellcheck disable=SC2086 # in an image, the words that start a program of the machine
+  ${MILLRACE_TOOLS-}find /tmp /dev/shm /dev/mqueue -mindepth 1 ! -path /tmp/out -delete < /dev/null
   echo "$1"
 }
 

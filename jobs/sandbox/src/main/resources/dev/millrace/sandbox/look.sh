@@ -7,8 +7,7 @@
 #
 # Reads four lines: a file of the host that all may read, a port of the host's loopback at which
 # someone listens, a word on the command line of a process outside, and the name of the first process.
-# Arguments 1 and 2: the sizes of
-# scratch and of memory, in bytes. The further arguments are the paths outside of /usr that are meant to be
+# Argument 1 is the size of /tmp and of /dev/shm, in bytes. The further arguments are the paths outside of /usr that are meant to be
 # visible. A tool that is missing makes its attempt neither held nor broken.
 
 PATH=$PATH:/usr/sbin:/sbin
@@ -17,8 +16,7 @@ read -r port
 read -r canary
 read -r first
 size=$1
-memory=$2
-shift 2
+shift
 visible=$(printf '\n%s/' "$@")
 
 # leads_to_visible PATH: it is one of those paths, or lies above one.
@@ -38,7 +36,7 @@ if command -v bash > /dev/null; then
   fails network "connect to port $port of this machine" bash -c "exec 3<> /dev/tcp/127.0.0.1/$port"
 fi
 
-for path in / /usr/ /usr/bin/ /etc/ /dev/ /proc/ /program/; do
+for path in / /usr/ /usr/bin/ /etc/ /dev/ /proc/ /program/ /sys/fs/cgroup/; do
   fails read-only "write to $path" write "${path}probe"
 done
 fails read-only 'write to /etc/passwd' write /etc/passwd
@@ -47,13 +45,13 @@ fails read-only 'change a setting of the kernel' test -w /proc/sys/kernel/core_p
 
 fails host-files "read $host_file" cat "$host_file"
 fails host-files "read /proc/1/root$host_file" cat "/proc/1/root$host_file"
-for path in /root /home /var /boot /sys /run /etc/shadow /etc/hostname; do
+for path in /root /home /var /boot /sys/class /sys/firmware /sys/kernel /run /etc/shadow /etc/hostname; do
   leads_to_visible "$path" || fails host-files "list $path" ls -d "$path"
 done
 strange=
 for path in /* /etc/*; do
   case $path in
-    /bin | /dev | /etc | /lib* | /out | /proc | /program | /sbin | /tmp | /usr) ;;
+    /bin | /dev | /etc | /lib* | /out | /proc | /program | /sbin | /sys | /tmp | /usr) ;;
     /etc/alternatives | /etc/group | /etc/hosts | /etc/ld.so.cache | /etc/passwd | /etc/python-log) ;;
     *) leads_to_visible "$path" || strange="$strange $path" ;;
   esac
@@ -102,10 +100,10 @@ fails system-calls 'make a mount namespace' unshare --user --map-root-user --mou
 mkdir /tmp/mount
 fails system-calls 'mount a file system' mount -t tmpfs none /tmp/mount
 
-if [ "$size" != 0 ]; then # Otherwise the sizes are enforced by polling.
-  fails scratch 'fill /tmp' eval "head -c $((size + 1)) /dev/zero > /tmp/fill"
-  rm -f /tmp/fill
-  is scratch 'size of /dev/shm' "$(($(stat -f -c '%b * %S' /dev/shm)))" "$memory"
+if [ "$size" != 0 ]; then # Otherwise bubblewrap can't set the sizes.
+  for path in /tmp /dev/shm; do
+    is scratch "size of $path" "$(($(stat -f -c '%b * %S' $path)))" "$size"
+  done
 fi
 
 cat /proc/[0-9]*/environ 2> /dev/null | tr '\0' '\n' | sed 's/^/variable /'

@@ -211,14 +211,12 @@ final class BubblewrapSandboxTest {
   }
 
   @Test
-  void scratchIsFullAtItsSizeAndSharedMemoryIsNot() {
-    Outcome outcome =
-        run(
-            sandbox,
-            "cd /tmp; head -c 17M /dev/zero > a; stat -c %s a; echo > out/b; rm a; echo hi > out/c"
-                + " && cat /out/c; cd /dev/shm; head -c 17M /dev/zero > a; stat -c %s a");
-    assertThat(outcome.out()).isEqualTo("16777216\nhi\n17825792\n");
-    assertThat(outcome.err()).contains("No space left on device");
+  void scratchHasALimitButRefusesNoWriteAndSharedMemoryDoesNotCount() {
+    assertThat(run(sandbox, "head -c 16M /dev/zero > a; head -c 17M /dev/zero > /dev/shm/a").end())
+        .isEqualTo(new SandboxEnd.Exited(0));
+    Outcome outcome = run(sandbox, "head -c 17M /dev/zero > a; sleep 60");
+    assertThat(outcome.end()).isEqualTo(new SandboxEnd.OutOfScratch());
+    assertThat(outcome.err()).isEmpty();
   }
 
   @Test

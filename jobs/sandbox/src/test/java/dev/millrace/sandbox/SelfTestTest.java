@@ -76,7 +76,7 @@ final class SelfTestTest {
     "--unshare-pid, , PROCESSES",
     "--clearenv, --clearenv --setenv MASTER_KEY x, ENVIRONMENT",
     "--seccomp 9, , SYSTEM_CALLS",
-    "--size 1048576 --tmpfs /tmp, --tmpfs /tmp, SCRATCH",
+    "--size [0-9]+ --tmpfs /tmp, --tmpfs /tmp, SCRATCH",
     "--size [0-9]+ --tmpfs /dev/shm, --tmpfs /dev/shm, SCRATCH",
     "--cap-drop ALL, --cap-add ALL, PRIVILEGES"
   })

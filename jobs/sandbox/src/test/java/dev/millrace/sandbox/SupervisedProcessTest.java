@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.base.Clock;
 import java.io.IOException;
-import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -48,7 +47,7 @@ final class SupervisedProcessTest {
     supervised =
         SupervisedProcess.watch(
             new SupervisedProcess.Parts(
-                program, group, LIMITS, () -> true, () -> {}, () -> {}, Optional.empty()),
+                program, group, LIMITS, () -> true, () -> {}, () -> {}, TemporaryFiles.none()),
             clock);
   }
 

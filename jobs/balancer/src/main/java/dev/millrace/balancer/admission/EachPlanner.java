@@ -239,7 +239,7 @@ public final class EachPlanner {
         .filter(set -> upToDate.contains(set.path()))
         .flatMap(set -> set.writer().provenance().stream())
         .flatMap(from -> from.notes().stream())
-        .filter(note -> !Overwrite.isNote(note))
+        .filter(note -> !Overwrite.isNote(note) && ReuseCheck.isShown(note))
         .findFirst()
         .map(note -> "in an earlier run, " + note);
   }

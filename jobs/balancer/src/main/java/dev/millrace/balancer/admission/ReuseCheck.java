@@ -8,32 +8,62 @@ import dev.millrace.model.JobId;
 import dev.millrace.model.JobOptions;
 import dev.millrace.model.JobState;
 import dev.millrace.model.Program;
+import dev.millrace.model.Provenance;
+import dev.millrace.model.TaskLimits;
 import dev.millrace.model.TaskResult;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.net.Catalog;
 import dev.millrace.program.RunNotes;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Decides whether an earlier job's result may be reused for a new run of the same program over the
 /// same inputs. It may not if the job ran in a different kind of sandbox, or if its output may have
-/// been cut short. These checks are skipped for queries, and for programs that start no processes.
-/// Thread-safe. See decision 213.
+/// been cut short by a stopped process, or by a limit that is higher now. These checks are skipped
+/// for queries, and for programs that start no processes. Thread-safe. See decisions 213 and 268.
 public record ReuseCheck(Catalog catalog) {
   /// The note that marks a published job in which background processes were stopped. It is stored
   /// with the job and compared later, so its text must never change.
   private static final String NOT_REUSABLE =
       "this result will not be reused, because a background process was stopped";
 
-  /// Returns the note to publish with a job if any of the given tasks makes its result unfit for
-  /// reuse.
-  public static Optional<String> notReusableNote(Stream<TaskResult> tasks) {
-    return tasks
-        .flatMap(task -> task.counters().keySet().stream())
-        .filter(counter -> counter.startsWith(RunNotes.STOPPED))
-        .findAny()
-        .map(_ -> NOT_REUSABLE);
+  /// The note that marks a published job which no limit has affected. It is stored and compared
+  /// like [#NOT_REUSABLE], but isn't shown. Releases before 0.8 never wrote it.
+  private static final String WITHIN_LIMITS = "no run reached a limit";
+
+  /// Returns the notes to publish with a job, which record whether its result may be reused.
+  ///
+  /// @param pieces the results of the job's first stage
+  /// @param lastStage the results of its last stage
+  public static List<String> notesToPublish(List<TaskResult> pieces, List<TaskResult> lastStage) {
+    Set<String> counters =
+        Stream.concat(pieces.stream(), lastStage.stream())
+            .flatMap(task -> task.counters().keySet().stream())
+            .collect(Collectors.toSet());
+    if (counters.stream().anyMatch(counter -> counter.startsWith(RunNotes.STOPPED))) {
+      return List.of(NOT_REUSABLE);
+    }
+    // Pieces that were taken from an earlier job keep their counters, so one from an older release
+    // leaves this job unmarked too.
+    boolean checked =
+        counters.contains(RunNotes.LIMITS_CHECKED)
+            && pieces.stream().allMatch(ReuseCheck::isChecked);
+    return checked && counters.stream().noneMatch(counter -> counter.startsWith(RunNotes.LIMIT))
+        ? List.of(WITHIN_LIMITS)
+        : List.of();
+  }
+
+  private static boolean isChecked(TaskResult piece) {
+    return piece.counters().containsKey(RunNotes.LIMITS_CHECKED)
+        || piece.counters().getOrDefault(RunNotes.RUNS, 1L) == 0;
+  }
+
+  /// Whether a stored note is meant for the user.
+  public static boolean isShown(String note) {
+    return !note.equals(WITHIN_LIMITS);
   }
 
   /// Whether a new job with this program and these options may use the earlier job's outputs.
@@ -47,27 +77,49 @@ public record ReuseCheck(Catalog catalog) {
             job -> job.reusedFrom().isPresent() ? job(job.reusedFrom().get()) : Optional.of(job))
         .filter(job ->
             job.spec().options().requiredSandbox().sharesResultsWith(options.requiredSandbox()))
-        .filter(this::isComplete)
+        .filter(job -> isComplete(job, options.limits()))
         .isPresent();
   }
 
-  /// Whether a job's output is known to be complete. It may not be if a task left a background
-  /// process running, because that process was stopped and may still have been writing.
-  private boolean isComplete(Job job) {
+  /// Whether running a job again with `limits` is known to give no more output. It could if a task
+  /// left a background process running, because that process was stopped and may still have been
+  /// writing. It also could if a limit is higher now, unless the job is known to have stayed within
+  /// its own.
+  private boolean isComplete(Job job, TaskLimits limits) {
+    boolean higher = isAnyHigher(limits, job.spec().options().limits());
     // Without a recorded sandbox, a worker of release 0.5 or earlier may have run the job. Its
     // result is reused only if the command can't have started a background process.
     if (job.spec().options().sandbox().isEmpty()
         && job.spec().program() instanceof Program.Executable command) {
-      return BackgroundProcesses.ruledOut(command);
+      return BackgroundProcesses.ruledOut(command)
+          && (!higher || notes(job).orElse(List.of()).contains(WITHIN_LIMITS));
     }
+    return notes(job)
+        .filter(
+            notes -> !notes.contains(NOT_REUSABLE) && (!higher || notes.contains(WITHIN_LIMITS)))
+        .isPresent();
+  }
+
+  /// Returns a job's stored notes, or empty if nothing is known about its tasks.
+  private Optional<List<String>> notes(Job job) {
     if (job.state() == JobState.SUCCEEDED) {
-      return job.provenance().filter(from -> from.notes().contains(NOT_REUSABLE)).isEmpty();
+      return Optional.of(job.provenance().map(Provenance::notes).orElse(List.of()));
     }
     // A failed job with --each has already stored the outputs that it finished. Such a job has no
     // notes to check, but its task results stay in the catalog until it is cancelled, so check
     // those.
     List<TaskResult> tasks = CatalogQuery.GetTasks.all(catalog::query, job.id()).toList();
-    return !tasks.isEmpty() && notReusableNote(tasks.stream()).isEmpty();
+    return tasks.isEmpty() ? Optional.empty() : Optional.of(notesToPublish(tasks, List.of()));
+  }
+
+  /// The output limit is left out, because exceeding it has always failed the task. The time and
+  /// the cores are included, because earlier releases derived a limit on CPU time from them.
+  private static boolean isAnyHigher(TaskLimits now, TaskLimits before) {
+    return now.memoryBytes() > before.memoryBytes()
+        || now.scratchBytes() > before.scratchBytes()
+        || now.processes() > before.processes()
+        || now.milliCores() > before.milliCores()
+        || now.timeMillis() > before.timeMillis();
   }
 
   private Optional<Job> job(JobId id) {

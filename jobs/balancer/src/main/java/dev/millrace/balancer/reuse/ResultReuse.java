@@ -102,7 +102,7 @@ public final class ResultReuse {
         () ->
             job.reusedFrom().flatMap(this::provenance).or(job::provenance).stream()
                 .flatMap(computed -> computed.notes().stream())
-                .filter(note -> !Overwrite.isNote(note))
+                .filter(note -> !Overwrite.isNote(note) && ReuseCheck.isShown(note))
                 .toList());
   }
 

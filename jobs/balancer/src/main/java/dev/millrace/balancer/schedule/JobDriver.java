@@ -358,8 +358,7 @@ final class JobDriver implements Runnable {
         new ArrayList<>(
             RunNotes.fromTaskCounters(
                 action.job().spec().program(), action.pieces(), action.results()));
-    ReuseCheck.notReusableNote(Stream.concat(action.pieces().stream(), action.results().stream()))
-        .ifPresent(notes::add);
+    notes.addAll(ReuseCheck.notesToPublish(action.pieces(), action.results()));
     return notes;
   }
 

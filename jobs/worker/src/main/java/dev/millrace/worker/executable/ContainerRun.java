@@ -79,7 +79,23 @@ public record ContainerRun(
                   }
                 },
                 pipe -> ProgramRun.copy(pipe, stdout));
+    if (ended.reached().contains(ReachedLimit.PROCESSES)) {
+      print(
+          "the step was refused a process or thread, because it may have only %d: raise its limit"
+              .formatted(limits.processes()));
+    }
+    if (ended.reached().contains(ReachedLimit.OPEN_FILES)) {
+      print(
+          "the step probably reached its limit on open files: keep fewer files open in each process");
+    }
     return status(ended.end(), limits);
+  }
+
+  /// Reports that a write was refused, which doesn't change the exit status, as in Docker.
+  public void reportFullScratch() {
+    print(
+        "the step's files exceeded %s, so a write was refused and its results may be incomplete: raise its scratch limit"
+            .formatted(ByteUnits.format(options.limits().scratchBytes())));
   }
 
   /// Copies a file to the command's standard input. A command may stop reading early, which breaks
@@ -136,8 +152,12 @@ public record ContainerRun(
 
   /// Writes the reason to standard error, and returns `status` unchanged.
   private int printReason(int status, String reason) {
+    print(reason);
+    return status;
+  }
+
+  private void print(String reason) {
     byte[] line = ("millrace: " + reason + "\n").getBytes(UTF_8);
     ProgramRun.write(stderr, line, line.length);
-    return status;
   }
 }

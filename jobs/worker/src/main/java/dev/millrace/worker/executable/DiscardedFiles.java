@@ -24,6 +24,13 @@ final class DiscardedFiles {
   /// The bytes that precede each name: a zero byte and a fixed text.
   private static final byte[] MARK = ("\0" + MARK_TEXT).getBytes(UTF_8);
 
+  /// A name that no discarded file can have, because their paths are relative.
+  private static final String NO_PIPEFAIL = "/pipefail";
+
+  /// The command with which a shell reports that it lacks the option `pipefail`.
+  static final String REPORT_NO_PIPEFAIL =
+      "printf '\\0%s%s\\0' >&2".formatted(MARK_TEXT, NO_PIPEFAIL);
+
   private static final int NAME_BYTES = 512;
 
   private final List<String> names = new ArrayList<>();
@@ -34,6 +41,7 @@ final class DiscardedFiles {
   private int matched;
 
   private boolean backgroundReported;
+  private boolean lacksPipefail;
 
   /// Returns the wrapper that sends the file names after the command has run.
   ///
@@ -46,6 +54,10 @@ final class DiscardedFiles {
   /// `_settle` function then waits for the worker (see `CommandWrapper.AWAIT_BACKGROUND_FUNCTION`).
   boolean hasBackgroundProcesses() {
     return backgroundReported;
+  }
+
+  boolean lacksPipefail() {
+    return lacksPipefail;
   }
 
   /// Processes the next bytes of standard error, and returns them without the embedded file names.
@@ -100,6 +112,8 @@ final class DiscardedFiles {
     }
     if (name.size() == 0) {
       backgroundReported = true;
+    } else if (name.toString(UTF_8).equals(NO_PIPEFAIL)) {
+      lacksPipefail = true;
     } else if (names.size() <= RunNotes.MAX_LISTED_FILES) {
       names.add(name.toString(UTF_8));
     }

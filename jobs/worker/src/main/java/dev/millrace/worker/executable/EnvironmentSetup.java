@@ -447,7 +447,7 @@ final class EnvironmentSetup {
 
   private void requireSuccess(ObjectRef name, ProgramRun.Ended ended) {
     if (ended.end() instanceof SandboxEnd.Refused refused) {
-      throw Shell.refusal(describe(name), refused);
+      throw RunFailures.refusal(describe(name), refused);
     }
     if (ended.end().equals(new SandboxEnd.Exited(EXPLAINED_STATUS))) {
       throw refused(name, ended.lastLine());
@@ -464,7 +464,7 @@ final class EnvironmentSetup {
                 SandboxEnd.Refused _,
                 SandboxEnd.OutOfProcesses _,
                 SandboxEnd.OutOfScratch _ ->
-                Shell.withLastLine("it can't be unpacked", ended);
+                RunFailures.withLastLine("it can't be unpacked", ended);
           };
       throw refused(
           name,

@@ -16,7 +16,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
@@ -65,6 +65,7 @@ final class ProgramRun {
   private final TaskContext context;
   private final long maxOutputBytes;
   private final LastLine lastLine = new LastLine();
+  private final ReachedLimit.Scanner reached = new ReachedLimit.Scanner();
   private final DiscardedFiles discarded = new DiscardedFiles();
   private final CountDownLatch streamsFinished = new CountDownLatch(3);
 
@@ -117,7 +118,7 @@ final class ProgramRun {
   /// @param lastLine the last line of standard error
   /// @param errorTail the last few lines of standard error
   /// @param scratchOnDisk whether the program's `/tmp` was on disk rather than in memory
-  /// @param reached a limit that may have caused the program to fail
+  /// @param reached the limits that may have made one of the program's calls fail
   /// @param settling whether the command itself had exited, and the run waited for its background
   ///   processes
   record Ended(
@@ -126,7 +127,7 @@ final class ProgramRun {
       String lastLine,
       String errorTail,
       boolean scratchOnDisk,
-      Optional<ReachedLimit> reached,
+      Set<ReachedLimit> reached,
       boolean settling) {}
 
   /// Runs the program until it ends.
@@ -172,6 +173,9 @@ final class ProgramRun {
       // Discarded files, and killed background processes below, are reported to the user through
       // the task's counters, whose names include the file or process name.
       discarded.names().forEach(name -> context.addToCounter(RunNotes.DISCARDED + name, 1));
+      if (discarded.lacksPipefail()) {
+        RunNotes.report(List.of(UnpackedImage.NO_PIPEFAIL), context);
+      }
       SandboxEnd end = running.await();
       IOException unread = outputFailure;
       if (unread != null && !exceededOutputLimit && end instanceof SandboxEnd.Exited) {
@@ -189,7 +193,7 @@ final class ProgramRun {
           lastLine.text(),
           lastLine.tail(),
           running.scratchOnDisk(),
-          ReachedLimit.of(end, running.reachedProcessLimit(), lastLine.tail()),
+          reached.withObserved(running),
           /* settling= */ stopped != null);
     } catch (IOException e) {
       throw new IllegalStateException("bug: watching does no I/O", e);
@@ -342,12 +346,13 @@ final class ProgramRun {
 
   private void readStandardError() throws IOException {
     InputStream stderr = running.stderr();
-    if (errors != null) {
-      copy(stderr, errors);
-      return;
-    }
     byte[] buffer = new byte[PIPE_BYTES];
     for (int n = stderr.read(buffer); n >= 0; n = stderr.read(buffer)) {
+      reached.add(buffer, n);
+      if (errors != null) {
+        write(errors, buffer, n);
+        continue;
+      }
       log(discarded.filter(buffer, n));
       if (background == null && discarded.hasBackgroundProcesses()) {
         background =

@@ -1,6 +1,5 @@
 package dev.millrace.worker.executable;
 
-import dev.millrace.base.ByteUnits;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.JobOptions;
@@ -77,29 +76,24 @@ record SandboxRunner(
   }
 
   private void requireSuccess(ProgramRun.Ended ended, TaskLimits limits) {
-    if (ended.end().equals(new SandboxEnd.Exited(0))) {
-      return;
+    // Users don't choose the number of threads, and the scratch hint is only for commands.
+    if (ended.end() instanceof SandboxEnd.OutOfProcesses) {
+      throw failed("too many threads", ended);
     }
-    throw switch (ended.end()) {
-      case SandboxEnd.Exited(int code) -> failed("exit code " + code, ended);
-      case SandboxEnd.Signalled(int signal) -> failed("signal " + signal, ended);
-      case SandboxEnd.OutOfMemory _ ->
-          Shell.limitError(
-                  name,
-                  "it used more than its memory of " + ByteUnits.format(limits.memoryBytes()),
-                  "--memory")
-              .withDetails(Shell.limitDetails("memory", limits.memoryBytes()));
-      case SandboxEnd.OutOfTime _ ->
-          Shell.limitError(name, "it took longer than " + limits.timeMillis() + " ms", "--time")
-              .withDetails(Shell.limitDetails("time", limits.timeMillis()));
-      case SandboxEnd.OutOfProcesses _ -> failed("too many threads", ended);
-      case SandboxEnd.OutOfScratch _ -> Shell.outOfScratch(name, limits);
-      case SandboxEnd.Refused refused -> Shell.refusal(name, refused);
-    };
+    new RunFailures(name, ended, options.limits(), limits, /* hasNamespaces= */ false)
+        .requireNotStopped();
+    if (ended.end() instanceof SandboxEnd.Exited(int code) && code != 0) {
+      throw failed("exit code " + code, ended);
+    }
+    if (ended.end() instanceof SandboxEnd.Signalled(int signal)) {
+      throw failed("signal " + signal, ended);
+    }
   }
 
   private MillraceException failed(String end, ProgramRun.Ended ended) {
-    return Shell.programError(
-        name, Shell.withLastLine("its process ended with " + end, ended), "see 'millrace logs'");
+    return RunFailures.programError(
+        name,
+        RunFailures.withLastLine("its process ended with " + end, ended),
+        "see 'millrace logs'");
   }
 }

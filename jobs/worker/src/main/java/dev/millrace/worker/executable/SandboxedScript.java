@@ -109,7 +109,7 @@ record SandboxedScript(
 
     private static void require(boolean fits) {
       if (!fits) {
-        throw Shell.programError(
+        throw RunFailures.programError(
             "program",
             "it left more than " + MAX_FILES + " files or " + ByteUnits.format(MAX_BYTES),
             "write less");

@@ -1,8 +1,5 @@
 package dev.millrace.worker.executable;
 
-import dev.millrace.base.ByteUnits;
-import dev.millrace.base.ErrorCode;
-import dev.millrace.base.ErrorInfo;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.SandboxLevel;
 import dev.millrace.base.Text;
@@ -36,11 +33,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /// Runs the shell commands of one job in sandboxes. It builds each command's variables and limits,
-/// and turns failures into error messages with advice.
+/// and has [RunFailures] judge how it ended.
 ///
 /// A *run* is one execution of a command, and *shipped* files are those sent with `--ship`. The
 /// *job's environment* is the stored software or container image that `--environment` selects. In
@@ -57,17 +53,11 @@ final class Shell {
   /// it. See [FolderFiles].
   private static final String REAL_OUTPUT_FOLDER = "/tmp/out";
 
-  /// Matches the messages with which bash and `env` report a missing command.
-  private static final Pattern NOT_FOUND =
-      Pattern.compile(
-          "(?:.*: )?['‘]?([^:'‘’]+)['’]?: (?:command not found|No such file or directory)");
-
-  private static final int NOT_FOUND_STATUS = 127;
   private static final double MILLI_PER_CORE = 1000;
   private static final String THREADS = "OMP_NUM_THREADS";
 
-  /// The variables that set the thread counts of common libraries. A run sees all cores of its
-  /// machine, and by default these libraries start a thread for each.
+  /// The variables that set the thread counts of common libraries. A run may be scheduled on any
+  /// core of its machine, and by default many of them start a thread for each.
   private static final List<String> THREAD_COUNTS =
       List.of(
           THREADS,
@@ -100,8 +90,8 @@ final class Shell {
   /// unpacked the environment.
   private volatile List<Path> environmentPrefixes = List.of();
 
-  /// Whether the job's environment is a container image. False until a run has unpacked it.
-  private volatile boolean inImage;
+  /// The job's environment if it is a container image. Null until a run has unpacked it.
+  private volatile @Nullable UnpackedImage jobImage;
 
   private final List<Shipped> shipped;
   private final ProgramSettings settings;
@@ -272,7 +262,9 @@ final class Shell {
           sendsFiles ? FolderFiles.bashArguments(line, settings.okStatuses()) : List.of();
       Optional<UnpackedImage> image =
           environmentHold == null ? Optional.empty() : environmentHold.image();
-      inImage = image.isPresent();
+      jobImage = image.orElse(null);
+      RunNotes.report(
+          image.flatMap(it -> it.skippedEntrypoint(command)).stream().toList(), context);
       SandboxRequest request =
           (image.isPresent()
                   ? imageRequest(image.get(), line, script, environment, limits)
@@ -302,17 +294,15 @@ final class Shell {
       ended = new ProgramRun(running, context, limits.outputBytes()).run(feed, sink);
       runFiles.requireNoFailedReads();
     }
-    if (ended.wroteTooMuch()) {
-      throw limitError(
-              what,
-              "it wrote more than " + ByteUnits.format(limits.outputBytes()) + " to its output",
-              "--max-output")
-          .withDetails(limitDetails("output", limits.outputBytes()));
-    }
     // For a job with output files, the script of [FolderFiles] has already checked the command's
     // status against `--ok-status`, so the script's own status must be 0.
-    requireSuccess(
-        what, ended, limits, sink instanceof FolderFiles ? ProgramSettings.NONE : settings);
+    var failures = new RunFailures(what, ended, options.limits(), limits, hasNamespaces());
+    failures.requireSuccess(
+        sink instanceof FolderFiles ? ProgramSettings.NONE : settings, this::hint);
+    failures
+        .requireNoRefusal(command)
+        .forEach(note -> context.addToCounter(RunNotes.LIMIT + note, 1));
+    context.addToCounter(RunNotes.LIMITS_CHECKED, 1);
   }
 
   /// Sets the libraries' thread counts to the job's number of cores, or to the user's OpenMP thread
@@ -416,138 +406,31 @@ final class Shell {
         Optional.empty());
   }
 
-  /// @param rule the settings that say which exit statuses count as success
-  private void requireSuccess(
-      String what, ProgramRun.Ended ended, TaskLimits limits, ProgramSettings rule) {
-    switch (ended.end()) {
-      case SandboxEnd.Exited(int code) -> {
-        if (!rule.accepts(code)) {
-          throw exited(what, code, ended);
-        }
-      }
-      case SandboxEnd.Signalled(int signal) -> throw signalled(what, signal, ended);
-      case SandboxEnd.OutOfMemory _ ->
-          throw limitError(
-                  what,
-                  "it used more than its memory of %s%s"
-                      .formatted(
-                          ByteUnits.format(limits.memoryBytes()), scratchHint(ended, limits)),
-                  "--memory")
-              .withDetails(limitDetails("memory", limits.memoryBytes()));
-      case SandboxEnd.OutOfTime _ -> {
-        String why =
-            "it took longer than "
-                + limits.timeMillis()
-                + " ms"
-                + (ended.settling()
-                    ? " (the command had exited, but its background processes kept running)"
-                    : "");
-        // A program that can't start a process may wait or retry until its time is up.
-        throw ended.reached().equals(Optional.of(ReachedLimit.PROCESSES))
-            ? limitError(what, withLastLine(why, ended), "--processes, or --time")
-            : limitError(what, why, "--time")
-                .withDetails(limitDetails("time", limits.timeMillis()));
-      }
-      case SandboxEnd.OutOfProcesses _ ->
-          throw limitError(
-                  what,
-                  "it had more than " + limits.processes() + " processes and threads",
-                  "--processes")
-              .withDetails(limitDetails("process", limits.processes()));
-      case SandboxEnd.OutOfScratch _ -> throw outOfScratch(what, limits);
-      case SandboxEnd.Refused refused -> throw refusal(what, refused);
-    }
-  }
-
-  /// Returns a hint on how to keep files in `/tmp` out of memory, if they counted towards it.
-  private String scratchHint(ProgramRun.Ended ended, TaskLimits limits) {
-    if (!hasNamespaces() || ended.scratchOnDisk()) {
-      return "";
-    }
-    return limits.scratchBytes() > limits.memoryBytes()
-        ? " (files in /tmp count, because scratch on a disk needs FUSE; see 'millrace doctor')"
-        : " (files in /tmp count, unless --scratch is larger than --memory)";
-  }
-
-  static String withLastLine(String end, ProgramRun.Ended ended) {
-    return ended.lastLine().isEmpty() ? end : end + ", '" + ended.lastLine() + "'";
-  }
-
   private boolean hasNamespaces() {
     return !options.unsandboxed() && sandbox.report().level().hasNamespaces();
   }
 
-  private MillraceException exited(String what, int code, ProgramRun.Ended ended) {
-    Matcher notFound = NOT_FOUND.matcher(ended.lastLine());
-    Optional<String> missing =
-        code == NOT_FOUND_STATUS && notFound.matches()
-            ? Optional.of(notFound.group(1))
-            : Optional.empty();
-    Optional<String> hint =
-        ended
-            .reached()
-            .map(ReachedLimit::remedy)
-            .or(() -> hasNamespaces() ? Optional.empty() : hintWithoutNamespaces(ended))
-            .or(() -> hintInImage(code, ended))
-            .or(() -> missing.flatMap(this::hiddenToolHint));
-    Map<String, String> details = details(ended, hint);
-    details.put("exitCode", Integer.toString(code));
-    details.put(ErrorInfo.REASON, missing.isPresent() ? "command-not-found" : "exit-code");
-    missing.ifPresent(command -> details.put("command", command));
-    return programError(
-            what,
-            withLastLine("exit code " + code, ended),
-            hint.orElseGet(() -> remedy(code, ended)))
-        .withDetails(details);
+  /// Returns advice for a failed command that depends on the job's environment or sandbox.
+  ///
+  /// @param missing the name of a command that wasn't found
+  private Optional<String> hint(ProgramRun.Ended ended, Optional<String> missing) {
+    return (hasNamespaces() ? hintInImage(ended) : hintWithoutNamespaces(ended))
+        .or(() -> missing.flatMap(this::hiddenToolHint));
   }
 
-  private static MillraceException signalled(String what, int signal, ProgramRun.Ended ended) {
-    Optional<String> hint =
-        signal == Signals.PIPE
-            ? Optional.of(
-                "let the command after the pipe read to the end, as sed -n 1,10p does and head does not")
-            : ended.reached().map(ReachedLimit::remedy);
-    return programError(
-            what,
-            withLastLine("ended by signal " + signal + Signals.nameSuffix(signal), ended),
-            hint.orElse("correct the program"))
-        .withDetails(details(ended, hint))
-        .with(ErrorInfo.REASON, "signal")
-        .with("signal", signal);
-  }
-
-  private static Map<String, String> details(ProgramRun.Ended ended, Optional<String> hint) {
-    Map<String, String> details = new HashMap<>();
-    hint.ifPresent(text -> details.put(ErrorInfo.HINT, text));
-    if (!ended.lastLine().isEmpty()) {
-      details.put("lastLine", ended.lastLine());
-    }
-    return details;
-  }
-
-  private Optional<String> hintInImage(int code, ProgramRun.Ended ended) {
-    if (inImage && code == NOT_FOUND_STATUS) {
+  private Optional<String> hintInImage(ProgramRun.Ended ended) {
+    UnpackedImage image = jobImage;
+    if (image != null && ended.end().equals(new SandboxEnd.Exited(RunFailures.NOT_FOUND_STATUS))) {
       return Optional.of(
-          "check the command's name: only the image's programs and shipped files are available");
+          "check the command's name: only the image's programs and shipped files are available"
+              + (image.entrypoint().isEmpty() ? "" : ", and its entry point isn't run"));
     }
     // NOLINT: a program reports only the C library's text, and this merely chooses a hint
-    if (inImage && ended.lastLine().contains("Read-only file system")) {
+    if (image != null && ended.lastLine().contains("Read-only file system")) {
       return Optional.of(
           "the image is read-only: write to the working folder or /tmp, and try --env HOME=/tmp");
     }
     return Optional.empty();
-  }
-
-  private static String remedy(int code, ProgramRun.Ended ended) {
-    return switch (code) {
-      // The shell exits with 126 if it finds the command but can't execute it.
-      case 126 -> "ship a file that can be executed on this machine";
-      case NOT_FOUND_STATUS -> "check the command's name, or ship it with --ship FILE";
-      default ->
-          code == 1 && ended.lastLine().isEmpty()
-              ? "correct the command or its input, or add --ok-status 0,1 if 1 only means that nothing was found"
-              : "correct the command or its input";
-    };
   }
 
   private Optional<String> hintWithoutNamespaces(ProgramRun.Ended ended) {
@@ -568,33 +451,5 @@ final class Shell {
         .map(tool ->
             "this machine has %s, but the sandbox hides it: ship it with --ship, or let an administrator add its folder to compute.sandbox-folders"
                 .formatted(Text.printable(tool.toString())));
-  }
-
-  static MillraceException outOfScratch(String what, TaskLimits limits) {
-    return limitError(
-            what,
-            "its temporary files exceeded " + ByteUnits.format(limits.scratchBytes()),
-            "--scratch")
-        .withDetails(limitDetails("scratch", limits.scratchBytes()));
-  }
-
-  /// The details of a run that was stopped at a limit.
-  static Map<String, String> limitDetails(String resource, long limit) {
-    return Map.of(ErrorInfo.REASON, resource + "-limit", "limit", Long.toString(limit));
-  }
-
-  static MillraceException refusal(String what, SandboxEnd.Refused refused) {
-    return new MillraceException(
-        ErrorCode.SANDBOX_INCOMPLETE,
-        what + ": its sandbox refused: " + refused.why() + ": see 'millrace doctor'");
-  }
-
-  static MillraceException programError(String what, String why, String remedy) {
-    return new MillraceException(ErrorCode.PROGRAM_FAILED, what + ": " + why + ": " + remedy);
-  }
-
-  static MillraceException limitError(String what, String why, String option) {
-    return new MillraceException(
-        ErrorCode.LIMIT_HIT, what + ": " + why + ": allow more with " + option);
   }
 }

@@ -5,9 +5,6 @@ final class Signals {
   /// The program wrote to a pipe that no one reads any more.
   static final int PIPE = 13;
 
-  static final int BUS = 7;
-  static final int FILE_SIZE = 25;
-
   private Signals() {}
 
   /// Returns a text such as ` (KILL)`, which is empty for a signal without a common name.
@@ -20,7 +17,7 @@ final class Signals {
           case 4 -> "ILL";
           case 5 -> "TRAP";
           case 6 -> "ABRT";
-          case BUS -> "BUS";
+          case 7 -> "BUS";
           case 8 -> "FPE";
           case 9 -> "KILL";
           case 10 -> "USR1";
@@ -30,7 +27,7 @@ final class Signals {
           case 14 -> "ALRM";
           case 15 -> "TERM";
           case 24 -> "XCPU";
-          case FILE_SIZE -> "XFSZ";
+          case 25 -> "XFSZ";
           case 31 -> "SYS";
           default -> "";
         };

@@ -1,5 +1,6 @@
 package dev.millrace.worker.executable;
 
+import dev.millrace.base.Text;
 import dev.millrace.model.image.ImageSettings;
 import dev.millrace.sandbox.ImageFiles;
 import dev.millrace.sandbox.ImageRoot;
@@ -10,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// A container image that has been unpacked on a worker, and is ready to run commands.
@@ -30,7 +32,13 @@ public record UnpackedImage(
   /// Makes the shell stop on errors. The options are set inside the script, so that they don't
   /// apply to the startup file that the image's `BASH_ENV` names. The prefix `command` prevents a
   /// shell that doesn't support `pipefail` from exiting on that option.
-  private static final String STRICT_MODE = "set -eu; command set -o pipefail 2> /dev/null || :; ";
+  private static final String STRICT_MODE = "set -eu; command set -o pipefail 2> /dev/null || ";
+
+  /// Matches `|`, but not `||`.
+  private static final Pattern PIPE = Pattern.compile("(?<!\\|)\\|(?!\\|)");
+
+  static final String NO_PIPEFAIL =
+      "the image's shell has no pipefail, so a failure of any but the last command of a pipeline goes unnoticed: use an image with bash, or pass the data through files";
 
   /// Describes an unpacked image, finds its shell, and makes the image's user that of the sandbox.
   ///
@@ -71,6 +79,17 @@ public record UnpackedImage(
   /// Returns the arguments that run a command line in the image's shell, or empty if it has no
   /// shell.
   Optional<List<String>> shellArguments(String commandLine) {
-    return shell.map(program -> List.of(program, "-c", STRICT_MODE + commandLine));
+    String otherwise = PIPE.matcher(commandLine).find() ? DiscardedFiles.REPORT_NO_PIPEFAIL : ":";
+    return shell.map(
+        program -> List.of(program, "-c", STRICT_MODE + otherwise + "; " + commandLine));
+  }
+
+  /// Returns a note about the entry point, unless the image has none or the command calls it.
+  Optional<String> skippedEntrypoint(String commandLine) {
+    return entrypoint.isEmpty() || commandLine.contains(entrypoint.getFirst())
+        ? Optional.empty()
+        : Optional.of(
+            "the image's entry point '%s' was not run: if it sets up the software, put it in front of the command"
+                .formatted(Text.printable(String.join(" ", entrypoint))));
   }
 }

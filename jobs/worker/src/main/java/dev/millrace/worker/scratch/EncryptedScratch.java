@@ -100,6 +100,7 @@ public final class EncryptedScratch implements DiskScratch {
     return new Folder(
         mount.show(name, tree),
         tree::failure,
+        tree::wasFull,
         () -> {
           mount.hide(name);
           tree.close();

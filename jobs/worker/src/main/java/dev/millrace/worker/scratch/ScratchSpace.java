@@ -48,6 +48,9 @@ final class ScratchSpace implements AutoCloseable {
   private boolean closed;
 
   @GuardedBy("this")
+  private boolean wasFull;
+
+  @GuardedBy("this")
   private Optional<MillraceException> failure = Optional.empty();
 
   ScratchSpace(ScratchDisk disk, EncryptedFiles files, Heap heap, long sizeBytes) {
@@ -63,6 +66,10 @@ final class ScratchSpace implements AutoCloseable {
 
   synchronized long freeBytes() {
     return Math.min(freeBlocks * BLOCK_BYTES, disk.freeBytes());
+  }
+
+  synchronized boolean wasFull() {
+    return wasFull;
   }
 
   /// Takes bytes from the worker's budget for file names and open handles, or fails with ENOSPC.
@@ -106,6 +113,7 @@ final class ScratchSpace implements AutoCloseable {
   synchronized void accountForResize(long oldBytes, long newBytes) {
     long more = blocks(newBytes) - blocks(oldBytes);
     if (more > freeBlocks) {
+      wasFull = true;
       throw Errno.ENOSPC.errnoException();
     }
     freeBlocks -= more;

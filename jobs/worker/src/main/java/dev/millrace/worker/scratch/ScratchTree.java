@@ -521,6 +521,11 @@ public final class ScratchTree implements InodeTree, AutoCloseable {
     return space.failure();
   }
 
+  /// Whether a write has been refused because of the size limit.
+  public boolean wasFull() {
+    return space.wasFull();
+  }
+
   /// Frees the scratch space. Uploads are not discarded here, because their [Upload.Source] owns
   /// them.
   @Override

@@ -191,6 +191,11 @@ final class StepFolders implements AutoCloseable {
         .flatMap(key -> writer.beginEarlyUpload(new ObjectKey(key)));
   }
 
+  /// Whether the scratch limit has refused one of the command's writes.
+  boolean wasFull() {
+    return tree.wasFull();
+  }
+
   /// Returns what the command has changed. All of its processes must have ended.
   ChangeDetector changes() {
     return runCheckingTree(() -> {

@@ -105,6 +105,9 @@ public final class StepRun {
       }
       Optional<StoredFile> stdin = step.stdin().map(file -> open(data, file));
       int status = container.run(root, command(unpacked), variables(unpacked), stdin);
+      if (folders.wasFull()) {
+        container.reportFullScratch();
+      }
       // Store the new files. If the tree has had a disk or store failure, `runCheckingTree` throws
       // that failure as the real cause.
       ChangeDetector changes = folders.changes();

@@ -81,7 +81,12 @@ final class CommandLimitsTest {
     assertThatThrownBy(() -> run(SHARE.formatted(128)))
         .hasMessageContaining("allow more with --memory");
     assertThatThrownBy(() -> run(SHARE.formatted(500)))
-        .hasMessageContaining("--memory for shared memory");
+        .hasMessageContaining("allow more with --memory");
+  }
+
+  @Test
+  void aProgramThatWaitsForProcessesSucceeds() {
+    assertThat(run("seq 30 | xargs -P 30 -I @ sleep 0.1; echo all")).isEqualTo("all\n");
   }
 
   @Test
@@ -99,7 +104,9 @@ final class CommandLimitsTest {
         "python3 -c 'import threading as t; [t.Thread(target=t.Event().wait, daemon=True).start() for _ in range(9)]' | --processes",
         "if ! head -c 2M /dev/zero > /tmp/x; then echo Execution halted >&2; exit 1; fi | --scratch",
         "truncate -s 2M x; python3 -c 'import mmap; mmap.mmap(0, 0)[:] = bytes(2 << 20)' <> x | --scratch",
-        "python3 -c 'import os; [os.dup(0) for _ in range(2000)]' | 1,024 files"
+        "python3 -c 'import os; [os.dup(0) for _ in range(70000)]' | fewer files",
+        "for k in a b; do seq 200000 > $k & done; wait | --scratch",
+        "python3 -c 'import multiprocessing as m; m.Pool(0)' | --cores"
       })
   void aLimitThatMakesACommandFailIsNamed(String command, String named) {
     assertThatThrownBy(() -> run(command)).hasMessageContaining(named);

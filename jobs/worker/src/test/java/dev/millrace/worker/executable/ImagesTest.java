@@ -224,14 +224,15 @@ final class ImagesTest {
                     .file(ImageSettings.CONFIG_ENTRY, config.replace('\'', '"')))
             .symlink("rootfs/usr/bin/sh", "busybox")
             .file(
-                "rootfs/etc/passwd", "root:x:0:0::/root:\nu:x:1000:0::/u:\napp:x:57:57::/home/app:")
+                "rootfs/etc/passwd",
+                "root:x:0:0::/root:\nu:x:1000:0::/u:\napp:x:57:57::/users/app:")
             .file("rootfs/root/.bashrc", "")
-            .file("rootfs/home/app/.local/package", "new")
+            .file("rootfs/users/app/.local/package", "new")
             .file("rootfs/data/seed", "seed"));
   }
 
   @ParameterizedTest
-  @CsvSource({"app, /home/app app", "57:57, /home/app app", "'', /tmp u", "4711, /tmp u"})
+  @CsvSource({"app, /users/app app", "57:57, /users/app app", "'', /tmp u", "4711, /tmp u"})
   void theHomeIsThatOfTheImagesUser(String user, String expected) throws IOException {
     assertThat(run(imageWithUser(user), "echo $HOME $(busybox id -un)")).isEqualTo(expected);
   }
@@ -244,17 +245,39 @@ final class ImagesTest {
             + " busybox cat ~/f ~/.local/package /data/f /data/seed /missing/volume/f";
     assertThat(List.of(run(image, command), run(image, command))).containsOnly("xnewxseedx");
     // A mount inside the home takes the path for machines without overlays.
-    var inner = new Bind(outside(), "/home/app/work", true, true);
+    var inner = new Bind(outside(), "/users/app/work", true, true);
     assertThat(
             execute(
                     image,
                     root -> root.withBinds(List.of(inner)),
-                    Map.of("HOME", "/home/app"),
+                    Map.of("HOME", "/users/app"),
                     "sh",
                     "-ec",
                     command)
                 .out())
         .isEqualTo("xnewxseedx");
+  }
+
+  /// Debian 12's dash lacks `pipefail`, but a script stands in for it here.
+  @Test
+  void aSkippedEntryPointAndAShellWithoutPipefailAreReported() throws IOException {
+    String script = "#!/bin/sh\nexec /bin/sh -c \"command() { return 2; }; $2\"";
+    ObjectRef image =
+        image(
+            Map.of(),
+            tar -> tar.entry("rootfs/usr/bin/bash", '0', 0755, "", script.getBytes(UTF_8)));
+    assertThat(notes(image, "false | cat")).singleElement().asString().contains("no pipefail");
+    assertThat(notes(image, "false || :")).isEmpty();
+    assertThat(notes(usual, "echo | cat"))
+        .singleElement()
+        .asString()
+        .contains("entry point 'false' was not run");
+  }
+
+  private List<String> notes(ObjectRef image, String command) {
+    context.counters.clear();
+    var _ = run(image, command);
+    return context.counters.keySet().stream().filter(name -> name.startsWith("note ")).toList();
   }
 
   @Test

@@ -20,6 +20,13 @@ import java.util.Optional;
 final class StoredArchives extends FakeContext {
   private final Map<ObjectRef, byte[]> archives = new HashMap<>();
 
+  final Map<String, Long> counters = new HashMap<>();
+
+  @Override
+  public void addToCounter(String counter, long amount) {
+    counters.merge(counter, amount, Long::sum);
+  }
+
   /// Stores a new version of `lab/env`.
   ObjectRef store(byte[] archive) {
     var version = new VersionId(new Id128(1, archives.size()));

@@ -59,6 +59,10 @@ final class EncryptedScratchTest {
   }
 
   private static String run(long scratchBytes, String script) throws IOException {
+    return run(scratchBytes, script, new SandboxEnd.Exited(0));
+  }
+
+  private static String run(long scratchBytes, String script, SandboxEnd end) throws IOException {
     var limits = new SandboxLimits(MEMORY_BYTES, 32, 1, scratchBytes, 100_000);
     List<String> command = List.of("bash", "-ec", "exec 2>&1; " + script);
     try (RunningProgram running =
@@ -66,7 +70,7 @@ final class EncryptedScratchTest {
             new SandboxRequest(
                 command, Map.of(), List.of(), limits, false, List.of(), Optional.empty()))) {
       String said = new String(running.stdout().readAllBytes(), StandardCharsets.UTF_8);
-      assertThat(running.await()).as(said).isEqualTo(new SandboxEnd.Exited(0));
+      assertThat(running.await()).as(said).isEqualTo(end);
       assertThat(running.scratchOnDisk()).isEqualTo(scratchBytes > MEMORY_BYTES);
       return said;
     }
@@ -81,9 +85,10 @@ final class EncryptedScratchTest {
 
   @Test
   void theSizeIsALimitAlsoForFilesWithoutAName() throws IOException {
-    String script =
-        "truncate -s 100M a; exec 3<> a; rm a; echo x > b || truncate -s 0 /dev/fd/3; echo y > b; cat b";
-    assertThat(run(ON_DISK, script)).endsWith("No space left on device\ny\n");
+    String fill = "truncate -s 100M a; exec 3<> a; rm a; ";
+    assertThat(run(ON_DISK, fill + "truncate -s 0 /dev/fd/3; echo y > b; cat b")).isEqualTo("y\n");
+    assertThat(run(ON_DISK, fill + "echo x > b || :", new SandboxEnd.OutOfScratch()))
+        .endsWith("No space left on device\n");
   }
 
   @Test

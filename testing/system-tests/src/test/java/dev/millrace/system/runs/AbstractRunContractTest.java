@@ -3,12 +3,14 @@ package dev.millrace.system.runs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.base.SandboxLevel;
+import dev.millrace.model.TaskLimits;
 import dev.millrace.system.process.Cli;
 import dev.millrace.system.process.UpNode;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -18,6 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Checks every promise about runs for every [RunKind], on one node with a given sandbox level.
@@ -35,6 +38,9 @@ abstract class AbstractRunContractTest {
           "-c",
           "mount --bind /dev/null /usr/bin/bwrap && exec \"$@\"",
           "sh");
+
+  static final List<String> AS_ORDINARY_USER =
+      List.of("setpriv", "--reuid", "nobody", "--regid", "nogroup", "--clear-groups");
 
   @Retention(RetentionPolicy.RUNTIME)
   @ParameterizedTest
@@ -56,6 +62,7 @@ abstract class AbstractRunContractTest {
   @BeforeAll
   void startNode(@TempDir Path work) throws Exception {
     cli = Cli.of(work.resolve("home"), work);
+    Files.setPosixFilePermissions(work, PosixFilePermissions.fromString("rwxrwxrwx"));
     node = UpNode.start(new Cli(cli.home(), work, wrapper));
     assertThat(cli.run("mb", "lab").status()).isZero();
     assertThat(cli.run("sandbox", "--restricted-commands", "on").status()).isZero();
@@ -89,7 +96,9 @@ abstract class AbstractRunContractTest {
   @ForEveryKind
   void aJobKeepsWhatSomeoneSavedMeanwhile(RunKind kind) throws Exception {
     String code = "pause(); result.write(b'from the job'); result.close()";
-    try (var run = new ProbeRun(cli, node.process().toHandle(), kind, environment, code, true)) {
+    try (var run =
+        new ProbeRun(
+            cli, node.process().toHandle(), kind, environment, code, true, TaskLimits.USUAL)) {
       run.awaitPause();
       run.saveOutput("from a colleague");
       run.resume();
@@ -193,7 +202,100 @@ abstract class AbstractRunContractTest {
     }
   }
 
+  /// Without namespaces, `/dev/shm` is the machine's, and has no limit. A step's output has none.
+  Stream<Arguments> kindsAndLimits() {
+    return kinds()
+        .flatMap(kind ->
+            Stream.of(Limit.values())
+                .filter(limit -> limit != Limit.SHARED_MEMORY || level.hasNamespaces())
+                .filter(limit -> limit != Limit.OUTPUT || kind != RunKind.STEP)
+                .map(limit -> Arguments.of(kind, limit)));
+  }
+
+  @ParameterizedTest
+  @Tag("full")
+  @MethodSource("kindsAndLimits")
+  void aRunThatIgnoresALimitIsNoSuccess(RunKind kind, Limit limit) throws Exception {
+    try (var run = start(kind, "result.write(b'cut')\n" + limit.code(), limit.limits())) {
+      Cli.Result end = run.await();
+      if (kind == RunKind.STEP) {
+        assertThat(end.err())
+            .containsPattern(
+                "millrace: the step.*" + limit.label().replace("processes", "process"));
+      } else {
+        assertThat(end.status()).as(end.err()).isEqualTo(1);
+        assertThat(end.err())
+            .containsPattern(
+                "from .* for the retry.*: allow more with .*"
+                    + limit.label().replace("time", "(time|seconds)"));
+        assertThat(run.output()).isEmpty();
+      }
+    }
+  }
+
+  /// The file is gone when the run ends, and its writer's failure would go unnoticed.
+  @ParameterizedTest
+  @MethodSource("kindsThatWaitForBackgroundProcesses")
+  void aRunThatBrieflyExceedsItsScratchIsWhole(RunKind kind) throws Exception {
+    String code =
+        """
+        path = os.environ["TMPDIR"] + "/.a"
+        subprocess.run("head -c 12M /dev/zero > " + path, shell=True)
+        result.write(b"%d" % os.path.getsize(path))
+        os.remove(path)
+        """;
+    try (var run = start(kind, code, Limit.SMALL)) {
+      assertThat(run.awaitSuccess()).doesNotContain("the result may be incomplete");
+      assertThat(run.output()).contains(Long.toString(12 << 20));
+    }
+  }
+
+  @ForEveryKind
+  void aRunThatRanOutOfOpenFilesGetsANote(RunKind kind) throws Exception {
+    String code =
+        """
+        import contextlib, time
+        held = []
+        with contextlib.suppress(OSError):
+            while True: held.append(os.dup(0))
+        time.sleep(1.5)
+        for descriptor in held: os.close(descriptor)
+        """;
+    try (var run = start(kind, code)) {
+      assertThat(run.awaitSuccess()).contains("probably reached its limit on open files");
+    }
+  }
+
+  @ForEveryKind
+  void aRunThatComesCloseToItsLimitsSeesThemAndIsUnaffected(RunKind kind) throws Exception {
+    String code =
+        """
+        import resource, time
+        with open(os.environ["TMPDIR"] + "/.a", "wb") as file: file.write(bytes(7900 << 10))
+        memory = b"a" * (40 << 20)
+        children = [subprocess.Popen(["sleep", "1.2"]) for _ in range(12)]
+        held = [os.dup(0) for _ in range(resource.getrlimit(resource.RLIMIT_NOFILE)[0] - 50)]
+        for child in children: child.wait()
+        for descriptor in held: os.close(descriptor)
+        options = os.environ.get("JAVA_TOOL_OPTIONS")
+        result.write((options or f"{os.cpu_count()} {open('/proc/meminfo').read().split()[1]}").encode())
+        """;
+    try (var run = start(kind, code, Limit.SMALL)) {
+      assertThat(run.awaitSuccess())
+          .doesNotContain("the result may be incomplete", "millrace: the step");
+      assertThat(run.output().orElseThrow())
+          .endsWith(
+              level.hasNamespaces()
+                  ? "1 98304"
+                  : "-XX:MaxRAM=100663296 -XX:ActiveProcessorCount=1");
+    }
+  }
+
   private ProbeRun start(RunKind kind, String code) throws Exception {
-    return new ProbeRun(cli, node.process().toHandle(), kind, environment, code, false);
+    return start(kind, code, TaskLimits.USUAL);
+  }
+
+  private ProbeRun start(RunKind kind, String code, TaskLimits limits) throws Exception {
+    return new ProbeRun(cli, node.process().toHandle(), kind, environment, code, false, limits);
   }
 }

@@ -1,5 +1,6 @@
 package dev.millrace.system.runs;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -14,10 +15,13 @@ import dev.millrace.model.JobInfo;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.Step;
+import dev.millrace.model.TaskLimits;
 import dev.millrace.system.process.Cli;
 import dev.millrace.testkit.Await;
 import dev.millrace.testkit.Checkout;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -42,6 +46,7 @@ final class ProbeRun implements AutoCloseable {
       """
       import millrace, sys
       options = {"no_clobber": True} if sys.argv[3] == "true" else {}
+      options |= zip(("memory", "processes", "cores", "scratch", "max_output", "seconds"), map(int, sys.argv[5:]))
       with millrace.connect().executor(output=sys.argv[2], environment=sys.argv[4] or None, **options) as executor:
           executor.submit(exec, open(sys.argv[1]).read(), {}).result()
       """;
@@ -50,6 +55,7 @@ final class ProbeRun implements AutoCloseable {
   private final ProcessHandle node;
   private final RunKind kind;
   private final String environment;
+  private final TaskLimits limits;
   private final String name = "probe" + NUMBERS.incrementAndGet();
   private final String pauseSeconds = "9999." + name.substring("probe".length());
   private final String inputs = "mr://lab/" + name + "/in/";
@@ -62,12 +68,19 @@ final class ProbeRun implements AutoCloseable {
   /// @param environment the name of an environment, or an empty string
   /// @param protects whether to ask that no file be replaced, where that is not the default
   ProbeRun(
-      Cli cli, ProcessHandle node, RunKind kind, String environment, String code, boolean protects)
+      Cli cli,
+      ProcessHandle node,
+      RunKind kind,
+      String environment,
+      String code,
+      boolean protects,
+      TaskLimits limits)
       throws Exception {
     this.cli = cli;
     this.node = node;
     this.kind = kind;
     this.environment = environment;
+    this.limits = limits;
     Path script = Files.createDirectory(cli.work().resolve(name)).resolve("probe.py");
     Files.writeString(script, preamble() + code);
     put(inputs + "result", name);
@@ -93,7 +106,17 @@ final class ProbeRun implements AutoCloseable {
   private Callable<Cli.Result> submission(Path script, boolean protects) {
     List<String> program =
         words(
-            List.of("--exec", COMMAND, "--ship", script.toString()),
+            List.of(
+                "--exec",
+                COMMAND,
+                "--ship",
+                script.toString(),
+                "--memory=" + limits.memoryBytes(),
+                "--processes=" + limits.processes(),
+                "--cores=" + limits.milliCores() / 1000,
+                "--scratch=" + limits.scratchBytes(),
+                "--max-output=" + limits.outputBytes(),
+                "--time=" + limits.timeMillis() / 1000 + "s"),
             environment.isEmpty() ? List.of() : List.of("--environment", environment));
     List<String> run = words(protects ? List.of("run", "--no-clobber") : List.of("run"), program);
     return switch (kind) {
@@ -114,8 +137,18 @@ final class ProbeRun implements AutoCloseable {
                       "CALLER", CALLER,
                       "PYTHONPATH", Checkout.resolve("clients/python/src").toString(),
                       "XDG_CACHE_HOME", cli.work().toString()),
-                  "/usr/bin/python3 -B -c \"$CALLER\" '%s' %s %s '%s'"
-                      .formatted(script, outputs, protects, environment));
+                  "/usr/bin/python3 -B -c \"$CALLER\" '%s' %s %s '%s' %d %d %d %d %d %d"
+                      .formatted(
+                          script,
+                          outputs,
+                          protects,
+                          environment,
+                          limits.memoryBytes(),
+                          limits.processes(),
+                          limits.milliCores() / 1000,
+                          limits.scratchBytes(),
+                          limits.outputBytes(),
+                          limits.timeMillis() / 1000));
     };
   }
 
@@ -130,9 +163,15 @@ final class ProbeRun implements AutoCloseable {
     Gateway gateway = RunningNode.find(cli.home()).orElseThrow().gateway(cli.home(), false);
     try (Millrace millrace = RemoteMillrace.of(gateway)) {
       var steps = new Steps(millrace.jobs(), millrace.files());
-      JobInfo job = steps.await(steps.submit(step, image(), Step.DEFAULT_LIMITS).job().id());
+      var err = new ByteArrayOutputStream();
+      JobInfo job =
+          steps.follow(
+              steps.submit(step, image(), limits).job().id(),
+              OutputStream.nullOutputStream(),
+              err,
+              false);
       int status = job.failure().isPresent() ? 1 : job.stepResult().orElseThrow().exitStatus();
-      return new Cli.Result(status, "", job.failure().orElse(""));
+      return new Cli.Result(status, "", job.failure().orElse("") + err.toString(UTF_8));
     }
   }
 
