@@ -557,7 +557,19 @@ final class ConsoleAttentionTest {
         .anyMatch(it -> it.kind().equals("analysis"));
   }
 
-  private static void analyse(String result, List<String> files) {
+  @Test
+  void theJobOfAReplacedAnalysisIsNotCalledDone() {
+    ConsoleUser chief = console.add("chief", Role.ADMINISTRATOR);
+    console.put("chief", "a.csv", night(96));
+    String first = analyse("chief/out", List.of("chief/a.csv"));
+    console.put("chief", "a.csv", night(95));
+    String second = analyse("chief/out", List.of("chief/a.csv"));
+    assertThat(chief.get("/jobs/" + first).one(".status-line").text()).startsWith("Ended");
+    assertThat(chief.get("/jobs/" + second).one(".status-line").text()).startsWith("Done");
+  }
+
+  /// Returns the id of the job.
+  private static String analyse(String result, List<String> files) {
     var inputs =
         files.stream()
             .map(Lab::ref)
@@ -569,5 +581,6 @@ final class ConsoleAttentionTest {
     var node = console.node();
     var job = node.call(AnalysisOperations.START_ANALYSIS, start).job();
     assertThat(Lab.ended(node, node.jobs().progress(job)).failure()).isEmpty();
+    return job.toString();
   }
 }

@@ -161,6 +161,18 @@ final class ExtendedProgramTest {
     assertNeedsRelease06(COMMAND.with(ProgramSettings.NONE.withCallGroup("a1")));
   }
 
+  @Test
+  void release07IsNeverGivenAnUnsplitCommandButItsClientsCanListOne() {
+    var program =
+        new Program.Executable("wc -l", Program.Cut.NONE, Optional.empty(), false, List.of());
+    var json = JobJson.of(request(program));
+    assertThat(json.has("needsRelease0.8")).isTrue();
+    assertThat(json.object("program").object("cut").text("unit")).isEqualTo("whole");
+    assertThat(json.object("program").object("cut").has("format")).isFalse();
+    assertThat(JobJson.request(json).program()).isEqualTo(program);
+    assertThat(formatOf(program)).isEqualTo(FeatureFormat.RELEASE_08);
+  }
+
   private static void assertNeedsRelease06(Program program) {
     var json = JobJson.of(request(program));
     assertThat(json.has("needsRelease0.6")).isTrue();
