@@ -12,6 +12,9 @@
       <meter value="${(double) usage.usedBytes() / Math.max(1, usage.limitBytes().get())}" high="0.899" aria-label="Quota used"></meter>
     @endif
     <p class="muted small">Includes job inputs and results@if(!usage.buckets().isEmpty()), and all files in ${String.join(", ", usage.buckets().stream().map(Object::toString).toList())}, with old and deleted versions@endif.</p>
+    @if(usage.keptBytes().orElse(0L) > 0)
+      <p>Failed jobs keep another ${request.formats().size(usage.keptBytes().get())} of output for a retry. You can discard it on each job’s page.</p>
+    @endif
     @if(action != null)
       <form class="stack" method="post" action="${action}">
         <div class="columns">

@@ -9,6 +9,9 @@
     <dt>Unfinished uploads</dt><dd>${formats.size(view.uploadBytes())}</dd>
   </dl>
   <p>All of these count towards the quota. When it is reached, new uploads are rejected, but nothing is deleted.</p>
+  @if(view.keptBytes().orElse(0L) > 0)
+    <p>Failed jobs keep another ${formats.size(view.keptBytes().get())} of output for this bucket, until they are retried or their output is discarded.</p>
+  @endif
   @template.frame.field(label = "Size limit", name = "size", value = view.limitBytes().map(QuotaForms::exact).orElse(""), required = false, hint = "For example, 500 GiB. Leave empty for no limit.")
   @template.frame.field(label = "File limit", name = "files", value = view.limitFiles().map(Object::toString).orElse(""), required = false)
 `)

@@ -23,6 +23,9 @@
       <a class="button" id="automate" href="${summary.url()}/automate">@template.frame.icon("again")Automate</a>
     @endif
   @endif
+  @if(job.keptBytes().isPresent())
+    <button class="button" id="discard" type="button" hx-get="${summary.url()}/cancel">Discard kept output (${request.formats().size(job.keptBytes().get())})</button>
+  @endif
   @if(request.caller().administrator())
     <a class="button button--quiet push" href="${summary.url()}/attempts">Attempts</a>
   @endif

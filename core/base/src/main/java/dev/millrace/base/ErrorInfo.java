@@ -27,6 +27,9 @@ public record ErrorInfo(String code, Map<String, String> details) {
   /// `millrace retry --failed` can rerun only the failed ones.
   public static final String RETRY_FAILED = "retryFailed";
 
+  /// The size of the task results that a failed job keeps, until it is retried or cancelled.
+  public static final String KEPT_BYTES = "keptBytes";
+
   /// The number and length of details are limited, because they can come from a worker that
   /// Millrace doesn't control, and are stored in the catalog.
   private static final int MAX_DETAILS = 24;
@@ -72,6 +75,12 @@ public record ErrorInfo(String code, Map<String, String> details) {
     } catch (NumberFormatException _) {
       return Optional.empty();
     }
+  }
+
+  public ErrorInfo without(String name) {
+    Map<String, String> rest = new TreeMap<>(details);
+    rest.remove(name);
+    return new ErrorInfo(code, rest);
   }
 
   /// Returns a copy with one detail added or replaced.

@@ -334,7 +334,7 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
     }
     // `--each` has one output per input. Apply `--prune`, and compute only the outdated outputs.
     EachPlanner.Plan plan = each.plan(valid, request);
-    live.outputs().remove(valid.bucket(), plan.pruned());
+    live.outputs().remove(valid.bucket(), request.owner(), plan.pruned());
     JobRequest planned = request.with(request.program(), plan.reuse());
     return withSubmissionNotes(reuseOrStart(id, planned, plan.validated()), valid, plan.notes());
   }
@@ -410,7 +410,7 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
   @Override
   public JobProgress progress(JobId id) {
     return SandboxAdmission.withWarning(
-        live.progress(id).orElseGet(() -> progressOfInactiveJob(id)));
+        live.progress(id).map(stored::refreshed).orElseGet(() -> progressOfInactiveJob(id)));
   }
 
   @Override
@@ -420,7 +420,9 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
       Waits.pause("job " + id, Collections.min(List.of(atMost, POSTPONED_PAUSE)));
     }
     return SandboxAdmission.withWarning(
-        live.await(id, revision, atMost).orElseGet(() -> progressOfInactiveJob(id)));
+        live.await(id, revision, atMost)
+            .map(stored::refreshed)
+            .orElseGet(() -> progressOfInactiveJob(id)));
   }
 
   @Override
@@ -504,7 +506,8 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
   public Page<JobProgress> list(JobFilter filter, Optional<JobId> before, int limit) {
     return stored
         .page(filter, before, limit)
-        .map(job -> live.progress(job.id()).orElseGet(() -> JobViews.progressFromRecord(job, 0)));
+        .map(job -> live.progress(job.id()).orElseGet(() -> JobViews.progressFromRecord(job, 0)))
+        .map(stored::refreshed);
   }
 
   @Override
@@ -538,16 +541,13 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
   }
 
   private JobProgress stop(JobId id) {
-    Optional<JobProgress> cancelled = live.cancel(id);
-    if (cancelled.isPresent()) {
-      return cancelled.get();
-    }
-    JobProgress progress = fromCatalog(id);
-    if (!progress.job().state().ended()) {
+    Optional<JobProgress> known = live.cancel(id);
+    JobProgress progress = known.orElseGet(() -> fromCatalog(id));
+    if (known.isEmpty() && !progress.job().state().ended()) {
       End end = End.of(JobState.CANCELLED, JobViews.cancelled(id));
       return JobViews.progressFromRecord(catalog.execute(end.command(id, JobHistory.NONE)), 0);
     }
-    return progress;
+    return stored.discardKeptOutput(progress);
   }
 
   @Override

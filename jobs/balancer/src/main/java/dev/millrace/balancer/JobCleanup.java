@@ -18,6 +18,7 @@ import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.Page;
 import dev.millrace.model.catalog.SourceRecords;
 import dev.millrace.net.Catalog;
+import dev.millrace.wire.catalog.KeptOutput;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -70,6 +71,7 @@ public final class JobCleanup {
   /// @param deleteResults whether to delete old results too. Pass false if the `Expiry` class
   ///   deletes them instead. Unlike this class, it considers when a result was last requested
   public Removed step(boolean deleteResults) {
+    discardExpiredOutput();
     Set<ObjectRef> inUse = new HashSet<>();
     forEachVersionInUse(ref -> {
       if (JOB_DATA_BUCKETS.contains(ref.bucket())) {
@@ -93,6 +95,21 @@ public final class JobCleanup {
             .mapToInt(this::removeOldJobRecords)
             .sum();
     return new Removed(versions, forgotten);
+  }
+
+  /// Frees the output that expired jobs have kept for a retry. Their records can last much longer:
+  /// a failed `--each` job is remembered as long as any of its outputs exists.
+  private void discardExpiredOutput() {
+    // A cluster that is still on an early release has no general records.
+    List<KeptOutput> kept =
+        Failures.emptyOn(ErrorCode.UNSUPPORTED, () -> KeptOutput.all(catalog::query).toList())
+            .orElse(List.of());
+    for (KeptOutput output : kept) {
+      Failures.emptyOn(
+              ErrorCode.NO_SUCH_JOB, () -> catalog.query(new CatalogQuery.GetJob(output.job())))
+          .filter(job -> !rule.expiredJobs(List.of(job), clock.currentMillis()).isEmpty())
+          .ifPresent(job -> tryRemove(KeptOutput.discard(job.id())));
+    }
   }
 
   /// Returns the versions that unfinished jobs read.

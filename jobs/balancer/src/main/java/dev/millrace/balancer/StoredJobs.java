@@ -1,13 +1,19 @@
 package dev.millrace.balancer;
 
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Failures;
 import dev.millrace.base.Limits;
 import dev.millrace.model.Job;
 import dev.millrace.model.JobCounts;
 import dev.millrace.model.JobFilter;
 import dev.millrace.model.JobId;
+import dev.millrace.model.JobInfo;
+import dev.millrace.model.JobProgress;
+import dev.millrace.model.JobState;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.Page;
 import dev.millrace.net.Catalog;
+import dev.millrace.wire.catalog.KeptOutput;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -47,6 +53,25 @@ record StoredJobs(Catalog catalog) {
   /// workflow run, so that is done here.
   private static JobFilter indexed(JobFilter filter) {
     return new JobFilter(filter.owner(), filter.unfinished());
+  }
+
+  /// Rereads a job that has kept output. The balancer remembers the progress of ended jobs, but the
+  /// output may have been discarded since.
+  JobProgress refreshed(JobProgress progress) {
+    return progress.job().keptBytes().isEmpty()
+        ? progress
+        : Failures.emptyOn(
+                ErrorCode.NO_SUCH_JOB,
+                () -> catalog.query(new CatalogQuery.GetJob(progress.job().id())))
+            .map(job -> progress.with(JobInfo.of(job)))
+            .orElse(progress);
+  }
+
+  /// Discards any output that a failed job has kept for a retry. Other jobs stay as they are.
+  JobProgress discardKeptOutput(JobProgress progress) {
+    return progress.job().state() == JobState.FAILED
+        ? progress.with(JobInfo.of(catalog.execute(KeptOutput.discard(progress.job().id()))))
+        : progress;
   }
 
   JobCounts count(Optional<String> owner) {

@@ -7,6 +7,7 @@ import dev.millrace.client.operation.AccountOperations.OfUser;
 import dev.millrace.client.operation.Operation.None;
 import dev.millrace.client.operation.RetentionOperations.OfBucket;
 import dev.millrace.model.BucketName;
+import dev.millrace.model.JobId;
 import java.util.List;
 import java.util.Optional;
 
@@ -27,6 +28,8 @@ public final class QuotaOperations {
   /// @param currentBytes the size of the current files, which `currentFiles` counts
   /// @param usedShare the used fraction of the limit that is closest to being reached, or 0 without
   ///   a limit
+  /// @param keptBytes the output that failed jobs keep for this bucket, which is not part of
+  ///   `usedBytes`. Releases before 0.8 don't report it
   public record BucketUsage(
       BucketName bucket,
       long usedBytes,
@@ -36,24 +39,72 @@ public final class QuotaOperations {
       long uploadBytes,
       Optional<Long> limitBytes,
       Optional<Long> limitFiles,
-      double usedShare) {}
+      double usedShare,
+      Optional<Long> keptBytes) {
+    public BucketUsage(
+        BucketName bucket,
+        long usedBytes,
+        long usedFiles,
+        long currentBytes,
+        long currentFiles,
+        long uploadBytes,
+        Optional<Long> limitBytes,
+        Optional<Long> limitFiles,
+        double usedShare) {
+      this(
+          bucket,
+          usedBytes,
+          usedFiles,
+          currentBytes,
+          currentFiles,
+          uploadBytes,
+          limitBytes,
+          limitFiles,
+          usedShare,
+          Optional.empty());
+    }
+  }
+
+  /// The output that a failed job keeps for a retry. Cancelling the job discards it.
+  ///
+  /// @param bucket where the job would have stored its output
+  public record KeptJobOutput(JobId job, BucketName bucket, long sizeBytes) {}
 
   /// The usage of each bucket whose entire contents the caller may read. The result is empty while
   /// the existing files are being counted after an upgrade.
   ///
   /// @param warnings a sentence for each of these buckets' quotas that is nearly used up, and for
   ///   the quota of the caller's account. Administrators get the warnings for all accounts
-  public record BucketUsages(List<BucketUsage> buckets, List<String> warnings) {}
+  /// @param kept the caller's jobs that keep the most output, up to 1,000 and largest first.
+  ///   Administrators get the jobs of all accounts
+  public record BucketUsages(
+      List<BucketUsage> buckets, List<String> warnings, List<KeptJobOutput> kept) {
+    public BucketUsages(List<BucketUsage> buckets, List<String> warnings) {
+      this(buckets, warnings, List.of());
+    }
+  }
 
   /// An account's usage, which covers the buckets that it created and its jobs' inputs and results.
   ///
   /// @param slots the maximum number of its tasks that may run at once
+  /// @param keptBytes the output that its failed jobs keep, which is not part of `usedBytes`.
+  ///   Releases before 0.8 don't report it
   public record AccountUsage(
       String name,
       long usedBytes,
       Optional<Long> limitBytes,
       Optional<Integer> slots,
-      List<BucketName> buckets) {}
+      List<BucketName> buckets,
+      Optional<Long> keptBytes) {
+    public AccountUsage(
+        String name,
+        long usedBytes,
+        Optional<Long> limitBytes,
+        Optional<Integer> slots,
+        List<BucketName> buckets) {
+      this(name, usedBytes, limitBytes, slots, buckets, Optional.empty());
+    }
+  }
 
   /// A change to the quota of a bucket. Absent fields stay as they are.
   public record SetBucketQuota(

@@ -51,17 +51,25 @@ public final class QuotaCommand implements Command {
     session.printResult(
         usage,
         String.join(
-            "\n",
-            "size                "
-                + QuotaArguments.formatUsage(usage.usedBytes(), usage.limitBytes()),
-            "files               "
-                + usage.usedFiles()
-                + usage.limitFiles().map(limit -> " of " + limit).orElse(", no limit"),
-            "old versions        "
-                + (usage.usedFiles() - usage.currentFiles())
-                + " of these, with "
-                + ByteUnits.format(usage.usedBytes() - usage.currentBytes() - usage.uploadBytes()),
-            "unfinished uploads  " + ByteUnits.format(usage.uploadBytes())));
+                "\n",
+                "size                "
+                    + QuotaArguments.formatUsage(usage.usedBytes(), usage.limitBytes()),
+                "files               "
+                    + usage.usedFiles()
+                    + usage.limitFiles().map(limit -> " of " + limit).orElse(", no limit"),
+                "old versions        "
+                    + (usage.usedFiles() - usage.currentFiles())
+                    + " of these, with "
+                    + ByteUnits.format(
+                        usage.usedBytes() - usage.currentBytes() - usage.uploadBytes()),
+                "unfinished uploads  " + ByteUnits.format(usage.uploadBytes()))
+            + usage
+                .keptBytes()
+                .filter(bytes -> bytes > 0)
+                .map(bytes ->
+                    "\nkept for retries    %s, in addition to the size: 'millrace du' lists the jobs"
+                        .formatted(ByteUnits.format(bytes)))
+                .orElse(""));
     if (usage.usedShare() > 1) {
       session.printNotice(
           "bucket '%s' is over its quota: existing files are kept, but new uploads will be refused"

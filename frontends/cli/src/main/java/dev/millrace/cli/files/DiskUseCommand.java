@@ -11,11 +11,13 @@ import dev.millrace.cli.command.SelectedObjects;
 import dev.millrace.cli.command.SelectionOptions;
 import dev.millrace.cli.command.Session;
 import dev.millrace.cli.command.Syntax;
+import dev.millrace.cli.jobs.KeptOutputText;
 import dev.millrace.cli.show.JsonOut;
 import dev.millrace.cli.show.Printable;
 import dev.millrace.client.Files;
 import dev.millrace.client.operation.QuotaOperations;
 import dev.millrace.client.operation.QuotaOperations.BucketUsage;
+import dev.millrace.client.operation.QuotaOperations.BucketUsages;
 import dev.millrace.client.operation.RetentionOperations;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.KeySelection;
@@ -27,6 +29,7 @@ import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// `millrace du` adds up sizes by folder, and prints each folder after its subfolders. It makes one
@@ -36,6 +39,9 @@ public final class DiskUseCommand implements Command {
   /// If only a whole bucket's total is needed, the listing stops after this many files, and the
   /// total that the catalog keeps for the bucket is used instead, provided that it is available.
   private static final int MAX_LISTED_FILES = 1000;
+
+  /// How many of the jobs that keep the most output are listed.
+  private static final int MAX_MENTIONED_JOBS = 20;
 
   @Override
   public void define(Syntax syntax) {
@@ -83,7 +89,7 @@ public final class DiskUseCommand implements Command {
       }
     }
     if (!session.json()) {
-      mentionUnfinishedUploads(session, names);
+      mentionUnlistedData(session, names, all);
       // The totals are file sizes, so describe how erasure-coded buckets are stored on the disks.
       PolicyArguments.erasureCodedBuckets(session).stream()
           .filter(bucket -> names.stream().anyMatch(name -> name.bucket().equals(bucket.name())))
@@ -94,29 +100,48 @@ public final class DiskUseCommand implements Command {
     }
   }
 
-  /// Mentions unfinished uploads, which appear in no listing but count towards quotas.
-  private static void mentionUnfinishedUploads(Session session, List<ObjectName> names) {
-    List<BucketUsage> usages;
+  /// Mentions the data that appears in no listing: unfinished uploads, and the output that failed
+  /// jobs keep for a retry.
+  private static void mentionUnlistedData(Session session, List<ObjectName> names, boolean all) {
+    BucketUsages usages;
     try {
-      usages = session.call(QuotaOperations.LIST_USAGE).buckets();
+      usages = session.call(QuotaOperations.LIST_USAGE);
     } catch (MillraceException _) {
       return; // Older servers don't keep these totals.
     }
-    for (BucketUsage usage : usages) {
-      if (usage.uploadBytes() > 0 && names.contains(new ObjectName(usage.bucket(), ""))) {
+    Predicate<BucketName> measured = bucket -> names.contains(new ObjectName(bucket, ""));
+    for (BucketUsage usage : usages.buckets()) {
+      if (usage.keptBytes().orElse(0L) > 0 && measured.test(usage.bucket())) {
+        session.printNotice(
+            "bucket '%s': failed jobs keep another %s of output for it"
+                .formatted(usage.bucket(), ByteUnits.format(usage.keptBytes().get())));
+      }
+      if (usage.uploadBytes() > 0 && measured.test(usage.bucket())) {
         session.printNotice(
             "bucket '%s': unfinished uploads take another %s, which counts towards quotas: finish or cancel them (docs/quotas.md)"
                 .formatted(usage.bucket(), ByteUnits.format(usage.uploadBytes())));
       }
     }
+    usages.kept().stream()
+        .filter(it -> all || measured.test(it.bucket()))
+        .limit(MAX_MENTIONED_JOBS)
+        .forEach(it ->
+            session.printNotice(
+                "job " + it.job() + " keeps " + KeptOutputText.of(it.job(), it.sizeBytes())));
   }
 
-  /// Adds the inputs, programs and results kept for jobs, with all their versions, because they
-  /// count towards the account's quota.
+  /// Adds the inputs, programs, results and logs kept for jobs, with all their versions. Only an
+  /// administrator can list `.pieces`, the intermediate output that later jobs may reuse.
   private static void addJobFiles(Session session, Sums sums, SelectionOptions options) {
     Files files = session.files();
     boolean any = false;
-    for (BucketName bucket : List.of(BucketName.INPUTS, BucketName.PROGRAMS, BucketName.RESULTS)) {
+    for (BucketName bucket :
+        List.of(
+            BucketName.INPUTS,
+            BucketName.PROGRAMS,
+            BucketName.RESULTS,
+            BucketName.LOGS,
+            BucketName.PIECES)) {
       var name = new ObjectName(bucket, "");
       SelectedObjects selected = SelectedObjects.of(files, name, options, /* allVersions= */ true);
       try {

@@ -170,6 +170,7 @@ public final class JobCommand implements Command {
     String output = job.spec().outputBucket() + "/" + job.spec().outputKey();
     session.field("output", job.files().map(files -> files(output, files)).orElse(output));
     job.failure().ifPresent(failure -> session.field("failure", failure));
+    job.keptBytes().ifPresent(bytes -> session.field("keeps", KeptOutputText.of(job.id(), bytes)));
     printWorkerTables(progress, spreadWithWorkers, session);
     job.failures().forEach(failure -> printFailure(session, failure));
   }

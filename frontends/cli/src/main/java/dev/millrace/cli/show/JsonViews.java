@@ -115,6 +115,7 @@ public final class JsonViews {
     fields.put("outputFiles", job.files().map(JobFiles::count).orElse(null));
     fields.put("failure", job.failure().orElse(null));
     fields.put("errorInfo", errorInfo(job.errorInfo()));
+    job.keptBytes().ifPresent(bytes -> fields.put("keptBytes", bytes));
     fields.put("failures", job.failures().stream().map(JsonViews::failure).toList());
     fields.put("stage", progress.stage());
     fields.put("reusedFrom", job.reusedFrom().map(Object::toString).orElse(null));

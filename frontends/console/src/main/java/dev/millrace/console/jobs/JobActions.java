@@ -76,6 +76,16 @@ public final class JobActions {
 
   private static void askToCancel(ConsoleRequest request) {
     var job = new JobSummary(request.jobs().progress(JobPages.id(request)), Optional.empty());
+    if (job.job().keptBytes().isPresent()) {
+      new Confirmation(
+              "Discard the kept output?",
+              "This frees %s. To get the result, you will have to run the whole job again. Stored files won’t change."
+                  .formatted(request.formats().size(job.job().keptBytes().get())),
+              job.url() + "/cancel",
+              "Discard output")
+          .showDialog(request);
+      return;
+    }
     new Confirmation(
             "Stop this job?",
             "No result will be stored, and the work so far will be lost. Your input files won’t change.",
@@ -85,7 +95,12 @@ public final class JobActions {
   }
 
   private static void cancel(ConsoleRequest request) {
+    boolean kept = request.jobs().progress(JobPages.id(request)).job().keptBytes().isPresent();
     var job = new JobSummary(request.jobs().cancel(JobPages.id(request)), Optional.empty());
+    if (kept) {
+      request.done("Discarded the kept output.", job.url());
+      return;
+    }
     JobState state = job.job().state();
     boolean tooLate = state == JobState.SUCCEEDED || state == JobState.FAILED;
     request.done(tooLate ? "The job had already ended." : "Cancelled the job.", job.url());

@@ -9,6 +9,7 @@ import dev.millrace.model.EachNames;
 import dev.millrace.model.InputGroup;
 import dev.millrace.model.Job;
 import dev.millrace.model.JobId;
+import dev.millrace.model.JobOwner;
 import dev.millrace.model.JobSpec;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
@@ -20,6 +21,7 @@ import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogCommand.PublishFiles;
 import dev.millrace.model.catalog.CatalogCommand.PublishedFile;
 import dev.millrace.model.catalog.CatalogCommand.ReplaceOutputs;
+import dev.millrace.model.catalog.FeedOrigin;
 import dev.millrace.model.catalog.IfReplaceable;
 import dev.millrace.model.catalog.OutputRemoval;
 import dev.millrace.model.catalog.Precondition;
@@ -28,6 +30,7 @@ import dev.millrace.model.task.JobHistory;
 import dev.millrace.net.Catalog;
 import dev.millrace.net.OutputFolder;
 import dev.millrace.net.OutputSet;
+import dev.millrace.wire.catalog.AuditBatch;
 import dev.millrace.wire.task.StepTable;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -179,15 +182,22 @@ public final class OutputPublisher {
   /// Deletes outputs. A file that someone has replaced in the meantime is kept.
   ///
   /// @throws MillraceException UNSUPPORTED while an upgrade from release 0.2 is unfinished
-  public void remove(BucketName bucket, List<ObjectRef> files) {
-    remove(bucket, files, Overwrite.ALWAYS);
+  public void remove(BucketName bucket, Optional<JobOwner> owner, List<ObjectRef> files) {
+    remove(bucket, owner, files, Overwrite.ALWAYS);
   }
 
-  private void remove(BucketName bucket, List<ObjectRef> files, Overwrite policy) {
+  private void remove(
+      BucketName bucket, Optional<JobOwner> owner, List<ObjectRef> files, Overwrite policy) {
     files.stream()
         .gather(Gatherers.windowFixed(OutputRemoval.PER_COMMAND))
         .map(some -> new ReplaceOutputs(bucket, List.of(), removals(some)))
-        .forEach(command -> catalog.execute(IfReplaceable.of(policy, command)));
+        .forEach(command -> executeFor(owner, IfReplaceable.of(policy, command)));
+  }
+
+  /// Executes a command that doesn't identify a job, and tells the audit log whose change it is.
+  private void executeFor(Optional<JobOwner> owner, CatalogCommand<?> command) {
+    catalog.execute(
+        FeedOrigin.NONE.by(AuditBatch.userOf(owner), /* clientAddress= */ "").attachTo(command));
   }
 
   private Object lock(JobSpec spec) {
@@ -292,7 +302,8 @@ public final class OutputPublisher {
     // replace only unchanged files. If that fails, store the output anyway and return a warning.
     boolean enforced = policy.get().enforced();
     try {
-      catalog.execute(
+      executeFor(
+          spec.owner(),
           new IfReplaceable<>(
               enforced ? policy.get() : policy.get().with(Overwrite.Mode.UNCHANGED),
               new ReplaceOutputs(bucket, change.files(), removeExcess(spec, change.outdated()))));
@@ -312,21 +323,20 @@ public final class OutputPublisher {
     }
   }
 
-  /// Stores the output of one input without checking for conflicts. A single new file needs only a
-  /// plain commit, and anything more is applied in one `ReplaceOutputs` command. If an unfinished
-  /// upgrade rules that out, the new files are committed one by one and the outdated ones remain.
+  /// Stores the output of one input without checking for conflicts, in one `ReplaceOutputs`
+  /// command. If an unfinished upgrade rules that out, the new files are committed one by one and
+  /// the outdated ones remain.
   ///
   /// @return the files that were deleted
   private List<ObjectRef> store(JobSpec spec, Change change) {
     BucketName bucket = spec.outputBucket();
-    if (change.files().size() > 1 || !change.outdated().isEmpty()) {
-      try {
-        catalog.execute(
-            new ReplaceOutputs(bucket, change.files(), removeExcess(spec, change.outdated())));
-        return change.outdated();
-      } catch (MillraceException e) {
-        rethrowUnlessUpgrading(e);
-      }
+    try {
+      executeFor(
+          spec.owner(),
+          new ReplaceOutputs(bucket, change.files(), removeExcess(spec, change.outdated())));
+      return change.outdated();
+    } catch (MillraceException e) {
+      rethrowUnlessUpgrading(e);
     }
     for (PublishedFile file : change.files()) {
       catalog.execute(
@@ -343,6 +353,7 @@ public final class OutputPublisher {
     int fitting = Math.min(files.size(), OutputRemoval.PER_COMMAND);
     remove(
         spec.outputBucket(),
+        spec.owner(),
         files.subList(fitting, files.size()),
         spec.options().overwrite().orElse(Overwrite.ALWAYS));
     return removals(files.subList(0, fitting));

@@ -4,6 +4,7 @@ import dev.millrace.backup.format.TargetSecrets;
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.ErrorInfo;
+import dev.millrace.base.Failures;
 import dev.millrace.base.IdSource;
 import dev.millrace.client.access.Caller;
 import dev.millrace.content.erased.ErasedList;
@@ -24,6 +25,7 @@ import dev.millrace.net.Catalog;
 import dev.millrace.net.StorePause;
 import dev.millrace.records.Records;
 import dev.millrace.records.audit.Audit;
+import dev.millrace.wire.catalog.KeptOutput;
 import dev.millrace.wire.crypto.MasterKeys;
 import java.util.ArrayList;
 import java.util.List;
@@ -59,6 +61,12 @@ final class RestoredState {
       notes.add(
           "jobs that were running have been stopped (%s): rerun them with 'millrace retry JOB'"
               .formatted(stopped));
+    }
+    long discarded = forgetKeptOutput();
+    if (discarded > 0) {
+      notes.add(
+          "failed jobs had kept output for a retry (%s), which backups don't contain: run those jobs again"
+              .formatted(discarded));
     }
     long destroyed = RestoredErasures.apply(catalog, erased, keys, ids, clock);
     if (destroyed > 0) {
@@ -98,6 +106,19 @@ final class RestoredState {
         records.change(DiskRecords.put(disk.with(held, disk.lastGoodMillis())));
       }
     }
+  }
+
+  /// Updates the failed jobs whose kept output the backup has left out, and returns their number.
+  private long forgetKeptOutput() {
+    List<KeptOutput> missing =
+        KeptOutput.all(catalog::query)
+            .filter(it -> CatalogQuery.GetTasks.all(catalog::query, it.job()).findAny().isEmpty())
+            .toList();
+    // A damaged backup may have lost a job's own row.
+    missing.forEach(it ->
+        Failures.tolerating(
+            ErrorCode.NO_SUCH_JOB, () -> catalog.execute(KeptOutput.discard(it.job()))));
+    return missing.size();
   }
 
   private long stopJobs() {

@@ -419,10 +419,11 @@ final class FileAuditFilter {
     }
     // An entry that isn't related by name may still concern a job that read the traced data. That
     // doesn't hold for the job's own changes to other files.
-    boolean changeByJob = entry.job().isPresent() && !entry.action().equals(AuditEvent.DOWNLOAD);
+    if (entry.job().isPresent() && !entry.action().equals(AuditEvent.DOWNLOAD)) {
+      return byName;
+    }
     return byName.or(() ->
         jobOf(entry)
-            .filter(_ -> !changeByJob)
             .filter(jobs::contains)
             .filter(job -> !readsOtherOutput(job, entry))
             .map(FileAuditFilter::resultOf));

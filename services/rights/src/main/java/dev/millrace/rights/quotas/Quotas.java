@@ -2,6 +2,7 @@ package dev.millrace.rights.quotas;
 
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Limits;
 import dev.millrace.base.MillraceException;
 import dev.millrace.client.access.Caller;
 import dev.millrace.client.access.Right;
@@ -10,6 +11,7 @@ import dev.millrace.client.operation.QuotaOperations;
 import dev.millrace.client.operation.QuotaOperations.AccountUsage;
 import dev.millrace.client.operation.QuotaOperations.BucketUsage;
 import dev.millrace.client.operation.QuotaOperations.BucketUsages;
+import dev.millrace.client.operation.QuotaOperations.KeptJobOutput;
 import dev.millrace.client.operation.QuotaOperations.SetAccountQuota;
 import dev.millrace.client.operation.QuotaOperations.SetBucketQuota;
 import dev.millrace.client.s3.S3Access;
@@ -24,12 +26,15 @@ import dev.millrace.net.Catalog;
 import dev.millrace.records.Handlers;
 import dev.millrace.records.Records;
 import dev.millrace.records.audit.Audit;
+import dev.millrace.wire.catalog.KeptOutput;
 import dev.millrace.wire.catalog.QuotaRecords;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -99,6 +104,7 @@ public final class Quotas {
     }
     Map<QuotaScope, StorageUse> uses = stored.uses();
     Map<QuotaScope, Quota> quotas = stored.quotas();
+    List<KeptOutput> kept = keptOutput();
     return new BucketUsages(
         CatalogQuery.ListBuckets.all(catalog::query)
             .map(bucket -> QuotaScope.of(bucket.name()))
@@ -107,7 +113,8 @@ public final class Quotas {
                 view(
                     scope,
                     uses.getOrDefault(scope, StorageUse.NONE),
-                    quotas.getOrDefault(scope, Quota.NONE)))
+                    quotas.getOrDefault(scope, Quota.NONE),
+                    kept))
             .toList(),
         quotas.entrySet().stream()
             .filter(it -> canSee(caller, it.getKey()))
@@ -118,7 +125,23 @@ public final class Quotas {
                     uses.getOrDefault(it.getKey(), StorageUse.NONE),
                     Quota.NEARLY_FULL)
                     .stream())
+            .toList(),
+        kept.stream()
+            // A restricted token has no access to its account's jobs.
+            .filter(it ->
+                caller.limit().isEmpty() && canSee(caller, QuotaScope.ofAccount(it.ownerId())))
+            .sorted(Comparator.comparingLong(KeptOutput::sizeBytes).reversed())
+            .limit(Limits.PAGE_ENTRIES)
+            .map(it -> new KeptJobOutput(it.job(), it.bucket(), it.sizeBytes()))
             .toList());
+  }
+
+  private List<KeptOutput> keptOutput() {
+    return KeptOutput.all(catalog::query).toList();
+  }
+
+  private static Optional<Long> keptBytes(List<KeptOutput> all, Predicate<KeptOutput> selected) {
+    return Optional.of(all.stream().filter(selected).mapToLong(KeptOutput::sizeBytes).sum());
   }
 
   /// Whether the caller may see a quota. A bucket's quota requires read permission on the whole
@@ -132,7 +155,7 @@ public final class Quotas {
 
   private BucketUsage ofBucket(BucketName bucket) {
     QuotaScope scope = countedScope(bucket);
-    return view(scope, records.use(scope), records.quota(scope));
+    return view(scope, records.use(scope), records.quota(scope), keptOutput());
   }
 
   private BucketUsage setBucket(Caller caller, SetBucketQuota request) {
@@ -175,7 +198,8 @@ public final class Quotas {
         usedBytes,
         records.quota(scope).bytes(),
         records.slots(user.id()),
-        Stream.concat(recordedBuckets, legacy.stream()).sorted().toList());
+        Stream.concat(recordedBuckets, legacy.stream()).sorted().toList(),
+        keptBytes(keptOutput(), it -> it.ownerId().equals(user.id())));
   }
 
   private AccountUsage setAccount(Caller caller, SetAccountQuota request) {
@@ -270,9 +294,11 @@ public final class Quotas {
         .orElse("");
   }
 
-  private static BucketUsage view(QuotaScope scope, StorageUse use, Quota quota) {
+  private static BucketUsage view(
+      QuotaScope scope, StorageUse use, Quota quota, List<KeptOutput> kept) {
+    BucketName bucket = scope.bucket().orElseThrow();
     return new BucketUsage(
-        scope.bucket().orElseThrow(),
+        bucket,
         use.bytes(),
         use.files(),
         use.currentBytes(),
@@ -280,6 +306,7 @@ public final class Quotas {
         use.uploadBytes(),
         quota.bytes(),
         quota.files(),
-        quota.share(use));
+        quota.share(use),
+        keptBytes(kept, it -> it.bucket().equals(bucket)));
   }
 }

@@ -91,8 +91,8 @@ public final class CatalogCore {
     // building the data that newer formats add: the job index, the usage totals for quotas, the
     // indexes of shared content and folders, and the record of the gaps that destroyed versions
     // leave in file histories.
-    if (entry.format() >= FeatureFormat.IDS
-        && entry.format() > new Rows(overlay).counterValue(Rows.Counter.FORMAT)) {
+    long before = new Rows(overlay).counterValue(Rows.Counter.FORMAT);
+    if (entry.format() >= FeatureFormat.IDS && entry.format() > before) {
       overlay.put(Table.META, Rows.Counter.FORMAT.key(), Keys.number(entry.format()));
       if (entry.format() >= FeatureFormat.RELEASE_08) {
         usage.indexes().begin();
@@ -104,6 +104,11 @@ public final class CatalogCore {
       }
       if (entry.format() >= FeatureFormat.RELEASE_05) {
         GapRows.beginRecording(overlay, time.millis());
+      }
+      if (entry.format() >= FeatureFormat.RELEASE_08 && before < FeatureFormat.RELEASE_08) {
+        List<CatalogRecord> records = new ArrayList<>();
+        new KeptOutputRules(new Rows(overlay), records).countEarlierOutput();
+        records.forEach(applier::replay);
       }
     }
 

@@ -16,6 +16,7 @@ import dev.millrace.model.catalog.SourceRecords;
 import dev.millrace.model.catalog.StoredRegistry;
 import dev.millrace.model.cluster.Lease;
 import dev.millrace.model.task.JobHistory;
+import dev.millrace.wire.catalog.KeptOutput;
 import java.util.List;
 
 /// One change that a command has decided on, which [RecordApplier] writes into the tables. The
@@ -112,6 +113,13 @@ sealed interface CatalogRecord {
 
   /// A task's result is recorded, and its chunks each gain a reference.
   record TaskRecorded(JobId id, TaskResult result) implements CatalogRecord {}
+
+  /// A failed job's task results are counted as kept. Its held inputs are dropped, because a retry
+  /// needs their versions to exist anyway.
+  record OutputKept(KeptOutput output) implements CatalogRecord {}
+
+  /// A job's task results no longer count as kept, because the job is running again.
+  record OutputResumed(JobId id) implements CatalogRecord {}
 
   /// A job's task results and held inputs are dropped, and their chunks each lose a reference.
   record JobReleased(JobId id) implements CatalogRecord {}

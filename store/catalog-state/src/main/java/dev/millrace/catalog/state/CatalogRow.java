@@ -4,12 +4,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.millrace.model.Bucket;
 import dev.millrace.model.BucketName;
+import dev.millrace.model.ChunkId;
 import dev.millrace.model.Job;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectVersion;
 import dev.millrace.model.catalog.StoredRecord;
 import dev.millrace.wire.catalog.RowCodec;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 
 /// A raw row of one of the catalog's tables, in the form in which a backup stores it.
@@ -29,6 +31,15 @@ public record CatalogRow(Table table, byte[] key, byte[] value) {
   /// Decodes the row as a record of the catalog's general-purpose key-value store, if it holds one.
   public Optional<StoredRecord> record() {
     return table == Table.META ? RecordRows.parse(key, value) : Optional.empty();
+  }
+
+  /// The chunks that a job's task result or held input refers to. Other rows have none.
+  List<ChunkId> jobChunks() {
+    return switch (table) {
+      case TASKS -> RecordApplier.chunks(RowCodec.task(value).output());
+      case HELD -> RowCodec.held(value);
+      default -> List.of();
+    };
   }
 
   /// The id of the bucket of a row of [Table#VERSIONS].

@@ -74,6 +74,7 @@ final class JobDecider {
   private final boolean keepOverwrite;
   private final boolean keepErrorInfo;
   private final boolean keepUsage;
+  private final boolean countKeptOutput;
 
   /// @param format the format of the log entry
   JobDecider(
@@ -88,6 +89,7 @@ final class JobDecider {
     this.keepOverwrite = format >= FeatureFormat.RELEASE_07;
     this.keepErrorInfo = format >= FeatureFormat.RELEASE_07;
     this.keepUsage = format >= FeatureFormat.RELEASE_06;
+    this.countKeptOutput = format >= FeatureFormat.RELEASE_08;
     this.decider = decider;
     this.rows = rows;
     this.timeMillis = timeMillis;
@@ -510,13 +512,18 @@ final class JobDecider {
       records.add(new CatalogRecord.JobReleased(job.id()));
     }
     if (cancelsFailedJob) {
-      return job;
+      return end.keepTasks() ? job : keptOutput().discard(job);
     }
     recordHistory(job, end.history());
     var why = new ErrorMessage(end.failure(), end.errorInfo());
-    Job ended = storable(job.stopped(end.state(), timeMillis, why, end.failures()));
+    Job stopped = storable(job.stopped(end.state(), timeMillis, why, end.failures()));
+    Job ended = countKeptOutput && end.keepTasks() ? keptOutput().keep(stopped) : stopped;
     records.add(new CatalogRecord.JobSet(ended));
     return ended;
+  }
+
+  private KeptOutputRules keptOutput() {
+    return new KeptOutputRules(rows, records);
   }
 
   private Job storable(Job job) {
@@ -539,6 +546,7 @@ final class JobDecider {
           ErrorCode.PRECONDITION_FAILED,
           "job " + job.id() + ": none of its task results were kept: rerun the whole job");
     }
+    keptOutput().resume(job);
     Job running = job.running();
     records.add(new CatalogRecord.JobSet(running));
     recordHistory(
@@ -582,7 +590,7 @@ final class JobDecider {
   /// Adds the record of an ended job from a backup, unless the job already exists.
   Done restore(Job job) {
     if (job.state().ended() && rows.job(job.id()).isEmpty()) {
-      records.add(new CatalogRecord.JobSet(storable(job)));
+      records.add(new CatalogRecord.JobSet(storable(KeptOutputRules.withoutOutput(job))));
     }
     return Done.DONE;
   }

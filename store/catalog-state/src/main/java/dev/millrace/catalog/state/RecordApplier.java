@@ -23,6 +23,7 @@ import dev.millrace.model.catalog.SourceRecords;
 import dev.millrace.model.catalog.StoredRecord;
 import dev.millrace.model.task.JobHistory;
 import dev.millrace.wire.FeatureFormat;
+import dev.millrace.wire.catalog.KeptOutput;
 import dev.millrace.wire.catalog.ListingRow;
 import dev.millrace.wire.catalog.ProvenanceCodec;
 import dev.millrace.wire.catalog.RowCodec;
@@ -159,7 +160,17 @@ final class RecordApplier {
       case CatalogRecord.TaskRecorded recorded -> record(recorded);
       case CatalogRecord.HistoryChanged(JobId id, JobHistory change) ->
           HistoryRows.put(tables, id, change);
-      case CatalogRecord.JobReleased released -> release(released);
+      case CatalogRecord.OutputKept(KeptOutput output) -> {
+        release(Table.HELD, output.job());
+        RecordRows.writeWithoutRevision(
+            tables, KeptOutput.KIND, output.job().toString(), Optional.of(output.encode()));
+      }
+      case CatalogRecord.OutputResumed(JobId id) -> forgetKeptOutput(id);
+      case CatalogRecord.JobReleased(JobId id) -> {
+        release(Table.TASKS, id);
+        release(Table.HELD, id);
+        forgetKeptOutput(id);
+      }
     }
   }
 
@@ -358,28 +369,26 @@ final class RecordApplier {
     }
   }
 
-  /// Deletes a job's task results and its holds on its inputs, and releases their references to
+  /// Deletes a job's task results or its holds on its inputs, and releases their references to
   /// chunks.
-  private void release(CatalogRecord.JobReleased released) {
-    byte[] prefix = Keys.job(released.id());
-    List<byte[]> taskKeys = new ArrayList<>();
-    List<byte[]> heldKeys = new ArrayList<>();
-    List<ChunkId> chunks = new ArrayList<>();
-    try (CatalogView.RowCursor tasks = tables.range(Table.TASKS, prefix)) {
-      for (; tasks.valid(); tasks.next()) {
-        taskKeys.add(tasks.key());
-        chunks.addAll(chunks(RowCodec.task(tasks.value()).output()));
+  private void release(Table table, JobId job) {
+    List<CatalogRow> released = new ArrayList<>();
+    try (CatalogView.RowCursor cursor = tables.range(table, Keys.job(job))) {
+      for (; cursor.valid(); cursor.next()) {
+        released.add(new CatalogRow(table, cursor.key(), cursor.value()));
       }
     }
-    try (CatalogView.RowCursor held = tables.range(Table.HELD, prefix)) {
-      for (; held.valid(); held.next()) {
-        heldKeys.add(held.key());
-        chunks.addAll(RowCodec.held(held.value()));
-      }
+    for (CatalogRow row : released) {
+      tables.remove(table, row.key());
+      row.jobChunks().forEach(this::removeReference);
     }
-    taskKeys.forEach(key -> tables.remove(Table.TASKS, key));
-    heldKeys.forEach(key -> tables.remove(Table.HELD, key));
-    chunks.forEach(this::removeReference);
+  }
+
+  private void forgetKeptOutput(JobId job) {
+    var record = new CatalogQuery.GetRecord(KeptOutput.KIND, job.toString());
+    if (RecordRows.get(tables, record).isPresent()) {
+      RecordRows.writeWithoutRevision(tables, record.kind(), record.key(), Optional.empty());
+    }
   }
 
   private void addReference(ChunkId chunk) {

@@ -4,14 +4,16 @@ import dev.millrace.model.Bucket;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.ChunkId;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 
 /// Exports the rows from which [RowImport] rebuilds the catalog on other machines. It exports all
-/// rows except those that can be derived from others, those that describe the current machines, and
-/// the versions that hold the catalog's own snapshots. Its methods may run concurrently if the view
-/// allows that.
+/// rows except those that can be derived from others, those that describe the current machines, the
+/// working data of jobs, and the versions that hold the catalog's own snapshots. Its methods may
+/// run concurrently if the view allows that.
 public final class RowExport {
 
   /// The tables that can be derived from the versions and the jobs.
@@ -21,7 +23,13 @@ public final class RowExport {
   private static final Set<Table> MACHINE_SPECIFIC =
       EnumSet.of(Table.GARBAGE, Table.CONDEMNED, Table.SESSIONS);
 
+  /// The task results and held inputs of jobs that are running, or have failed and may be retried.
+  private static final Set<Table> WORKING_DATA = EnumSet.of(Table.TASKS, Table.HELD);
+
   private final CatalogView view;
+
+  /// The number of references to each chunk from the rows of `WORKING_DATA`.
+  private final Map<ChunkId, Long> workingReferences = new HashMap<>();
 
   /// The id of the system bucket that holds the catalog's own snapshots. Its versions and chunks
   /// aren't exported.
@@ -36,6 +44,12 @@ public final class RowExport {
         Table.VERSIONS,
         Keys.number(snapshotBucketId),
         row -> snapshotChunks.addAll(RecordApplier.chunks(row.version(BucketName.CATALOG))));
+    for (Table table : WORKING_DATA) {
+      forEach(
+          table,
+          new byte[0],
+          row -> row.jobChunks().forEach(chunk -> workingReferences.merge(chunk, 1L, Long::sum)));
+    }
   }
 
   /// Exports the rows that aren't versions. The cluster registry and the leases are left out of
@@ -45,6 +59,7 @@ public final class RowExport {
     for (Table table : Table.values()) {
       if (table != Table.VERSIONS
           && !DERIVED.contains(table)
+          && !WORKING_DATA.contains(table)
           && !MACHINE_SPECIFIC.contains(table)) {
         forEach(
             table,
@@ -78,7 +93,8 @@ public final class RowExport {
     try (CatalogView.RowCursor rows = view.range(Table.CHUNKS, new byte[0])) {
       for (; rows.valid(); rows.next()) {
         ChunkId chunk = Keys.chunk(rows.key());
-        if (!snapshotChunks.contains(chunk)) {
+        if (!snapshotChunks.contains(chunk)
+            && Keys.number(rows.value()) > workingReferences.getOrDefault(chunk, 0L)) {
           sink.accept(chunk);
         }
       }

@@ -52,14 +52,12 @@ public final class RowImport {
       changes.put(row.table(), row.key(), row.value());
       row.bucket().ifPresent(bucket -> buckets.put(bucket.id(), bucket.name()));
       // Chunks are referenced by file versions, by task outputs, and by `HELD` rows, which keep a
-      // job's inputs until the job ends. A version is also indexed here.
+      // job's inputs until the job ends. Only older backups have the last two. A version is
+      // also indexed here.
       List<ChunkId> referencedChunks =
-          switch (row.table()) {
-            case VERSIONS -> RecordApplier.chunks(index(row, changes));
-            case TASKS -> RecordApplier.chunks(RowCodec.task(row.value()).output());
-            case HELD -> RowCodec.held(row.value());
-            default -> List.of();
-          };
+          row.table() == Table.VERSIONS
+              ? RecordApplier.chunks(index(row, changes))
+              : row.jobChunks();
       for (ChunkId chunk : referencedChunks) {
         changes.put(
             Table.CHUNKS,

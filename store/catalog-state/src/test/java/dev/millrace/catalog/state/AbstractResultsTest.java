@@ -56,6 +56,7 @@ abstract class AbstractResultsTest {
   final CatalogCore core = new CatalogCore(tables);
   long index;
   long made;
+  int format = EntryCodec.FORMAT;
 
   static Sha256 digest(int number) {
     byte[] value = new byte[Sha256.BYTES];
@@ -67,7 +68,7 @@ abstract class AbstractResultsTest {
     Outcome outcome =
         core.apply(
                 new Applied(1, index++),
-                new EntryCodec.Entry(index, List.of(command), List.of(), EntryCodec.FORMAT))
+                new EntryCodec.Entry(index, List.of(command), List.of(), format))
             .getFirst();
     return switch (outcome) {
       case Outcome.Executed executed -> executed.result();
