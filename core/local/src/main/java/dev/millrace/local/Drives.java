@@ -2,35 +2,41 @@ package dev.millrace.local;
 
 import dev.millrace.base.Platform;
 import java.io.IOException;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 
-/// Identifies the drive that holds a folder, in a way that survives a reboot. On Unix this is the
-/// path of the mount point, because device numbers change from one mount to the next. On Windows it
-/// is the volume's serial number. An instance caches its results, so use it only briefly. Not
+/// Identifies the drive that holds a folder. Device numbers can't be used for that, because they
+/// change from one mount to the next. An instance caches its results, so use it only briefly. Not
 /// thread-safe.
 public final class Drives {
-  private final Map<Path, String> cache = new HashMap<>();
+  private static final String UUID_LINKS = "/dev/disk/by-uuid";
 
-  /// The drive of a folder or, if the folder doesn't exist, of the nearest one above it. Returns an
-  /// empty string if the system can't tell.
-  public String driveOf(Path folder) {
-    String drive = cache.get(folder);
+  private final Map<Path, Drive> byFolder = new HashMap<>();
+  private final Map<Path, Drive> byMountPoint = new HashMap<>();
+
+  /// The drive of a folder or, if the folder doesn't exist, of the nearest one above it.
+  public Drive driveOf(Path folder) {
+    Drive drive = byFolder.get(folder);
     if (drive == null) {
       Path parent = folder.toAbsolutePath().getParent();
-      drive = parent == null || Files.isDirectory(folder) ? read(folder).intern() : driveOf(parent);
-      cache.put(folder, drive);
+      drive = parent == null || Files.isDirectory(folder) ? read(folder) : driveOf(parent);
+      byFolder.put(folder, drive);
     }
     return drive;
   }
 
-  private static String read(Path folder) {
+  private Drive read(Path folder) {
     try {
       Path top = folder.toRealPath();
       if (Platform.of(folder).isWindows()) {
-        return "volume " + Files.getFileStore(top).getAttribute("volume:vsn");
+        String volume = ("volume " + Files.getFileStore(top).getAttribute("volume:vsn")).intern();
+        return new Drive(volume, volume);
       }
       // The mount point is the topmost folder that is on the same device.
       Object device = Files.getAttribute(top, "unix:dev");
@@ -39,9 +45,32 @@ public final class Drives {
         top = parent;
         parent = top.getParent();
       }
-      return PathNames.shown(top);
+      if (!byMountPoint.containsKey(top)) {
+        // The root is never swapped, although a container gets a new one whenever it starts.
+        byMountPoint.put(
+            top, new Drive(PathNames.shown(top), parent == null ? "" : id(top, device)));
+      }
+      return Objects.requireNonNull(byMountPoint.get(top));
     } catch (IOException | UnsupportedOperationException | IllegalArgumentException _) {
-      return "";
+      return new Drive("", "");
     }
+  }
+
+  /// Returns the file system's UUID, or else the time at which its top folder was created.
+  private static String id(Path mountPoint, Object device) throws IOException {
+    try (DirectoryStream<Path> links = Files.newDirectoryStream(mountPoint.resolve(UUID_LINKS))) {
+      for (Path link : links) {
+        if (device.equals(Files.getAttribute(link, "unix:rdev"))) {
+          return "uuid " + link.getFileName();
+        }
+      }
+    } catch (IOException | DirectoryIteratorException _) {
+      // Only Linux has these links, and a container usually doesn't.
+    }
+    // A file system without creation times reports the modification time instead, or zero.
+    BasicFileAttributes top = Files.readAttributes(mountPoint, BasicFileAttributes.class);
+    return top.creationTime().equals(top.lastModifiedTime()) || top.creationTime().toMillis() <= 0
+        ? ""
+        : "created " + top.creationTime();
   }
 }

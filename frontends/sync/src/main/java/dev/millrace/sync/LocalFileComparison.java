@@ -6,10 +6,29 @@ import dev.millrace.local.LocalFile;
 import dev.millrace.local.StopSignal;
 import dev.millrace.model.FileAttributes;
 import dev.millrace.model.Listed;
+import java.time.Duration;
+import java.time.Instant;
 
 /// Compares a local file with a stored one.
 public final class LocalFileComparison {
+  private static final Duration MAX_ZONE_SHIFT = Duration.ofHours(26);
+  private static final Duration ZONE_STEP = Duration.ofMinutes(15);
+
   private LocalFileComparison() {}
+
+  /// Whether two modification times are equal, apart from a change of time zone. FAT stores local
+  /// times, so all of them shift when daylight saving time starts or ends.
+  public static boolean sameTimeInAnyZone(Instant one, Instant other) {
+    Duration shift = Duration.between(one, other).abs();
+    return shift.compareTo(MAX_ZONE_SHIFT) <= 0 && shift.toNanos() % ZONE_STEP.toNanos() == 0;
+  }
+
+  /// Returns the local file's attributes, for comparing with or replacing the stored ones. The
+  /// sparse flag, and anything that Windows can't record, are copied from the stored file, so that
+  /// they never count as a difference.
+  public static FileAttributes attributesFor(LocalFile file, Listed stored) {
+    return file.attributesComparableTo(stored.file()).withSparse(stored.file().sparse());
+  }
 
   /// Whether the local and stored files have the same content and the same file type.
   ///

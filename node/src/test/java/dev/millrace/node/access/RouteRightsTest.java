@@ -263,6 +263,8 @@ final class RouteRightsTest {
           "POST /rules/{name}/advance {}",
           "POST /watchers {'host':'pc','folder':'/data','bucket':'{bucket}','prefix':'{key}/'}",
           "DELETE /watchers/{id}",
+          "POST /watchers/checkpoint {'bucket':'{bucket}','prefix':'{key}/','history':'h','expected':0,'next':1}",
+          "POST /watchers/erased {'bucket':'{bucket}','uploads':[{'key':'{key}','storedMillis':0}]}",
           "POST /uploads",
           "GET /uploads/{upload}",
           "PATCH /uploads/{upload} text",

@@ -61,7 +61,7 @@ record KindFates(Fate move, Fate delete, Fate restore, Fate erasure, Fate depart
       requests:                             follow expire stay   expire -
       changed-key due-key keep-survey:      expire expire expire expire -
       lifecycle event-subscription:         stay   stay   stay   stay   -
-      watcher:                              stay   stay   stay   stay   stay
+      watcher watcher-checkpoint:           stay   stay   stay   stay   stay
 
       # Rules and analyses
       rule:                                 follow stay   stay   stay   stop

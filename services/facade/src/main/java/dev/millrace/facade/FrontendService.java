@@ -54,6 +54,7 @@ import dev.millrace.monitoring.backup.BackupHealth;
 import dev.millrace.monitoring.events.StoredBucketEvents;
 import dev.millrace.monitoring.events.TargetAdmin;
 import dev.millrace.monitoring.firstday.KeyBackupConfirmations;
+import dev.millrace.monitoring.watchers.UploadEvidence;
 import dev.millrace.monitoring.watchers.WatcherRegistry;
 import dev.millrace.net.Catalog;
 import dev.millrace.net.Registration;
@@ -376,6 +377,7 @@ public final class FrontendService implements Access, AutoCloseable {
     new VersionAuthors(parts.catalog(), guard, audit).addTo(handlers);
     new BackupHealth(parts.catalog(), parts.clock()).addTo(handlers);
     new CopyOriginRecorder(parts.catalog(), parts.content(), guard).addTo(handlers);
+    new UploadEvidence(parts.catalog(), guard, parts.clock()).addTo(handlers);
     new WatcherRegistry(new Records(parts.catalog()), guard, accounts, audit, parts.clock())
         .addTo(handlers);
   }

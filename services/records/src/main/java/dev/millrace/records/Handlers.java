@@ -48,6 +48,8 @@ public final class Handlers {
           UploadOperations.LIST_UPLOADS,
           UseOperations.USES,
           WatcherOperations.CHECK_IN,
+          WatcherOperations.CHECKPOINT,
+          WatcherOperations.ERASED_UPLOADS,
           EraseOperations.NOTE_ROWS,
           MoveOperations.NOTE_COPY,
           MoveOperations.NOTE_RENAME,

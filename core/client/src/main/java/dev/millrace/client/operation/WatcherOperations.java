@@ -2,11 +2,14 @@ package dev.millrace.client.operation;
 
 import dev.millrace.client.access.Permission;
 import dev.millrace.model.BucketName;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.VersionId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/// Monitoring for watchers, the `sync --watch` commands that upload folders from other PCs.
+/// Monitors watchers, the `sync --watch` commands that upload folders from other PCs, and tells
+/// them why a file that they uploaded is no longer stored.
 public final class WatcherOperations {
   /// The smallest allowed value of `maxSilenceMillis`. An idle watcher checks in three times within
   /// this period.
@@ -85,6 +88,31 @@ public final class WatcherOperations {
 
   public record WatcherId(String id) {}
 
+  /// Reads or advances a watcher's *checkpoint*, a number that it stores after each batch of
+  /// uploads. The number is kept in the catalog with the files, so any recovery that loses uploads
+  /// also takes the checkpoint back to an earlier value.
+  ///
+  /// @param prefix the watcher's destination folder in the bucket; empty for the whole bucket
+  /// @param history a random name that the watcher has chosen for its upload history
+  /// @param expected the checkpoint changes only if it has this value
+  /// @param next the new value, or absent to change nothing
+  public record CheckpointRequest(
+      BucketName bucket, String prefix, String history, long expected, Optional<Long> next) {}
+
+  /// The checkpoint after the request, which is 0 if none is stored.
+  public record Checkpoint(long number) {}
+
+  /// A file that was stored earlier.
+  ///
+  /// @param version its version, if the caller knows it
+  /// @param storedMillis when it was stored. An erasure of its name before then doesn't count
+  public record PastUpload(ObjectKey key, Optional<VersionId> version, long storedMillis) {}
+
+  /// Up to 1,000 uploads to one bucket.
+  public record PastUploads(BucketName bucket, List<PastUpload> uploads) {}
+
+  public record ErasedUploads(List<PastUpload> uploads) {}
+
   public static final Operation<WatcherReport, Operation.None> CHECK_IN =
       Operation.of(
           "check-in-watcher",
@@ -109,8 +137,25 @@ public final class WatcherOperations {
           WatcherId.class,
           Operation.None.class,
           "Removes a retired watcher from the list, and clears its alerts");
+  public static final Operation<CheckpointRequest, Checkpoint> CHECKPOINT =
+      Operation.of(
+          "watcher-checkpoint",
+          "POST /watchers/checkpoint",
+          Permission.SIGNED_IN,
+          CheckpointRequest.class,
+          Checkpoint.class,
+          "Reads or advances the number by which a folder watcher detects a restored store. Requires write permission");
+  public static final Operation<PastUploads, ErasedUploads> ERASED_UPLOADS =
+      Operation.of(
+          "erased-uploads",
+          "POST /watchers/erased",
+          Permission.SIGNED_IN,
+          PastUploads.class,
+          ErasedUploads.class,
+          "Returns which of the given uploads have been erased. Requires read permission");
 
-  static final List<Operation<?, ?>> ALL = List.of(CHECK_IN, LIST_WATCHERS, REMOVE_WATCHER);
+  static final List<Operation<?, ?>> ALL =
+      List.of(CHECK_IN, LIST_WATCHERS, REMOVE_WATCHER, CHECKPOINT, ERASED_UPLOADS);
 
   private WatcherOperations() {}
 }

@@ -6,7 +6,6 @@ import dev.millrace.local.LocalFile;
 import dev.millrace.local.LocalTree;
 import dev.millrace.local.PathNames;
 import dev.millrace.model.BucketName;
-import dev.millrace.model.FileAttributes;
 import dev.millrace.model.KeyFilter;
 import dev.millrace.model.Listed;
 import dev.millrace.model.ObjectInfo;
@@ -19,7 +18,6 @@ import dev.millrace.sync.Uploads;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.LongConsumer;
 
 /// Uploads a local folder, for `put` and `sync`. It compares the folder with the bucket's listing
 /// in key order, and sends every file that isn't stored with the same size and MD5, or whose stored
@@ -58,8 +56,9 @@ final class FolderUpload {
     return run(tree, bucket, prefix, _ -> {});
   }
 
-  /// Like [#run(LocalTree, BucketName, String)], and passes each local file to `onLocalFile`.
-  boolean run(LocalTree tree, BucketName bucket, String prefix, Consumer<LocalFile> onLocalFile) {
+  /// Like [#run(LocalTree, BucketName, String)], and passes each local file's path to
+  /// `onLocalFile`.
+  boolean run(LocalTree tree, BucketName bucket, String prefix, Consumer<String> onLocalFile) {
     boolean foundAny = false;
     FolderDiff diff =
         new FolderDiff(
@@ -86,7 +85,7 @@ final class FolderUpload {
             if (pair.local().isPresent()) {
               foundAny = true;
               LocalFile file = pair.local().get();
-              onLocalFile.accept(file);
+              onLocalFile.accept(pair.path());
               key(file, prefix + pair.path())
                   .ifPresent(key ->
                       parallel.start(
@@ -123,39 +122,24 @@ final class FolderUpload {
     Optional<Listed> storedWithSameBytes =
         stored.filter(listed ->
             LocalFileComparison.sameBytes(file, listed, settings.byTime(), session.stop()));
-    if (storedWithSameBytes.isPresent() && hasAttributes(storedWithSameBytes.get(), file)) {
+    if (storedWithSameBytes.isPresent()
+        && LocalFileComparison.attributesFor(file, storedWithSameBytes.get())
+            .equals(storedWithSameBytes.get().file())) {
       report.unchanged(file, bucket, key);
     } else if (settings.dryRun()) {
       report.wouldStore(file, bucket, key);
-    } else if (store(file, bucket, key, storedWithSameBytes, _ -> {})
+    } else if (store(file, bucket, key, storedWithSameBytes)
         instanceof Uploads.Sent.Refused refused) {
       report.failed(refused.why());
     }
-  }
-
-  /// Whether a stored file's attributes (`stored.file()`), such as its modification time and mode,
-  /// match those of a local file.
-  static boolean hasAttributes(Listed stored, LocalFile file) {
-    return attributes(file, stored).equals(stored.file());
-  }
-
-  /// Returns the local file's attributes, for comparing with or replacing the stored ones. The
-  /// sparse flag, and anything that Windows can't record, are copied from the stored file, so that
-  /// they never count as a difference.
-  private static FileAttributes attributes(LocalFile file, Listed stored) {
-    return file.attributesComparableTo(stored.file()).withSparse(stored.file().sparse());
   }
 
   /// Creates a new version and reports it. If the upload is refused, the caller must report that.
   ///
   /// @param storedWithSameBytes a stored version with the same bytes as the file, which avoids
   ///   sending them again
-  Uploads.Sent store(
-      LocalFile file,
-      BucketName bucket,
-      ObjectKey key,
-      Optional<Listed> storedWithSameBytes,
-      LongConsumer progress) {
+  private Uploads.Sent store(
+      LocalFile file, BucketName bucket, ObjectKey key, Optional<Listed> storedWithSameBytes) {
     if (storedWithSameBytes.isPresent()) {
       ObjectInfo version =
           session
@@ -164,11 +148,11 @@ final class FolderUpload {
                   storedWithSameBytes.get().in(bucket),
                   bucket,
                   key,
-                  Optional.of(attributes(file, storedWithSameBytes.get())));
+                  Optional.of(LocalFileComparison.attributesFor(file, storedWithSameBytes.get())));
       report.updated(file, version);
       return new Uploads.Sent.Stored(version);
     }
-    Uploads.Sent result = uploads.uploadFile(file, bucket, key, progress);
+    Uploads.Sent result = uploads.uploadFile(file, bucket, key, _ -> {});
     if (result instanceof Uploads.Sent.Stored sent) {
       report.stored(PathNames.shown(file.path()), sent.version());
     }

@@ -2,7 +2,6 @@ package dev.millrace.cli.files;
 
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
-import dev.millrace.base.Platform;
 import dev.millrace.cli.command.ObjectName;
 import dev.millrace.cli.command.Session;
 import dev.millrace.local.KeyFolder;
@@ -14,7 +13,10 @@ import dev.millrace.local.PathNames;
 import dev.millrace.local.SymlinkMode;
 import dev.millrace.model.Listed;
 import dev.millrace.model.NotFoundErrors;
+import dev.millrace.sync.Destination;
+import dev.millrace.sync.ExtraFiles;
 import dev.millrace.sync.FolderDiff;
+import dev.millrace.sync.KnownDrives;
 import dev.millrace.sync.LocalFileComparison;
 import dev.millrace.sync.Parallel;
 import dev.millrace.sync.StoredListing;
@@ -27,16 +29,10 @@ import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /// One run of `millrace sync`, in either direction. The first pass copies everything that is
@@ -64,80 +60,50 @@ final class Sync {
     this.delete = delete;
   }
 
-  /// Copies from the local folder to the store.
+  /// Copies from the local folder to the store. With `--delete`, the stored files of a drive that
+  /// is unmounted or was swapped for another are kept and reported.
   ///
-  /// An unmounted drive looks like an empty folder, so `--delete` would remove all of its stored
-  /// files. To prevent that, each upload records the drives on which it finds files, and the stored
-  /// files of a recorded drive that is missing are kept and reported.
-  ///
-  /// @param allowMissingDrive whether to delete the files of a drive that is no longer mounted
-  void upload(Path source, SymlinkMode links, ObjectName target, boolean allowMissingDrive) {
-    requireFolder(source);
+  /// @param allowMissingDrive whether to delete the files of such a drive too
+  void upload(Path source, SymlinkMode links, Destination target, boolean allowMissingDrive) {
     LocalTree first = tree(source, links);
-    var drives = new KnownDrives(session);
-    Set<String> missingDrives = new TreeSet<>();
+    var drives = new KnownDrives(session.home(), source, target, session::printNotice);
+    drives.detectSwaps(
+        () -> diff(tree(source, links), new ObjectName(target.bucket(), target.prefix())));
+    if (!settings.dryRun()) {
+      // Once the new drive's files are uploaded, the swap may no longer be detectable.
+      drives.save();
+    }
     try (TransferReport report =
         TransferReport.ofSync(session, TransferReport.Direction.UPLOAD, settings.dryRun())) {
+      var uploads = new Uploads(files, session.stop(), /* requireAllCopies= */ false);
       var _ =
-          new FolderUpload(
-                  session,
-                  new Uploads(session.files(), session.stop(), /* requireAllCopies= */ false),
-                  report,
-                  settings)
-              .run(
-                  first,
-                  target.bucket(),
-                  target.path(),
-                  file ->
-                      drives.recordDrive(
-                          Objects.requireNonNullElse(file.path().getParent(), source)));
+          new FolderUpload(session, uploads, report, settings)
+              .run(first, target.bucket(), target.prefix(), drives::recordFile);
       if (mayDelete(report.failures())) {
+        var extras = new ExtraFiles(files, target, session.stop(), session::printNotice);
         try (Parallel parallel = new Parallel(session.stop())) {
-          compareStored(
+          extras.find(
               tree(source, links),
-              target,
+              settings.filter(),
               _ -> {},
               extra -> {
-                // Remove a stored file that has no local one, unless its drive is merely missing.
-                String path = extra.key().value().substring(target.path().length());
-                Optional<String> drive =
-                    drives.missingDrive(PathNames.parse(source, SpecialFileNames.folder(path)));
-                drive.ifPresent(missingDrives::add);
-                if (drive.isEmpty() || allowMissingDrive) {
-                  parallel.start(/* sizeBytes= */ 0, () -> remove(target, extra, report));
+                if (!drives.isOnAbsentDrive(target.path(extra)) || allowMissingDrive) {
+                  parallel.start(/* sizeBytes= */ 0, () -> remove(extras, extra, report));
                 }
               });
           parallel.finish();
+        }
+        if (allowMissingDrive) {
+          drives.forgetAbsentDrives();
         }
       }
       report.summarise();
     } finally {
       if (!settings.dryRun()) {
-        // Save the drives that were seen, and forget the missing ones if deleting was allowed.
-        drives.save(allowMissingDrive ? missingDrives : Set.of());
+        drives.save();
       }
     }
-    if (!allowMissingDrive) {
-      for (String drive : missingDrives) {
-        session.report(
-            ErrorCode.PRECONDITION_FAILED,
-            drive
-                + ": no drive is mounted here any more, so its stored files were not deleted: reconnect the drive, or add --allow-missing-drive to delete them");
-      }
-    }
-  }
-
-  /// Compares the local folder with the store, and changes nothing.
-  void check(Path source, SymlinkMode links, ObjectName target) {
-    requireFolder(source);
-    new FolderCheck(session, target).run(tree(source, links), settings.filter());
-  }
-
-  static void requireFolder(Path source) {
-    if (Files.exists(source) && !Files.isDirectory(source)) {
-      throw MillraceException.invalid(
-          source + ": sync requires a folder: use put for a single file");
-    }
+    drives.problems().forEach(problem -> session.report(ErrorCode.PRECONDITION_FAILED, problem));
   }
 
   private boolean mayDelete(long failures) {
@@ -147,91 +113,19 @@ final class Sync {
     return delete && failures == 0;
   }
 
-  /// Compares the stored objects with the local tree. An object that has a local file is passed to
-  /// `matched`. An object that has none is passed to `extra`, which means that `--delete` should
-  /// remove it.
-  ///
-  /// A missing local file doesn't always mean that the user deleted it. The local entry may have
-  /// been skipped, or the object may be impossible to create locally, like a symbolic link on
-  /// Windows. Such an object goes to neither callback, and a notice is printed.
-  void compareStored(
-      LocalTree tree, ObjectName target, Consumer<Listed> matched, Consumer<Listed> extra) {
-    var names = new LocalNames(tree.root());
-    Set<Path> skipped = new HashSet<>();
-    FolderDiff sides =
-        diff(tree, target)
-            .onFolder((path, marker) -> {
-              // A folder marker (an empty object whose key ends with `/`) is extra if the local
-              // folder could exist but doesn't.
-              if (names.problem(path.substring(0, path.length() - 1)).isEmpty()
-                  && !Files.isDirectory(PathNames.parse(tree.root(), path))) {
-                extra.accept(marker);
-              }
-            });
-    while (sides.hasNext()) {
-      session.stop().check();
-      switch (sides.next()) {
-        // Remember skipped entries, so that their stored objects are kept. An empty folder is also
-        // reported as skipped, but its stored files really are gone locally.
-        case FolderDiff.Step.Skipped(Path path, String why) -> {
-          if (!why.equals(LocalTree.EMPTY_FOLDER)) {
-            skipped.add(path);
-          }
-        }
-        // A folder that Millrace itself uses, such as a data disk, is left out on both sides.
-        case FolderDiff.Step.Reserved _ -> {}
-        case FolderDiff.Step.Failed failed -> throw failed.error();
-        case FolderDiff.Step.Pair pair when pair.local().isPresent() ->
-            pair.stored().ifPresent(matched);
-        case FolderDiff.Step.Pair pair -> {
-          Listed listed = pair.stored().orElseThrow();
-          Optional<String> problem =
-              listed.file().link() && Platform.of(tree.root()).isWindows()
-                  ? Optional.of("symbolic links aren't created on Windows")
-                  : names.problem(pair.path());
-          if (problem.isEmpty() && isSkipped(tree.root(), pair.path(), skipped)) {
-            problem = Optional.of("its local counterpart was skipped");
-          }
-          if (problem.isPresent()) {
-            session.printNotice(
-                "%s%s: not deleted, because %s: use 'millrace rm' to delete it"
-                    .formatted(target, pair.path(), problem.get()));
-          } else {
-            extra.accept(listed);
-          }
-        }
-      }
-    }
-  }
-
-  /// Whether `path`, or a folder above it, is one of the skipped entries.
-  private static boolean isSkipped(Path root, String path, Set<Path> skipped) {
-    if (skipped.isEmpty() || !KeyFolder.isValidRelativePath(path)) {
-      return false;
-    }
-    Path local = PathNames.parse(root, path);
-    while (local != null && !skipped.contains(local)) {
-      local = local.getParent();
-    }
-    return local != null;
-  }
-
   /// Deletes a stored object. If it has changed since it was listed, a failure is reported instead.
-  void remove(ObjectName target, Listed listed, TransferReport report) {
-    if (!settings.dryRun()) {
-      try {
-        var _ = files.delete(target.bucket(), listed.key(), Optional.of(listed.version()));
-      } catch (MillraceException e) {
-        if (e.code() == ErrorCode.INPUT_CHANGED) {
-          report.failed(e);
-          return;
-        }
-        if (e.code() != ErrorCode.NO_SUCH_KEY) {
-          throw e;
-        }
+  private void remove(ExtraFiles extras, Listed listed, TransferReport report) {
+    try {
+      if (!settings.dryRun()) {
+        extras.delete(listed);
       }
+      report.removed(extras.target().bucket(), listed.key());
+    } catch (MillraceException e) {
+      if (e.code() != ErrorCode.INPUT_CHANGED) {
+        throw e;
+      }
+      report.failed(e);
     }
-    report.removed(target.bucket(), listed.key());
   }
 
   /// Copies from the store to the local folder. Fails with NO_SUCH_KEY if the source is empty,

@@ -1,6 +1,7 @@
 package dev.millrace.cli.files;
 
 import dev.millrace.base.Clock;
+import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import dev.millrace.cli.command.Arguments;
 import dev.millrace.cli.command.Command;
@@ -9,12 +10,19 @@ import dev.millrace.cli.command.SelectionOptions;
 import dev.millrace.cli.command.Session;
 import dev.millrace.cli.command.Syntax;
 import dev.millrace.cli.command.UsageException;
+import dev.millrace.cli.show.Printable;
 import dev.millrace.local.SymlinkMode;
 import dev.millrace.model.KeyFilter;
+import dev.millrace.sync.Destination;
+import dev.millrace.sync.SourceFolder;
+import dev.millrace.sync.watch.FolderWatch;
+import dev.millrace.sync.watch.MissingFiles;
+import dev.millrace.sync.watch.WatchOptions;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /// Makes a folder in the store equal to a local folder, or the other way round. It copies what is
@@ -32,8 +40,11 @@ public final class SyncCommand implements Command {
     syntax
         .flag("Delete files from the target that don't exist in the source", "--delete")
         .flag(
-            "With --delete, also delete the stored files of a drive that is no longer mounted",
+            "With --delete, also delete the stored files of a drive that is no longer mounted, or was swapped for another",
             "--allow-missing-drive")
+        .flag(
+            "Never delete anything. Without this, --watch deletes obsolete database journals, and temporary files whose content is stored under their final name",
+            "--no-delete")
         .flag("Show what would happen without changing anything", "-n", "--dry-run")
         .flag(
             "Compare each local file with the stored checksum, even if its size and modification time match. To verify the stored data itself, use 'millrace scrub'",
@@ -98,24 +109,31 @@ public final class SyncCommand implements Command {
     }
     refuseConflicts(arguments);
     if (arguments.flag("--confirm-missing")) {
-      MissingFiles.confirm(session, session.path(source), ObjectName.parse(target).asFolder());
+      int count = MissingFiles.confirm(session.home(), session.path(source), destination(target));
+      session.printResult(
+          Map.of("confirmed", count),
+          "confirmed %s as missing: a watcher with --delete now deletes the stored copies"
+              .formatted(Printable.count(count, "file")));
     } else if (isUpload(source, target, session)) {
       Path local = session.path(source);
-      ObjectName stored = ObjectName.parse(target).asFolder();
+      Destination stored = destination(target);
       SymlinkMode links = LinkOptions.links(arguments);
+      requireFolder(local);
+      var folder = new SourceFolder(local, session.home(), links, settings.filter());
       if (watch) {
         var options =
-            new FolderWatch.Options(
-                local,
-                links,
+            new WatchOptions(
+                folder,
                 stored,
-                settings,
-                delete,
+                settings.byTime(),
                 settleTime(arguments),
-                safeguards(arguments));
-        WatchReporter.run(new FolderWatch(session, options, Clock.system()), arguments, session);
+                markers(arguments),
+                deletion(arguments),
+                maxDelete(arguments));
+        var watcher = new FolderWatch(new CommandWatchHost(session), options, Clock.system());
+        WatchReporter.run(watcher, arguments, session);
       } else if (arguments.flag("--check")) {
-        new Sync(session, settings, /* delete= */ false).check(local, links, stored);
+        new CheckReport(session, folder, stored).run();
       } else {
         new Sync(session, settings, delete)
             .upload(local, links, stored, arguments.flag("--allow-missing-drive"));
@@ -155,6 +173,10 @@ public final class SyncCommand implements Command {
           List.of("--allow-missing-drive"),
           "%s can't be used with --watch: use --confirm-missing when the watcher reports missing files");
     }
+    if (arguments.flag("--no-delete")) {
+      arguments.rejectIfPresent(
+          List.of("--delete"), "%s can't be used with --no-delete: remove one of them");
+    }
     if (arguments.flag("--check")) {
       arguments.rejectIfPresent(
           List.of("--watch", "--delete", "--confirm-missing"),
@@ -167,16 +189,41 @@ public final class SyncCommand implements Command {
     }
   }
 
-  private static FolderWatch.Safeguards safeguards(Arguments arguments) {
+  private static Destination destination(String name) {
+    ObjectName folder = ObjectName.parse(name).asFolder();
+    return new Destination(folder.bucket(), folder.path());
+  }
+
+  private static void requireFolder(Path source) {
+    if (Files.exists(source) && !Files.isDirectory(source)) {
+      throw MillraceException.invalid(
+          source + ": sync requires a folder: use put for a single file");
+    }
+  }
+
+  private static KeyFilter markers(Arguments arguments) {
     List<String> markers = arguments.values("--marker");
     if (markers.stream().anyMatch(pattern -> pattern.contains("/"))) {
       throw new UsageException("--marker matches file names in any folder: leave out the /");
     }
+    return KeyFilter.of(markers, /* exclude= */ List.of());
+  }
+
+  private static WatchOptions.Deletion deletion(Arguments arguments) {
+    if (arguments.flag("--delete")) {
+      return WatchOptions.Deletion.MISSING;
+    }
+    return arguments.flag("--no-delete")
+        ? WatchOptions.Deletion.NEVER
+        : WatchOptions.Deletion.OBSOLETE;
+  }
+
+  private static Optional<Integer> maxDelete(Arguments arguments) {
     Optional<Integer> maxDelete = arguments.integer("--max-delete");
     if (maxDelete.orElse(0) < 0) {
       throw new UsageException("--max-delete is negative: use 0 to confirm every deletion");
     }
-    return new FolderWatch.Safeguards(KeyFilter.of(markers, /* exclude= */ List.of()), maxDelete);
+    return maxDelete;
   }
 
   private static Duration settleTime(Arguments arguments) {

@@ -13,6 +13,8 @@ import dev.millrace.client.Millrace;
 import dev.millrace.client.operation.WatcherOperations;
 import dev.millrace.client.operation.WatcherOperations.WatcherReport;
 import dev.millrace.local.PathNames;
+import dev.millrace.sync.watch.FolderWatch;
+import dev.millrace.sync.watch.WatchStatus;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
@@ -251,7 +253,7 @@ final class WatchReporter {
         host(),
         PathNames.shown(status.folder().normalize()),
         status.destination().bucket(),
-        status.destination().path(),
+        status.destination().prefix(),
         status.lastScan().map(this::ageMillis),
         upload.map(this::ageMillis),
         status.oldestWaiting().map(WatchStatus.Waiting::path),

@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
-import dev.millrace.cli.command.ObjectName;
 import dev.millrace.client.operation.WatcherOperations.WatcherReport;
+import dev.millrace.model.BucketName;
+import dev.millrace.sync.Destination;
+import dev.millrace.sync.watch.WatchStatus;
 import dev.millrace.testkit.SettableClock;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -31,7 +33,7 @@ final class WatchReporterTest {
   private WatchStatus status() {
     return new WatchStatus(
         Path.of("/scans"),
-        ObjectName.parse("lab/in/"),
+        new Destination(new BucketName("lab"), "in/"),
         Instant.EPOCH,
         Optional.of(progress),
         upload,

@@ -42,7 +42,7 @@ public record WatcherRegistry(
   private static final Duration MIN_CHECK_IN_INTERVAL = Duration.ofSeconds(15);
 
   public static List<Kind<?>> kinds() {
-    return List.of(StoredWatcher.KIND);
+    return List.of(StoredWatcher.KIND, UploadEvidence.CHECKPOINTS);
   }
 
   public void addTo(Handlers handlers) {

@@ -30,6 +30,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.LongPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
@@ -238,6 +239,12 @@ public final class ErasedList {
     return file.withAncestors().stream()
             .anyMatch(scope -> hasMarkAtOrAfter(ErasureHashes.name(scope), millis))
         && !sparesName(file, millis);
+  }
+
+  /// Like [#covers], for a version of which only the name, the time and perhaps the id are known.
+  public boolean coversUpload(KeyScope file, Optional<VersionId> id, long millis) {
+    return id.map(ErasureHashes::version).filter(marks::containsKey).isPresent()
+        || (coversName(file, millis) && id.filter(this::isExemptFromNameMark).isEmpty());
   }
 
   /// Whether an erasure explicitly spared this version, by its id or by its name, and no erasure

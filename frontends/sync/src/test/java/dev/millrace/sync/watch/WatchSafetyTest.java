@@ -1,4 +1,4 @@
-package dev.millrace.cli.files;
+package dev.millrace.sync.watch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -6,8 +6,6 @@ import com.google.common.jimfs.Configuration;
 import com.google.common.jimfs.Jimfs;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
-import dev.millrace.cli.Shell;
-import dev.millrace.cli.command.ObjectName;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.KeyFilter;
 import dev.millrace.model.ObjectKey;
@@ -19,7 +17,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,22 +35,19 @@ final class WatchSafetyTest {
   }
 
   private void reject(String name, ErrorCode code) {
-    watch.shell.millrace.catalog.beforeCommand(command -> {
-      if (command instanceof CatalogCommand.CommitVersion && command.toString().contains(name)) {
-        throw new MillraceException(code, "rejected");
-      }
-    });
+    watch.store.beforeCommand =
+        command -> {
+          if (command instanceof CatalogCommand.CommitVersion
+              && command.toString().contains(name)) {
+            throw new MillraceException(code, "rejected");
+          }
+        };
   }
 
   private void writeMany(String prefix, int count) throws IOException {
     for (int i = 0; i < count; i++) {
       watch.write(prefix + i, prefix + i);
     }
-  }
-
-  private void confirm() {
-    Shell.Outcome outcome = watch.shell.run("sync", "--confirm-missing", "dir", "mr://lab/in");
-    assertThat(outcome.status()).as(outcome.err()).isZero();
   }
 
   @ParameterizedTest
@@ -91,41 +85,6 @@ final class WatchSafetyTest {
     assertThat(watch.out()).endsWith("CopyComplete.txt, 0 B\n");
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void theJournalsOfAFinishedDatabaseAreDeletedBeforeTheMarker(boolean restart) throws IOException {
-    for (String name : List.of("notes", "r.db", "r.db-wal", "r.db-shm", "r.tmp", "theirs.tmp")) {
-      watch.write("run/" + name, name);
-    }
-    watch.steps(3);
-    watch.shell.store("lab", "in/run/theirs.tmp", "a colleague's");
-    watch.write("run/r.db", "all rows");
-    watch.remove("run/r.db-wal", "run/r.db-shm", "run/r.tmp", "run/theirs.tmp");
-    watch.write("run/done", "");
-    if (restart) {
-      watch.restart();
-    }
-    watch.steps(3);
-    assertThat(watch.stored())
-        .containsExactly("run/done", "run/notes", "run/r.db", "run/theirs.tmp");
-    assertThat(watch.out()).endsWith("run/done, 0 B\n");
-  }
-
-  @ParameterizedTest
-  @ValueSource(strings = {"r.db-wal", "r.db r.db-wal r.tmp"})
-  void aCrashedRunKeepsItsJournalWhenSomeoneFreesTheDisk(String removed) throws IOException {
-    List<String> names = List.of("other", "r.db", "r.db-wal", "r.tmp");
-    for (String name : names) {
-      watch.write(name, name);
-    }
-    watch.steps(3);
-    watch.remove(removed.split(" ", -1));
-    watch.steps(5);
-    watch.restart();
-    watch.steps(5);
-    assertThat(watch.stored()).isEqualTo(names);
-  }
-
   @Test
   void aTemporaryFileWhoseUploadFailedIsUploadedWhenItsDriveReturns() throws IOException {
     watch.write("a.part", "1");
@@ -133,7 +92,7 @@ final class WatchSafetyTest {
     watch.steps(3);
     Files.move(watch.dir, folder.resolve("drive"));
     Files.createDirectory(watch.dir);
-    watch.shell.millrace.catalog.beforeCommand(_ -> {});
+    watch.store.accept();
     watch.steps(4);
     Files.delete(watch.dir);
     Files.move(folder.resolve("drive"), watch.dir);
@@ -141,29 +100,10 @@ final class WatchSafetyTest {
     assertThat(watch.stored()).containsExactly("a.part");
   }
 
-  @Test
-  void aJournalThatTheTokenCannotDeleteIsReported() throws IOException {
-    watch.write("r.db-wal", "rows");
-    watch.write("r.db", "all rows");
-    watch.steps(3);
-    watch.shell.millrace.catalog.beforeCommand(_ -> {
-      throw new MillraceException(ErrorCode.ACCESS_DENIED, "no delete permission");
-    });
-    watch.remove("r.db-wal");
-    watch.steps(80);
-    assertThat(watch.err()).containsOnlyOnce("can corrupt its database");
-    assertThat(watch.problems()).singleElement().asString().contains("r.db-wal");
-    watch.shell.millrace.catalog.beforeCommand(_ -> {});
-    watch.steps(61);
-    assertThat(watch.stored()).containsExactly("r.db");
-    assertThat(watch.problems()).isEmpty();
-  }
-
   @ParameterizedTest
   @EnumSource(names = {"QUOTA_EXCEEDED", "UNAVAILABLE"})
   void aFailingFileHoldsUpOnlyItsOwnMarker(ErrorCode code) throws IOException {
-    watch.safeguards =
-        new FolderWatch.Safeguards(KeyFilter.of(List.of("END*"), List.of()), Optional.empty());
+    watch.markers = KeyFilter.of(List.of("END*"), List.of());
     watch.restart();
     for (String name : List.of("1/deep/bad", "1/good", "1/END", "2/good", "2/END")) {
       watch.write(name, name);
@@ -173,7 +113,7 @@ final class WatchSafetyTest {
     assertThat(watch.stored()).containsExactly("1/good", "2/END", "2/good");
     assertThat(watch.problems())
         .anyMatch(problem -> problem.contains("1/END: this marker is waiting for 1/deep/bad"));
-    watch.shell.millrace.catalog.beforeCommand(_ -> {});
+    watch.store.accept();
     watch.steps(61);
     assertThat(watch.out()).endsWith("1/END, 5 B\n");
     assertThat(watch.problems()).isEmpty();
@@ -220,7 +160,7 @@ final class WatchSafetyTest {
     }
     watch.steps(6);
     assertThat(watch.stored("data")).isEqualTo(content);
-    assertThat(watch.shell.millrace.puts()).isBetween(append ? 5 : 100, append ? 10 : 100);
+    assertThat(watch.store.versions("data").size()).isBetween(append ? 5 : 100, append ? 10 : 100);
     assertThat(watch.err()).isEmpty();
   }
 
@@ -229,14 +169,11 @@ final class WatchSafetyTest {
     watch.write("erased\t100%", "1");
     watch.write("corrected", "2");
     watch.steps(3);
-    var files = watch.shell.millrace.files();
+    var files = watch.store.files();
     var lab = new BucketName("lab");
     files.destroy(files.stat(ObjectRef.current(lab, new ObjectKey("in/erased\t100%"))).ref());
-    watch.shell.store("lab", "in/corrected", "3");
-    Files.writeString(
-        UploadHistory.location(folder.resolve("home"), watch.dir, ObjectName.parse("lab/in/")),
-        "STORED\ttorn",
-        StandardOpenOption.APPEND);
+    watch.store.put("corrected", "3");
+    Files.writeString(watch.historyFile(), "STORED\ttorn", StandardOpenOption.APPEND);
     watch.restart();
     watch.steps(130);
     assertThat(watch.stored()).containsExactly("corrected");
@@ -244,7 +181,7 @@ final class WatchSafetyTest {
     assertThat(watch.err()).containsOnlyOnce("was removed").containsOnlyOnce("was replaced");
     assertThat(watch.problems()).singleElement().asString().startsWith("2 files");
 
-    watch.write("erased\t100%", "1");
+    watch.write("erased\t100%", "5");
     watch.rewriteKeepingTime("corrected", "4");
     watch.steps(3);
     assertThat(watch.stored()).hasSize(2);
@@ -254,44 +191,27 @@ final class WatchSafetyTest {
 
   @Test
   void withDeleteTheAdviceAboutACorrectionKeepsIt() throws IOException {
-    watch.delete = true;
+    watch.restartWith(WatchOptions.Deletion.MISSING);
     watch.write("a", "wrong");
     watch.steps(3);
-    watch.shell.store("lab", "in/a", "right");
+    watch.store.put("a", "right");
     watch.restart();
     watch.steps(4);
     assertThat(watch.err()).contains("'millrace get'").doesNotContain("delete the local file");
 
-    assertThat(watch.shell.run("get", "lab/in/a", "-o", "dir/a").status()).isZero();
+    watch.write("a", "right");
     watch.steps(4);
     assertThat(watch.stored("a")).isEqualTo("right");
     assertThat(watch.problems()).isEmpty();
   }
 
   @Test
-  void theCheckFailsOnAnObsoleteJournalButNotOnThatOfACrashedRun() throws IOException {
-    String[] check = {"sync", "--check", "dir", "mr://lab/in"};
-    for (String name : List.of("r.db", "r.db-shm", "r.db-wal", "gone.db-wal")) {
-      watch.write(name, name);
-    }
-    watch.shell.run("sync", "dir", "mr://lab/in");
-    watch.remove("r.db-shm", "r.db-wal", "gone.db-wal");
-    assertThat(watch.shell.run(check).status()).isZero();
-
-    watch.write("r.db", "all rows");
-    watch.shell.run("sync", "dir", "mr://lab/in");
-    Shell.Outcome outcome = watch.shell.run(check);
-    assertThat(outcome.status()).isOne();
-    assertThat(outcome.err()).hasLineCount(1).contains("mr://lab/in/r.db-wal", "millrace rm");
-    watch.shell.run("rm", "mr://lab/in/r.db-wal");
-    assertThat(watch.shell.run(check).status()).isZero();
-  }
-
-  @Test
   void aCorrectionIsRecognizedWithoutAHistory() throws IOException {
     watch.write("a", "1");
-    watch.shell.run("sync", "dir", "mr://lab/in");
-    watch.shell.store("lab", "in/a", "2");
+    watch.steps(3);
+    Files.delete(watch.historyFile());
+    watch.restart();
+    watch.store.put("a", "2");
     watch.steps(3);
     assertThat(watch.stored("a")).isEqualTo("2");
     assertThat(watch.err()).contains("was replaced");
@@ -301,12 +221,11 @@ final class WatchSafetyTest {
   void aNewBucketWithTheOldNameReceivesEverything() throws IOException {
     watch.write("a", "1");
     watch.steps(3);
-    var files = watch.shell.millrace.files();
+    var files = watch.store.files();
     var lab = new BucketName("lab");
     files.destroy(files.stat(ObjectRef.current(lab, new ObjectKey("in/a"))).ref());
     files.deleteBucket(lab);
-    watch.shell.millrace.clock.advanceMillis(1000);
-    watch.shell.run("mb", "lab");
+    var _ = files.createBucket(lab, Optional.empty());
     watch.write("b", "2");
     watch.steps(4);
     assertThat(watch.stored()).containsExactly("a", "b");
@@ -314,8 +233,7 @@ final class WatchSafetyTest {
 
   @Test
   void aMassDeletionWaitsForConfirmationAcrossRestartsButARenameDoesNot() throws IOException {
-    watch.delete = true;
-    watch.restart();
+    watch.restartWith(WatchOptions.Deletion.MISSING);
     writeMany("keep/", 30);
     writeMany("run/", 21);
     watch.steps(3);
@@ -333,7 +251,7 @@ final class WatchSafetyTest {
         .singleElement()
         .asString()
         .contains("21 files", "--confirm-missing");
-    confirm();
+    watch.confirmMissing();
     watch.steps(1);
     assertThat(watch.stored()).hasSize(29);
     assertThat(watch.problems()).isEmpty();
@@ -349,8 +267,7 @@ final class WatchSafetyTest {
   void aDriveInASubfolderIsMissedHoweverFewFilesItHad(boolean restart) throws IOException {
     Path drive = Files.createTempDirectory(Path.of("/dev/shm"), "watch");
     try {
-      watch.delete = true;
-      watch.restart();
+      watch.restartWith(WatchOptions.Deletion.MISSING);
       writeMany("local", 5);
       Files.createSymbolicLink(watch.dir.resolve("usb"), drive);
       watch.write("usb/a", "1");
@@ -372,43 +289,5 @@ final class WatchSafetyTest {
       Files.deleteIfExists(drive.resolve("a"));
       Files.delete(drive);
     }
-  }
-
-  @Test
-  void deleteKeepsTheCounterpartsOfSkippedEntries() throws IOException {
-    Stream.of("link", "link.txt", "link/a", "old")
-        .forEach(path -> watch.shell.store("lab", "in/" + path, "1"));
-    Files.createSymbolicLink(watch.dir.resolve("link"), Path.of("anywhere"));
-    Shell.Outcome outcome =
-        watch.shell.run("sync", "--delete", "--links", "skip", "dir", "mr://lab/in");
-    assertThat(watch.stored()).containsExactly("link", "link/a");
-    assertThat(outcome.err()).contains("its local counterpart was skipped");
-  }
-
-  @Test
-  void theCheckPassesOnlyIfEveryLocalFileIsStoredWithTheSameContent() throws IOException {
-    String[] check = {"sync", "--check", "dir", "mr://lab/in"};
-    assertThat(watch.shell.run(check).status()).isOne();
-    watch.write("a", "1");
-    watch.shell.store("lab", "in/a", "1");
-    watch.shell.store("lab", "in/extra", "1");
-    assertThat(watch.shell.run(check).status()).isZero();
-
-    watch.write("b", "2");
-    watch.steps(3);
-    watch.rewriteKeepingTime("b", "3");
-    watch.write("c", "4");
-    Shell.Outcome outcome = watch.shell.run(check);
-    assertThat(outcome.status()).isOne();
-    assertThat(outcome.out())
-        .isEqualTo("different  b\nmissing    c\n1 of 3 files stored with the same content\n");
-    assertThat(
-            watch
-                .shell
-                .run("sync", "--check", "--json", "dir", "mr://lab/in")
-                .json()
-                .get("missing")
-                .toString())
-        .isEqualTo("[\"c\"]");
   }
 }

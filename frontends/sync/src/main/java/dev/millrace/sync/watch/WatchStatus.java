@@ -1,6 +1,6 @@
-package dev.millrace.cli.files;
+package dev.millrace.sync.watch;
 
-import dev.millrace.cli.command.ObjectName;
+import dev.millrace.sync.Destination;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
@@ -17,9 +17,9 @@ import java.util.Optional;
 ///   one. A watcher that makes no progress for several minutes is hung
 /// @param oldestWaiting the file whose current content has been waiting longest to be stored
 /// @param problems what currently needs a person's attention, each with its cause and remedy
-record WatchStatus(
+public record WatchStatus(
     Path folder,
-    ObjectName destination,
+    Destination destination,
     Instant started,
     Optional<Instant> lastScan,
     Optional<Instant> lastUpload,
@@ -30,9 +30,9 @@ record WatchStatus(
   ///
   /// @param path relative to the folder
   /// @param since when the watcher first saw content that isn't stored
-  record Waiting(String path, Instant since) {}
+  public record Waiting(String path, Instant since) {}
 
-  WatchStatus {
+  public WatchStatus {
     problems = List.copyOf(problems);
   }
 }

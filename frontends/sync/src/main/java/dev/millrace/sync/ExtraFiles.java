@@ -1,0 +1,107 @@
+package dev.millrace.sync;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Failures;
+import dev.millrace.base.Platform;
+import dev.millrace.local.KeyFolder;
+import dev.millrace.local.LocalNames;
+import dev.millrace.local.LocalTree;
+import dev.millrace.local.PathNames;
+import dev.millrace.local.StopSignal;
+import dev.millrace.model.KeyFilter;
+import dev.millrace.model.Listed;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/// Finds and deletes the stored files that have no local counterpart, for `sync --delete`.
+///
+/// @param notices receives the reason for each such file that must be kept
+public record ExtraFiles(
+    dev.millrace.client.Files files,
+    Destination target,
+    StopSignal stop,
+    Consumer<String> notices) {
+
+  /// Compares the stored objects with the local tree. An object that has a local file is passed to
+  /// `matched`, and one that has none to `extra`. Fails if a local entry can't be read.
+  ///
+  /// A missing local file doesn't always mean that the user deleted it. The local entry may have
+  /// been skipped, or the object may be impossible to create locally, like a symbolic link on
+  /// Windows. Such an object goes to neither callback.
+  public void find(
+      LocalTree tree, KeyFilter filter, Consumer<Listed> matched, Consumer<Listed> extra) {
+    var names = new LocalNames(tree.root());
+    Set<Path> skipped = new HashSet<>();
+    StoredListing listing = StoredListing.all(files, target.bucket(), target.prefix());
+    FolderDiff sides =
+        new FolderDiff(tree, listing, target.prefix(), filter)
+            .onFolder((path, marker) -> {
+              // A folder marker (an empty object whose key ends with `/`) is extra if the local
+              // folder could exist but doesn't.
+              if (names.problem(path.substring(0, path.length() - 1)).isEmpty()
+                  && !Files.isDirectory(PathNames.parse(tree.root(), path))) {
+                extra.accept(marker);
+              }
+            });
+    while (sides.hasNext()) {
+      stop.check();
+      switch (sides.next()) {
+        // Remember skipped entries, so that their stored objects are kept. An empty folder is also
+        // reported as skipped, but its stored files really are gone locally.
+        case FolderDiff.Step.Skipped(Path path, String why) -> {
+          if (!why.equals(LocalTree.EMPTY_FOLDER)) {
+            skipped.add(path);
+          }
+        }
+        // A folder that Millrace itself uses, such as a data disk, is left out on both sides.
+        case FolderDiff.Step.Reserved _ -> {}
+        case FolderDiff.Step.Failed failed -> throw failed.error();
+        case FolderDiff.Step.Pair pair when pair.local().isPresent() ->
+            pair.stored().ifPresent(matched);
+        case FolderDiff.Step.Pair pair -> {
+          Listed listed = pair.stored().orElseThrow();
+          Optional<String> problem =
+              listed.file().link() && Platform.of(tree.root()).isWindows()
+                  ? Optional.of("symbolic links aren't created on Windows")
+                  : names.problem(pair.path());
+          if (problem.isEmpty() && isSkipped(tree.root(), pair.path(), skipped)) {
+            problem = Optional.of("its local counterpart was skipped");
+          }
+          if (problem.isPresent()) {
+            notices.accept(
+                "%s%s: not deleted, because %s: use 'millrace rm' to delete it"
+                    .formatted(target, pair.path(), problem.get()));
+          } else {
+            extra.accept(listed);
+          }
+        }
+      }
+    }
+  }
+
+  /// Whether `path`, or a folder above it, is one of the skipped entries.
+  private static boolean isSkipped(Path root, String path, Set<Path> skipped) {
+    if (skipped.isEmpty() || !KeyFolder.isValidRelativePath(path)) {
+      return false;
+    }
+    Path local = PathNames.parse(root, path);
+    while (local != null && !skipped.contains(local)) {
+      local = local.getParent();
+    }
+    return local != null;
+  }
+
+  /// Deletes a stored object, unless it is gone already. Fails with INPUT_CHANGED if it has been
+  /// replaced since it was listed.
+  public void delete(Listed listed) {
+    Failures.tolerating(
+        ErrorCode.NO_SUCH_KEY,
+        () -> {
+          var _ = files.delete(target.bucket(), listed.key(), Optional.of(listed.version()));
+        });
+  }
+}

@@ -1,0 +1,68 @@
+package dev.millrace.sync.watch;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.millrace.base.Limits;
+import dev.millrace.local.KeyOrder;
+import dev.millrace.model.Listed;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.sync.Destination;
+import dev.millrace.sync.SpecialFileNames;
+import dev.millrace.sync.StoredListing;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/// The current stored versions of some files, by their paths in the watched folder.
+///
+/// @param lost the paths whose versions have lost their data
+record CurrentVersions(Map<String, Listed> byPath, Set<String> lost) {
+  /// Lists the deepest folder that contains all the paths, of which there must be at least one.
+  static CurrentVersions of(Connection store, Destination target, Collection<String> wanted) {
+    TreeSet<String> paths = new TreeSet<>(KeyOrder::compare);
+    paths.addAll(wanted);
+    // Go up from the first path until it is a prefix of the last path, and so of all the others.
+    String common = paths.size() == 1 ? paths.first() : SpecialFileNames.folder(paths.first());
+    while (!paths.last().startsWith(common)) {
+      common = SpecialFileNames.parent(common);
+    }
+    String prefix = target.prefix() + common;
+    // If that is too long to be the prefix of a key, list the whole target instead.
+    StoredListing listing =
+        StoredListing.all(
+            store.files(),
+            target.bucket(),
+            prefix.getBytes(UTF_8).length < Limits.KEY_BYTES ? prefix : target.prefix());
+    Map<String, Listed> byPath = new HashMap<>();
+    while (listing.hasNext()) {
+      Listed listed = listing.next().listed().orElseThrow();
+      if (paths.contains(target.path(listed))) {
+        byPath.put(target.path(listed), listed);
+      } else if (paths.higher(target.path(listed)) == null) {
+        break;
+      }
+    }
+    List<ObjectRef> versions = byPath.values().stream().map(it -> it.in(target.bucket())).toList();
+    Set<String> lost = new HashSet<>();
+    for (int from = 0; from < versions.size(); from += Limits.PAGE_ENTRIES) {
+      int to = Math.min(versions.size(), from + Limits.PAGE_ENTRIES);
+      store.files().lost(versions.subList(from, to)).stream()
+          .map(version -> version.key().value().substring(target.prefix().length()))
+          .forEach(lost::add);
+    }
+    return new CurrentVersions(byPath, lost);
+  }
+
+  Optional<Listed> get(String path) {
+    return Optional.ofNullable(byPath.get(path));
+  }
+
+  Optional<Listed> readable(String path) {
+    return get(path).filter(_ -> !lost.contains(path));
+  }
+}

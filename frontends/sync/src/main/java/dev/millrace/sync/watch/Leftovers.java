@@ -1,0 +1,194 @@
+package dev.millrace.sync.watch;
+
+import dev.millrace.base.Digests;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.local.StopSignal;
+import dev.millrace.model.Listed;
+import dev.millrace.sync.ExtraFiles;
+import dev.millrace.sync.FolderCheck;
+import dev.millrace.sync.SpecialFileNames;
+import java.io.IOException;
+import java.io.InputStream;
+import java.security.MessageDigest;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/// Deletes the stored copies of journals and temporary files that have disappeared locally, if they
+/// are provably obsolete. A name or a disappearance proves nothing, because someone may be freeing
+/// the disk. See decision 272.
+///
+/// - A journal is obsolete if its database changed without it, and the changed database is stored.
+/// - A temporary file is obsolete if a file that was stored later has the same content, or has its
+///   name without the suffix and begins with its content.
+record Leftovers(WatchOptions options, WatchedFiles files, UploadHistory history) {
+  private static final int BUFFER_BYTES = 1 << 16;
+
+  /// Returns the leftovers that can be decided now, each with the stored files that may replace it.
+  Map<String, List<String>> due(long nowNanos) {
+    Map<String, List<String>> due = new LinkedHashMap<>();
+    Map<Long, List<String>> bySize = new HashMap<>();
+    files
+        .inPhase(Phase.Leftover.class)
+        .forEach((path, leftover) -> {
+          if (nowNanos - leftover.dueNanos() >= 0) {
+            List<String> candidates =
+                SpecialFileNames.databaseOf(path)
+                    .map(List::of)
+                    .orElseGet(() -> finalNames(path, bySize));
+            if (candidates.stream().noneMatch(other -> files.get(other).isWaiting())) {
+              due.put(path, candidates);
+            }
+          }
+        });
+    return due;
+  }
+
+  /// The files that a temporary file may have been renamed to.
+  ///
+  /// @param bySize a cache of the local files by their size, which is filled on first use
+  private List<String> finalNames(String path, Map<Long, List<String>> bySize) {
+    if (bySize.isEmpty()) {
+      for (String other : files.paths("", FileState::isPresent)) {
+        if (isFinalName(other)) {
+          bySize
+              .computeIfAbsent(files.get(other).file().sizeBytes(), _ -> new ArrayList<>())
+              .add(other);
+        }
+      }
+    }
+    UploadRecord upload = files.get(path).upload().orElseThrow();
+    long size = upload.original().sizeBytes();
+    String stem = SpecialFileNames.withoutTemporarySuffix(path).orElseThrow();
+    Stream<String> renamed =
+        bySize.getOrDefault(size, List.of()).stream()
+            .filter(other ->
+                size > 0
+                    && (files.get(other).isWaiting()
+                        || etagOf(other).equals(upload.copy().etag())));
+    Stream<String> completed =
+        Stream.concat(Stream.of(stem), files.paths(stem + ".", FileState::isPresent).stream())
+            .filter(other -> files.get(other).isPresent() && isFinalName(other));
+    return Stream.concat(completed, renamed).distinct().toList();
+  }
+
+  private boolean isFinalName(String path) {
+    return !SpecialFileNames.isTemporary(path) && !options.isMarker(path);
+  }
+
+  private String etagOf(String path) {
+    return files.get(path).upload().map(upload -> upload.copy().etag()).orElse("");
+  }
+
+  /// Deletes or keeps each of the leftovers that [#due] returned.
+  void cleanUp(Map<String, List<String>> due, Connection store, Runnable onDeletion) {
+    if (due.isEmpty()) {
+      return;
+    }
+    List<String> paths = new ArrayList<>(due.keySet());
+    due.values().forEach(paths::addAll);
+    var versions = CurrentVersions.of(store, options.target(), paths);
+    due.forEach((path, candidates) -> {
+      UploadRecord upload = files.get(path).upload().orElseThrow();
+      Listed stored = versions.get(path).orElse(null);
+      if (stored == null && upload.stage() == UploadRecord.Stage.SENDING) {
+        files.apply(path, FileEvent.Plain.DELETED);
+      } else if (stored != null
+          && candidates.stream()
+              .anyMatch(other -> replaces(other, stored, upload, versions, store.stop()))) {
+        delete(path, stored, store, onDeletion);
+      } else {
+        files.apply(path, FileEvent.Plain.KEEP);
+      }
+    });
+  }
+
+  /// A recovery may have brought back an earlier upload of a journal.
+  private static boolean isEarlierJournal(Listed stored, UploadRecord upload) {
+    return upload.outdatedDatabase().isPresent()
+        && upload.copy().version().isPresent()
+        && stored.storedMillis() < upload.copy().storedMillis();
+  }
+
+  /// Whether the stored version of the file `path` makes a leftover obsolete.
+  private boolean replaces(
+      String path,
+      Listed leftover,
+      UploadRecord upload,
+      CurrentVersions versions,
+      StopSignal stop) {
+    Listed successor =
+        versions.readable(path).filter(it -> it.etag().equals(etagOf(path))).orElse(null);
+    if (successor == null) {
+      return false;
+    } else if (upload.outdatedDatabase().isPresent()) {
+      return !upload.outdatedDatabase().get().equals(successor.etag());
+    }
+    return successor.storedMillis() > leftover.storedMillis()
+        && (successor.etag().equals(leftover.etag())
+            || (successor.sizeBytes() > leftover.sizeBytes()
+                && beginsWith(path, successor, leftover, stop)));
+  }
+
+  /// Whether a local file has the content of `whole`, and that begins with the content of `start`.
+  private boolean beginsWith(String path, Listed whole, Listed start, StopSignal stop) {
+    MessageDigest prefix = Digests.forAlgorithm("MD5");
+    MessageDigest all = Digests.forAlgorithm("MD5");
+    try (InputStream in = files.get(path).file().open(stop)) {
+      byte[] buffer = new byte[BUFFER_BYTES];
+      long offset = 0;
+      for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
+        prefix.update(buffer, 0, Math.clamp(start.sizeBytes() - offset, 0, count));
+        all.update(buffer, 0, count);
+        offset += count;
+      }
+    } catch (IOException | MillraceException _) {
+      stop.check();
+      return false;
+    }
+    return Text.hex(prefix.digest()).equals(start.etag())
+        && Text.hex(all.digest()).equals(whole.etag());
+  }
+
+  private void delete(String path, Listed stored, Connection store, Runnable onDeletion) {
+    boolean harmful = files.get(path).isOutdatedJournal() && !FolderCheck.Result.isHarmless(path);
+    UploadRecord upload = files.get(path).upload().orElseThrow();
+    boolean own = upload.matches(stored) || isEarlierJournal(stored, upload);
+    if (!own || options.deletion() == WatchOptions.Deletion.NEVER) {
+      String why = own ? "--no-delete" : "someone else stored it";
+      files.apply(path, harmful ? failure(path, harmful, why) : FileEvent.Plain.KEEP);
+      return;
+    }
+    files.apply(path, FileEvent.Plain.DELETING);
+    var _ = history.save();
+    try {
+      new ExtraFiles(store.files(), options.target(), store.stop(), _ -> {}).delete(stored);
+    } catch (MillraceException e) {
+      if (e.code().kind() != ErrorCode.Kind.USER || store.stop().requested()) {
+        throw e;
+      }
+      files.apply(path, failure(path, harmful, String.valueOf(e.getMessage())));
+      return;
+    }
+    onDeletion.run();
+    store.reportRemoved(options.target().bucket(), stored.key());
+    files.apply(path, FileEvent.Plain.DELETED);
+  }
+
+  private FileEvent failure(String path, boolean harmful, String why) {
+    return new FileEvent.Failed(
+        "%s%s: this %s, but it could not be deleted (%s): delete it with 'millrace rm'"
+            .formatted(
+                options.target(),
+                path,
+                harmful
+                    ? "journal is obsolete and can corrupt its database after a download"
+                    : "temporary file is obsolete",
+                why));
+  }
+}

@@ -1,0 +1,65 @@
+package dev.millrace.sync.watch;
+
+import dev.millrace.sync.FolderCheck;
+import dev.millrace.sync.SpecialFileNames;
+import java.util.Map;
+import java.util.Optional;
+
+/// Decides when a *marker* may be uploaded. A marker is a file that announces that an instrument's
+/// run is complete, and an automation rule treats a stored marker as proof of that.
+record Markers(WatchOptions options, WatchedFiles files) {
+  /// The time after which a file is overdue, as a multiple of the settle time. A file that keeps
+  /// changing for this long is reported. A marker also waits no longer than this for files that are
+  /// newer than the marker.
+  static final int OVERDUE_SETTLES = 12;
+
+  /// Returns what must be dealt with before this marker may be stored. These files in and below its
+  /// folder block it, where age is judged by modification time:
+  ///
+  /// - Any waiting file that is older than the marker, including another marker.
+  /// - A waiting ordinary file that is exactly as old as the marker.
+  /// - A waiting ordinary file that is newer, but only until the marker is overdue.
+  /// - A journal or temporary file that has just disappeared.
+  /// - An obsolete journal that is still stored.
+  /// - A file that isn't stored, if nobody knows why.
+  /// - An entry that can't be read.
+  Optional<String> blocker(String marker, FolderScanner.Scan scan) {
+    FileState markerState = files.get(marker);
+    String folder = SpecialFileNames.folder(marker);
+    boolean waitsForNewerFiles =
+        scan.startNanos() - markerState.sighting().orElseThrow().sinceNanos()
+            < OVERDUE_SETTLES * options.settle().toNanos();
+    return files
+        .below(folder)
+        .filter(entry -> blocks(entry.getKey(), entry.getValue(), markerState, waitsForNewerFiles))
+        .map(Map.Entry::getKey)
+        .findFirst()
+        .or(() ->
+            scan.foldersWithErrors().stream()
+                .filter(failed -> failed.startsWith(folder))
+                .findAny()
+                .map(failed -> "an unreadable entry in ./" + failed));
+  }
+
+  private boolean blocks(String path, FileState state, FileState marker, boolean waitsForNewer) {
+    return switch (state.phase()) {
+      case Phase.Waiting _ -> {
+        int order = state.file().modified().compareTo(marker.file().modified());
+        yield order < 0 || (!options.isMarker(path) && (order == 0 || waitsForNewer));
+      }
+      case Phase.Missing _ -> SpecialFileNames.isTemporary(path);
+      case Phase.Leftover _ -> state.isOutdatedJournal() && !FolderCheck.Result.isHarmless(path);
+      case Phase.Withheld withheld -> !withheld.certain() && !options.isMarker(path);
+      case Phase.Stored _, Phase.Held _, Phase.Gone _ -> false;
+    };
+  }
+
+  /// Whether a file of the marker's run was stored after the marker's last upload.
+  boolean hasNewerData(String marker, UploadRecord upload) {
+    return files
+        .below(SpecialFileNames.folder(marker))
+        .filter(entry -> !options.isMarker(entry.getKey()))
+        .flatMap(entry -> entry.getValue().upload().stream())
+        .anyMatch(other -> other.copy().storedMillis() > upload.copy().storedMillis());
+  }
+}

@@ -1,0 +1,242 @@
+package dev.millrace.sync.watch;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Failures;
+import dev.millrace.base.Limits;
+import dev.millrace.client.operation.HistoryOperations;
+import dev.millrace.client.operation.WatcherOperations;
+import dev.millrace.client.operation.WatcherOperations.CheckpointRequest;
+import dev.millrace.client.operation.WatcherOperations.PastUpload;
+import dev.millrace.client.operation.WatcherOperations.PastUploads;
+import dev.millrace.model.ObjectInfo;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.sync.Destination;
+import dev.millrace.sync.LocalFileComparison;
+import dev.millrace.sync.watch.UploadRecord.Copy;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.Predicate;
+
+/// Finds out whether an upload that is no longer stored was removed by someone, or lost because the
+/// store went back in time. An instance serves one connection. See decision 271.
+///
+/// The watcher numbers its batches of uploads, and after each batch stores the number on the server
+/// as its *checkpoint*. For example, batches 1 to 8 are uploaded, and the server is then restored
+/// from a backup that was taken after batch 4. The checkpoint is 4 again, so the files of batches 5
+/// to 8 are compared and uploaded again. A file of batch 3 that is missing must have been removed
+/// by someone. Numbers are never reused, so this also holds after several recoveries.
+///
+/// Only [#lookUp], [#earlierVersion] and [#checkpointFor] may be called by several threads.
+final class StoreEvidence {
+  private static final int MAX_EARLIER_VERSIONS = 100;
+
+  /// The errors of a server that has no such operation, or doesn't allow it to this account.
+  private static final Set<ErrorCode> REFUSALS =
+      Set.of(ErrorCode.INVALID_ARGUMENT, ErrorCode.UNSUPPORTED, ErrorCode.ACCESS_DENIED);
+
+  // The history's properties: its random name, the bucket's creation time, and the checkpoint that
+  // the server was last known to have.
+  private static final String NAME = "name";
+  private static final String BUCKET = "bucket";
+  private static final String CHECKPOINT = "checkpoint";
+
+  private final Connection store;
+  private final Destination target;
+  private final UploadHistory history;
+
+  /// The server's checkpoint when the connection was opened, or empty if it keeps none.
+  private final Optional<Long> checkpoint;
+
+  /// The number for the uploads of this connection.
+  private final long batch;
+
+  private final Set<PastUpload> erased = new HashSet<>();
+  private final Set<PastUpload> unanswered = new HashSet<>();
+  private volatile boolean batchUsed;
+
+  StoreEvidence(Connection store, Destination target, UploadHistory history) {
+    this.store = store;
+    this.target = target;
+    this.history = history;
+    if (history.property(NAME).isEmpty()) {
+      history.setProperty(NAME, UUID.randomUUID().toString());
+    }
+    this.checkpoint = exchange(0, Optional.empty());
+    this.batch = Math.max(history.highestCheckpoint(), checkpoint.orElse(0L)) + 1;
+  }
+
+  /// Casts doubt on each upload that the store may not have. Call this first.
+  ///
+  /// @return whether the store has gone back in time, or has a new bucket with the old name
+  boolean reconcile(WatchedFiles files) {
+    // A rebuilt catalog also gives its buckets new creation times.
+    Optional<String> created =
+        store.files().buckets().stream()
+            .filter(bucket -> bucket.name().equals(target.bucket()))
+            .map(bucket -> Long.toString(bucket.createdMillis()))
+            .findAny();
+    boolean newBucket =
+        created.isPresent()
+            && history.property(BUCKET).filter(it -> !it.equals(created.get())).isPresent();
+    boolean wentBack = newBucket || checkpoint.filter(it -> it < number(CHECKPOINT)).isPresent();
+    if (wentBack || checkpoint.filter(it -> it < history.highestCheckpoint()).isPresent()) {
+      long covered = newBucket ? 0 : checkpoint.orElseThrow();
+      new HashMap<>(history.records())
+          .forEach((path, upload) -> {
+            long number = upload.copy().checkpoint();
+            // An outdated journal is back if the store has lost its deletion.
+            if (number > covered
+                || (wentBack && number <= Copy.UNCONFIRMED)
+                || upload.outdatedDatabase().isPresent()) {
+              files.apply(
+                  path, new FileEvent.Doubted(wentBack ? Copy.ROLLED_BACK : Copy.UNCONFIRMED));
+            }
+          });
+    }
+    created.ifPresent(millis -> history.setProperty(BUCKET, millis));
+    checkpoint.ifPresent(number -> history.setProperty(CHECKPOINT, number.toString()));
+    return wentBack;
+  }
+
+  /// Returns the checkpoint to record for a copy that the store is now known to have, or to have
+  /// had. If an earlier checkpoint covers that copy, it stays.
+  long checkpointFor(Copy copy) {
+    if (checkpoint.isEmpty() || isCovered(copy)) {
+      return Math.max(Copy.UNCONFIRMED, copy.checkpoint());
+    }
+    batchUsed = true;
+    return batch;
+  }
+
+  /// Makes [#commit] advance the checkpoint, so that the watcher notices if a deletion is lost.
+  void noteDeletion() {
+    if (checkpoint.isPresent()) {
+      batchUsed = true;
+    }
+  }
+
+  /// Advances the server's checkpoint, if this connection has recorded anything. If that doesn't
+  /// happen, the next connection compares the batch's files again.
+  void commit() {
+    if (batchUsed) {
+      // A restarted watcher must know the name and number that the server is about to get.
+      var _ = history.save();
+      exchange(checkpoint.orElseThrow(), Optional.of(batch))
+          .filter(number -> number == batch)
+          .ifPresent(number -> history.setProperty(CHECKPOINT, number.toString()));
+    }
+  }
+
+  private boolean isCovered(Copy copy) {
+    return copy.checkpoint() > 0 && copy.checkpoint() <= checkpoint.orElse(0L);
+  }
+
+  private Optional<Long> exchange(long expected, Optional<Long> next) {
+    String name = history.property(NAME).orElseThrow();
+    var request = new CheckpointRequest(target.bucket(), target.prefix(), name, expected, next);
+    return Failures.emptyOn(
+        REFUSALS, () -> store.call(WatcherOperations.CHECKPOINT, request).number());
+  }
+
+  private long number(String property) {
+    return history
+        .property(property)
+        .filter(it -> it.matches("\\d{1,18}"))
+        .map(Long::parseLong)
+        .orElse(0L);
+  }
+
+  /// Asks which of these uploads have been erased, in preparation for [#lookUp].
+  void fetchErasures(Map<String, Copy> copies) {
+    if (checkpoint.isEmpty()) {
+      return;
+    }
+    List<PastUpload> questions = new ArrayList<>();
+    copies.forEach((path, copy) -> {
+      questions.add(question(path, copy, copy.storedMillis()));
+      if (copy.version().isEmpty()) {
+        questions.add(question(path, copy, 0));
+      }
+    });
+    for (int from = 0; from < questions.size(); from += Limits.PAGE_ENTRIES) {
+      var page = questions.subList(from, Math.min(questions.size(), from + Limits.PAGE_ENTRIES));
+      var request = new PastUploads(target.bucket(), page);
+      Failures.emptyOn(REFUSALS, () -> store.call(WatcherOperations.ERASED_UPLOADS, request))
+          .ifPresentOrElse(
+              answer -> erased.addAll(answer.uploads()), () -> unanswered.addAll(page));
+    }
+  }
+
+  private PastUpload question(String path, Copy copy, long storedMillis) {
+    return new PastUpload(target.key(path), copy.version(), storedMillis);
+  }
+
+  /// Collects the evidence about an upload that isn't the current stored version.
+  UploadDecision.Evidence lookUp(String path, UploadRecord upload) {
+    Copy copy = upload.copy();
+    boolean isErased = erased.contains(question(path, copy, copy.storedMillis()));
+    return new UploadDecision.Evidence(
+        isErased,
+        erased.contains(question(path, copy, 0))
+            || unanswered.contains(question(path, copy, copy.storedMillis())),
+        isCovered(copy) || (!isErased && (hasVersion(path, upload) || wasMoved(path, copy))),
+        checkpoint.isPresent());
+  }
+
+  private boolean hasVersion(String path, UploadRecord upload) {
+    Copy copy = upload.copy();
+    return earlierVersion(
+            path,
+            version ->
+                copy.version()
+                    .map(version.id()::equals)
+                    .orElseGet(() ->
+                        version.etag().equals(copy.etag())
+                            && hasTime(version, upload.original().modified())))
+        .isPresent();
+  }
+
+  static boolean hasTime(ObjectInfo version, Instant modified) {
+    return version.file().modified().stream()
+        .anyMatch(time -> LocalFileComparison.sameTimeInAnyZone(time, modified));
+  }
+
+  /// Returns the newest of a file's recent versions that meets a condition.
+  Optional<ObjectInfo> earlierVersion(String path, Predicate<ObjectInfo> condition) {
+    return Failures.emptyOn(
+            ErrorCode.NO_SUCH_KEY,
+            () ->
+                store
+                    .files()
+                    .versions(
+                        target.bucket(), target.key(path), Optional.empty(), MAX_EARLIER_VERSIONS))
+        .stream()
+        .flatMap(page -> page.entries().stream())
+        .filter(ObjectInfo.class::isInstance)
+        .map(ObjectInfo.class::cast)
+        .filter(condition)
+        .findFirst();
+  }
+
+  /// Whether the stored file was moved away, with its versions, after the upload.
+  private boolean wasMoved(String path, Copy copy) {
+    ObjectKey key = target.key(path);
+    var request =
+        new HistoryOperations.OfMoves(
+            target.bucket(),
+            key.value(),
+            copy.storedMillis(),
+            /* arrivals= */ false,
+            Optional.empty());
+    return Failures.emptyOn(REFUSALS, () -> store.call(HistoryOperations.MOVED_KEYS, request))
+        .filter(moved -> moved.keys().contains(key))
+        .isPresent();
+  }
+}

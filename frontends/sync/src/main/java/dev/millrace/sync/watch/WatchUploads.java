@@ -1,0 +1,240 @@
+package dev.millrace.sync.watch;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.local.Drives;
+import dev.millrace.local.FileDigest;
+import dev.millrace.local.LocalFile;
+import dev.millrace.local.PathNames;
+import dev.millrace.model.Listed;
+import dev.millrace.sync.DatabaseFiles;
+import dev.millrace.sync.LocalFileComparison;
+import dev.millrace.sync.Parallel;
+import dev.millrace.sync.SpecialFileNames;
+import dev.millrace.sync.watch.UploadDecision.Renewal;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.BiConsumer;
+
+/// Runs the [FileTransfer]s of one connection in the right order, and applies their outcomes.
+///
+/// If the store rejects a file, for example because it exceeds a quota, the error is reported and
+/// the other files continue. If the server or the network fails, the error is thrown. Transfers run
+/// on several threads, but their results are applied on the caller's thread.
+final class WatchUploads {
+  private record Result(String path, FileEvent event) {}
+
+  private final FileTransfer.Context context;
+  private final WatchOptions options;
+  private final WatchedFiles files;
+  private final UploadHistory history;
+  private final BiConsumer<String, FileEvent> listener;
+  private final Drives drives = new Drives();
+  private final Queue<Result> results = new ConcurrentLinkedQueue<>();
+
+  /// @param listener receives each outcome, just before it is applied
+  WatchUploads(
+      FileTransfer.Context context,
+      WatchedFiles files,
+      UploadHistory history,
+      BiConsumer<String, FileEvent> listener) {
+    this.context = context;
+    this.options = context.options();
+    this.files = files;
+    this.history = history;
+    this.listener = listener;
+  }
+
+  /// Orders by modification time. Among equal times, files in subfolders precede their parents'.
+  Comparator<String> oldestFirst() {
+    return Comparator.comparing((String path) -> files.get(path).file().modified())
+        .thenComparingInt(path -> -SpecialFileNames.folder(path).length());
+  }
+
+  /// Uploads files in parallel, oldest first. The newest file of each folder is the exception,
+  /// because it may be a marker that the watcher doesn't recognize. It is uploaded only after all
+  /// other files in that folder and its subfolders.
+  void upload(List<String> batch) {
+    if (batch.isEmpty()) {
+      return;
+    }
+    CurrentVersions versions = lookUp(batch);
+    List<String> ordered = batch.stream().sorted(oldestFirst()).toList();
+    Map<String, String> newest = new HashMap<>();
+    ordered.forEach(path -> newest.put(SpecialFileNames.folder(path), path));
+    List<String> last =
+        newest.values().stream().sorted(Comparator.comparingLong(path -> -depth(path))).toList();
+    try (Parallel parallel = new Parallel(context.store().stop())) {
+      for (String path : ordered) {
+        if (!path.equals(newest.get(SpecialFileNames.folder(path)))) {
+          start(path, versions, parallel);
+        }
+      }
+      // Upload each folder's newest file, deepest folders first, and finish each level before
+      // starting the one above it.
+      long depth = -1;
+      for (String path : last) {
+        if (depth(path) != depth) {
+          parallel.awaitRunning();
+          depth = depth(path);
+        }
+        start(path, versions, parallel);
+      }
+      parallel.finish();
+    } finally {
+      applyResults();
+    }
+  }
+
+  private static long depth(String path) {
+    return path.chars().filter(c -> c == '/').count();
+  }
+
+  private CurrentVersions lookUp(List<String> batch) {
+    // Remember the watched folder's drive, so that the watcher can notice if it is disconnected.
+    history.setProperty("drive", drives.driveOf(options.source().root()).place());
+    var versions = CurrentVersions.of(context.store(), options.target(), batch);
+    Map<String, UploadRecord.Copy> displaced = new HashMap<>();
+    for (String path : batch) {
+      files
+          .get(path)
+          .upload()
+          .filter(upload -> !upload.erased() && !upload.copy().etag().isEmpty())
+          .filter(upload -> versions.get(path).filter(upload::matches).isEmpty())
+          .ifPresent(upload -> displaced.put(path, upload.copy()));
+    }
+    context.evidence().fetchErasures(displaced);
+    return versions;
+  }
+
+  private void start(String path, CurrentVersions versions, Parallel parallel) {
+    FileState state = files.get(path);
+    LocalFile file = state.file();
+    var original =
+        new UploadRecord.Original(
+            file.sizeBytes(),
+            file.modified().toInstant(),
+            file.readChangeNanos(),
+            drives.driveOf(options.source().resolve(SpecialFileNames.folder(path))));
+    prepareCleanup(path, state, original, versions.get(path));
+    var transfer = new FileTransfer(context, path, state, original, versions, renewal(path, state));
+    parallel.start(file.sizeBytes(), () -> run(path, file, transfer));
+    applyResults();
+  }
+
+  /// Saves what [Leftovers] will need to know, in case the watcher is killed during the upload.
+  private void prepareCleanup(
+      String path, FileState state, UploadRecord.Original original, Optional<Listed> current) {
+    Optional<UploadRecord> upload = state.upload();
+    boolean sending =
+        SpecialFileNames.isTemporary(path)
+            && upload.filter(it -> mayHaveContentOf(it, state.file())).isEmpty();
+    if (sending) {
+      // The stored version may be from an upload whose response was lost.
+      UploadRecord.Copy previous =
+          current
+              .filter(listed -> upload.isPresent() && upload.get().matches(listed))
+              .map(it ->
+                  new UploadRecord.Copy(
+                      it.etag(),
+                      Optional.of(it.version()),
+                      it.storedMillis(),
+                      UploadRecord.Copy.UNCONFIRMED))
+              .or(() -> upload.map(UploadRecord::copy))
+              .orElse(UploadRecord.Copy.NONE);
+      files.apply(path, new FileEvent.Sending(original, previous));
+    }
+    List<String> journals = outdatedJournals(path, state, original);
+    String etag = current.map(Listed::etag).or(() -> upload.map(it -> it.copy().etag())).orElse("");
+    journals.forEach(journal -> files.apply(journal, new FileEvent.DatabaseChanged(etag)));
+    if (sending || !journals.isEmpty()) {
+      var _ = history.save(); // The watcher reports a failure at the end of its step.
+    }
+  }
+
+  /// Whether a file may be unchanged since its upload. If so, the record must stay as it is.
+  private boolean mayHaveContentOf(UploadRecord upload, LocalFile file) {
+    if (upload.stage() == UploadRecord.Stage.SENDING
+        || upload.original().sizeBytes() != file.sizeBytes()) {
+      return false;
+    }
+    try {
+      return upload.describes(file)
+          || upload
+              .copy()
+              .etag()
+              .equals(FileDigest.md5(file, context.store().stop(), context.progress()));
+    } catch (MillraceException _) {
+      return true; // The transfer reports the problem.
+    }
+  }
+
+  /// If a file is a database that has changed, returns its uploaded journals that have since
+  /// changed or disappeared. Their stored copies belong to an earlier state of the database.
+  private List<String> outdatedJournals(String path, FileState state, UploadRecord.Original now) {
+    boolean unchanged =
+        state
+            .upload()
+            .filter(it ->
+                it.describes(state.file()) && it.original().changeNanos() == now.changeNanos())
+            .isPresent();
+    if (unchanged || state.sighting().orElseThrow().settledWithJournal()) {
+      return List.of();
+    }
+    return SpecialFileNames.journalsOf(path).stream()
+        .filter(name -> {
+          FileState journal = files.get(name);
+          return journal.upload().isPresent()
+              && !(journal.isPresent() && journal.upload().get().describes(journal.file()))
+              && DatabaseFiles.isDatabase(state.file().path());
+        })
+        .toList();
+  }
+
+  private Renewal renewal(String path, FileState state) {
+    Instant modified = state.file().modified().toInstant();
+    UploadRecord upload = state.upload().orElse(null);
+    if (upload == null
+        || LocalFileComparison.sameTimeInAnyZone(upload.original().modified(), modified)) {
+      return Renewal.NONE;
+    } else if (options.isMarker(path) && new Markers(options, files).hasNewerData(path, upload)) {
+      return Renewal.NEW_RUN;
+    }
+    return upload.stage() == UploadRecord.Stage.GONE ? Renewal.RECREATED : Renewal.NONE;
+  }
+
+  private void run(String path, LocalFile file, FileTransfer transfer) {
+    try {
+      results.add(new Result(path, transfer.run()));
+      context.progress().run();
+    } catch (MillraceException e) {
+      if (context.store().stop().requested()) {
+        throw e;
+      }
+      // A `USER` error concerns only this file. Any other is a failure of the server or network.
+      if (e.code().kind() != ErrorCode.Kind.USER) {
+        results.add(new Result(path, FileEvent.Plain.OUTAGE));
+        throw e;
+      }
+      String why = PathNames.shown(file.path()) + ": " + e.getMessage();
+      context.store().reportFailure(new MillraceException(e.code(), why));
+      results.add(new Result(path, new FileEvent.Failed(why)));
+    }
+  }
+
+  private void applyResults() {
+    for (Result result = results.poll(); result != null; result = results.poll()) {
+      listener.accept(result.path(), result.event());
+      files.apply(result.path(), result.event());
+      if (result.event() instanceof FileEvent.Uploaded) {
+        var _ = history.save();
+      }
+    }
+  }
+}

@@ -1,0 +1,151 @@
+package dev.millrace.sync.watch;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.sync.watch.WatchOptions.Deletion;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Without `--delete`, a stored file is deleted only if it is provably obsolete.
+final class WatchCleanupTest {
+  @TempDir Path folder;
+  private WatchFixture watch;
+
+  @BeforeEach
+  void begin() throws IOException {
+    watch = new WatchFixture(folder);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void finishedJournalsAndRenamedFilesAreDeletedBeforeTheMarker(boolean restart)
+      throws IOException {
+    watch.writeAll(
+        "run/r.db", "run/r.db-wal", "run/r.db-shm", "run/a.tmp", "run/b.part", "run/c.tmp");
+    watch.steps(3);
+    watch.store.put("run/c.tmp", "a colleague's");
+    watch.write("run/r.db", "all rows");
+    watch.write("run/renamed", "run/a.tmp");
+    watch.write("run/b.csv", "run/b.part and the rest");
+    watch.write("run/c", "run/c.tmp");
+    watch.remove("run/r.db-wal", "run/r.db-shm", "run/a.tmp", "run/b.part", "run/c.tmp");
+    watch.write("run/done", "");
+    if (restart) {
+      watch.restart();
+    }
+    watch.steps(3);
+    assertThat(watch.stored())
+        .containsExactly("run/b.csv", "run/c", "run/c.tmp", "run/done", "run/r.db", "run/renamed");
+    assertThat(watch.out()).endsWith("run/done, 0 B\n");
+  }
+
+  @Test
+  void dataWithATemporaryNameIsKept() throws IOException {
+    watch.writeAll("1.temp", "2.temp", "lab", "lab-journal", "~$notes");
+    watch.write("3.temp", "");
+    watch.write("3", "older");
+    watch.steps(3);
+    watch.write("1", "unrelated to the log");
+    watch.write("lab", "not a database");
+    watch.write("empty", "");
+    watch.remove("1.temp", "2.temp", "lab-journal", "~$notes");
+    watch.steps(6);
+    assertThat(watch.out()).doesNotContain("removed");
+    assertThat(watch.check().passed()).isTrue();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"r.db-journal,false", "r.db-journal,true", "r.db-wal,false"})
+  void aCrashedDatabaseKeepsItsJournal(String journal, boolean restart) throws IOException {
+    watch.writeAll("other", journal, "r.db");
+    watch.steps(3);
+    watch.write("r.db", "uncommitted rows");
+    watch.steps(3);
+    watch.remove(journal);
+    watch.steps(5);
+    watch.shiftTimes(Duration.ofHours(1));
+    if (restart) {
+      watch.restart();
+    }
+    watch.steps(5);
+    watch.remove("r.db");
+    watch.steps(5);
+    assertThat(watch.stored()).containsExactly("other", "r.db", journal);
+  }
+
+  @Test
+  void theJournalIsKeptIfTheCrashedDatabaseIsUploadedLate() throws IOException {
+    watch.writeAll("r.db-journal", "r.db");
+    watch.steps(3);
+    watch.store.refuse(ErrorCode.QUOTA_EXCEEDED);
+    watch.write("r.db", "uncommitted rows");
+    watch.steps(3);
+    watch.remove("r.db-journal");
+    watch.store.accept();
+    watch.steps(10);
+    assertThat(watch.stored("r.db")).isEqualTo("uncommitted rows");
+    assertThat(watch.stored()).contains("r.db-journal");
+  }
+
+  @Test
+  void aDatabaseIsRecognizedByItsHeader() throws IOException {
+    watch.write("rows", "SQLite format 3\0");
+    watch.writeAll("rows-wal");
+    watch.steps(3);
+    watch.write("rows", "SQLite format 3\0 all rows");
+    watch.remove("rows-wal");
+    watch.steps(3);
+    assertThat(watch.stored()).containsExactly("rows");
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"NEVER", "OBSOLETE"})
+  void anObsoleteJournalThatCannotBeDeletedHoldsBackTheMarker(Deletion deletion)
+      throws IOException {
+    watch.restartWith(deletion);
+    watch.writeAll("r.db", "r.db-wal");
+    watch.steps(3);
+    watch.store.beforeCommand =
+        command -> {
+          if (deletion == Deletion.OBSOLETE && command.toString().contains("r.db-wal")) {
+            throw new MillraceException(ErrorCode.ACCESS_DENIED, "no delete permission");
+          }
+        };
+    watch.write("r.db", "all rows");
+    watch.remove("r.db-wal");
+    watch.write("done", "");
+    watch.steps(70);
+    assertThat(watch.err()).containsOnlyOnce("can corrupt its database");
+    watch.restart();
+    watch.steps(20);
+    assertThat(watch.stored()).containsExactly("r.db", "r.db-wal");
+
+    watch.store.accept();
+    watch.store.delete("r.db-wal");
+    watch.steps(61);
+    assertThat(watch.stored()).containsExactly("done", "r.db");
+    assertThat(watch.problems()).isEmpty();
+  }
+
+  @Test
+  void noDeleteKeepsEvenARenamedFile() throws IOException {
+    watch.restartWith(Deletion.NEVER);
+    watch.writeAll("a.part");
+    watch.steps(3);
+    Files.move(watch.dir.resolve("a.part"), watch.dir.resolve("a"));
+    watch.steps(5);
+    assertThat(watch.stored()).containsExactly("a", "a.part");
+    assertThat(watch.problems()).isEmpty();
+  }
+}
