@@ -81,6 +81,7 @@ final class NodeCapabilities implements Supplier<Equipment> {
           sandboxProperties.put(Equipment.entryOf(report.level()), report.complete());
           if (report.level().hasNamespaces()) {
             sandboxProperties.put(Equipment.entryOfImages(Environments.ARCHITECTURE), true);
+            sandboxProperties.put(Equipment.STEP_ENVIRONMENTS, true);
           } else {
             sandboxProperties.put(Equipment.RELOCATION, true);
           }

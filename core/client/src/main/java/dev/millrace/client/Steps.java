@@ -67,10 +67,17 @@ public final class Steps {
   ///   can't find on the command line, such as the targets of symbolic links
   public JobProgress submit(
       Step step, ObjectRef image, TaskLimits limits, List<ObjectRef> likelyInputs) {
+    return submit(step, Optional.of(image), limits, likelyInputs);
+  }
+
+  /// Starts a step that may have no image, in which case it sees the worker's system programs. That
+  /// needs release 0.8, as do [Step#environments].
+  public JobProgress submit(
+      Step step, Optional<ObjectRef> image, TaskLimits limits, List<ObjectRef> likelyInputs) {
     // `APART` means that the job neither reuses an earlier result nor offers its own for reuse.
     return jobs.submit(
         new Jobs.JobRequest(
-            step.program(Optional.of(image)),
+            step.program(image),
             likelyInputs,
             /* labels= */ List.of(),
             /* outputBucket= */ Optional.empty(),

@@ -370,13 +370,28 @@ public record ProgramSettings(
     return !headerPrefix.isEmpty() || keepBraces || !companions.isEmpty();
   }
 
-  /// Returns the exact versions of all `--with` files, and of the environment archive if it has
+  /// Returns the exact versions of all `--with` files, and of each environment archive that has
   /// been pinned to one.
   public List<ObjectRef> withVersions() {
     return Stream.concat(
             with.stream().flatMap(files -> files.versions().stream()),
-            environmentArchive.filter(archive -> archive.version().isPresent()).stream())
+            environmentArchives().stream().filter(archive -> archive.version().isPresent()))
         .toList();
+  }
+
+  /// Returns all stored software that the program runs in: its environment or image, and the
+  /// environments of its step.
+  public List<ObjectRef> environmentArchives() {
+    return Stream.concat(
+            environmentArchive.stream(),
+            step.stream().flatMap(one -> one.environments().stream()).map(Step.Environment::archive))
+        .toList();
+  }
+
+  /// Whether any setting is used that release 0.7 lacks: a step without an image, or with
+  /// environments.
+  public boolean needsRelease08() {
+    return step.filter(one -> environmentArchive.isEmpty() || !one.environments().isEmpty()).isPresent();
   }
 
   /// Returns a copy with environment variables parsed from `NAME=VALUE` strings. If a name is

@@ -1,5 +1,6 @@
 package dev.millrace.model;
 
+import java.util.function.UnaryOperator;
 import dev.millrace.base.ByteUnits;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.ShellWords;
@@ -17,7 +18,8 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// One step of a workflow: a command that runs in a container image, as with `docker run`. Its
+/// One step of a workflow: a command that runs in a container image, as with `docker run`, or else
+/// with the worker's system programs. Its
 /// *binds* mount stored files and folders at paths that the step specifies. The command runs once.
 /// Whatever its exit status, the files that it changed are then published in one commit. See
 /// decisions 254 and 255.
@@ -34,6 +36,7 @@ import java.util.stream.Stream;
 /// @param temporaryDirectories empty, writable folders whose contents are discarded
 /// @param leaseSeconds how long the step may keep running while no client is waiting for it, or 0
 ///   to let it run without a client
+/// @param environments sorted by path
 public record Step(
     String name,
     String run,
@@ -44,7 +47,8 @@ public record Step(
     Optional<ObjectRef> stdin,
     List<Bind> binds,
     List<String> temporaryDirectories,
-    int leaseSeconds) {
+    int leaseSeconds,
+    List<Environment> environments) {
   /// A placeholder for the memory limit of a step that doesn't ask for a particular amount. The
   /// server replaces it with the share of a worker's memory that corresponds to the step's cores.
   public static final long ANY_MEMORY = 1L << 50;
@@ -53,6 +57,7 @@ public record Step(
   public static final TaskLimits DEFAULT_LIMITS = limits(/* milliCores= */ 1000, ANY_MEMORY);
 
   private static final int MAX_BINDS = 10_000;
+  private static final int MAX_ENVIRONMENTS = 64;
   private static final int MAX_NAME_CHARS = 256;
   private static final int MAX_PATH_CHARS = 4095;
   private static final int MAX_THREADS = 4096;
@@ -96,6 +101,35 @@ public record Step(
     }
   }
 
+  /// A stored conda environment, venv or other folder of software that appears read-only at a path.
+  /// It is not activated, and adds nothing to `PATH`.
+  ///
+  /// @param path the absolute path inside the container, usually where the environment was created
+  /// @param archive the server pins it to one version when it accepts the step's job
+  public record Environment(String path, ObjectRef archive) {
+    public Environment {
+      path = normalizeAbsolutePath("environment", path);
+      if (path.equals("/") || path.equals("/tmp")) {
+        throw invalid("environment '" + path + "'", "the step needs this folder: choose another path");
+      }
+    }
+  }
+
+  /// Creates a step without environments.
+  public Step(
+      String name,
+      String run,
+      Optional<List<String>> entrypoint,
+      List<String> arguments,
+      Map<String, String> variables,
+      String workingDirectory,
+      Optional<ObjectRef> stdin,
+      List<Bind> binds,
+      List<String> temporaryDirectories,
+      int leaseSeconds) {
+    this(name, run, entrypoint, arguments, variables, workingDirectory, stdin, binds, temporaryDirectories, leaseSeconds, List.of());
+  }
+
   /// @throws MillraceException INVALID_ARGUMENT
   public Step {
     if (name.length() > MAX_NAME_CHARS || name.chars().anyMatch(Character::isISOControl)) {
@@ -122,6 +156,8 @@ public record Step(
             .distinct()
             .toList();
     checkMounts(binds, temporaryDirectories);
+    environments = environments.stream().distinct().sorted(Comparator.comparing(Environment::path)).toList();
+    checkEnvironments(environments, binds, temporaryDirectories);
     if (leaseSeconds < 0) {
       throw invalid("leaseSeconds", "it is negative: use 0 for no lease");
     }
@@ -155,7 +191,7 @@ public record Step(
   /// Returns the program for a job that runs this step. The step itself travels in the program's
   /// settings. The program's `command` text is only for display, so it may be shortened.
   ///
-  /// @param image the stored file of a container image. The server refuses a step without one
+  /// @param image the stored file of a container image. Without one, the step sees the worker's system programs
   public Program.Executable program(Optional<ObjectRef> image) {
     String line =
         words(entrypoint, arguments).map(ShellWords::quoted).collect(Collectors.joining(" "));
@@ -190,7 +226,8 @@ public record Step(
             words(entrypoint, arguments),
             variables.entrySet().stream().map(Map.Entry::toString),
             binds.stream().map(bind -> bind.path() + bind.key()),
-            temporaryDirectories.stream())
+            temporaryDirectories.stream(),
+ environments.stream().map(Environment::path))
         .flatMap(texts -> texts);
   }
 
@@ -230,6 +267,15 @@ public record Step(
     return copyWith(draft -> draft.leaseSeconds = other);
   }
 
+  public Step withEnvironments(List<Environment> other) {
+    return copyWith(draft -> draft.environments = other);
+  }
+
+  /// Returns a copy in which `change` has been applied to the archive of each environment.
+  public Step withArchives(UnaryOperator<ObjectRef> change) {
+    return withEnvironments(environments.stream().map(one -> new Environment(one.path(), change.apply(one.archive()))).toList());
+  }
+
   private Step copyWith(Consumer<Draft> change) {
     Draft draft = new Draft();
     change.accept(draft);
@@ -243,7 +289,7 @@ public record Step(
         draft.stdin,
         draft.binds,
         draft.temporaryDirectories,
-        draft.leaseSeconds);
+        draft.leaseSeconds, draft.environments);
   }
 
   /// A copy whose fields can be changed.
@@ -257,6 +303,7 @@ public record Step(
     List<Bind> binds = binds();
     List<String> temporaryDirectories = temporaryDirectories();
     int leaseSeconds = leaseSeconds();
+ List<Environment> environments = environments();
   }
 
   private static Stream<String> words(Optional<List<String>> entrypoint, List<String> arguments) {
@@ -287,6 +334,23 @@ public record Step(
     if (binds.stream().filter(Bind::writable).map(Bind::bucket).distinct().count() > 1) {
       throw invalid(
           "binds", "the writable ones are in different buckets: keep them in a single bucket");
+    }
+  }
+
+  private static void checkEnvironments(List<Environment> environments, List<Bind> binds, List<String> temporaryDirectories) {
+    if (environments.size() > MAX_ENVIRONMENTS) {
+      throw invalid("environments", "there are more than " + MAX_ENVIRONMENTS + ": split the step");
+    }
+    Set<String> paths = new HashSet<>();
+    for (Environment environment : environments) {
+      String path = environment.path();
+      if (!paths.add(path)
+          || Stream.concat(binds.stream().map(Bind::path), temporaryDirectories.stream())
+              .anyMatch(other -> (other + "/").startsWith(path + "/"))) {
+        throw invalid(
+            "environment '" + Text.printable(path) + "'",
+            "something else is mounted at or below that path: remove one of them");
+      }
     }
   }
 

@@ -64,6 +64,7 @@ final class RouteSchemasTest {
          "step": {"name": "align", "run": "run-1", "entrypoint": [], "arguments": ["wc"],
            "variables": {"A": "b"}, "workingDirectory": "/data", "leaseSeconds": 60,
            "stdin": {"bucket": "data", "key": "a"}, "temporaryDirectories": ["/scratch"],
+           "environments": [{"path": "/opt/tools", "archive": {"bucket": "data", "key": "env"}}],
            "binds": [{"path": "/data", "bucket": "data", "key": "", "writable": true}]},
          "cut": {"unit": "records", "headerLines": 1, "recordStart": ">"},
          "shipped": [{"name": "tool", "content": {"bucket": "data", "key": "tool"}}],
@@ -75,7 +76,7 @@ final class RouteSchemasTest {
        "options": {"volunteers": "all", "overwrite": "unchanged", "cutoff": 7,
          "rerunOf": "00000000000000080000000000000009",
          "localFolders": [{"name": "/in/", "wildcards": false, "include": ["*"], "exclude": ["a"]}]},
-       "prune": true, "owner": {"id": "1", "name": "ward"}}\
+       "needsRelease0.8": true, "prune": true, "owner": {"id": "1", "name": "ward"}}\
       """;
 
   private static final List<String> OTHER_PROGRAMS =

@@ -8,6 +8,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.millrace.balancer.admission.ReuseCheck;
+import dev.millrace.base.Id128;
+import dev.millrace.model.Step;
 import dev.millrace.balancer.reuse.JobContent;
 import dev.millrace.base.Bytes;
 import dev.millrace.base.Clock;
@@ -196,6 +198,14 @@ final class SandboxLevelsTest {
         .map(entry -> offer(Map.of(Equipment.COMPLETE, true, entry, true)).canRun(task))
         .containsExactly(true, false);
     assertThat(offer(Map.of(Equipment.COMPLETE, true)).canRun(task)).isFalse();
+  }
+
+  @Test
+  void aStepWithoutAnImageNeedsAWorkerOfRelease08() {
+    Program program = Step.of(List.of("true")).program(Optional.empty());
+    var task = new JobProgram(new JobId(new Id128(1, 2)), program, Sha256.of(new byte[0]), JobOptions.USUAL, 1);
+    assertThat(offer(Map.of(Equipment.COMPLETE, true)).canRun(task)).isFalse();
+    assertThat(offer(Map.of(Equipment.COMPLETE, true, Equipment.STEP_ENVIRONMENTS, true)).canRun(task)).isTrue();
   }
 
   @Test

@@ -20,18 +20,25 @@ import java.util.List;
 ///   the program's command line as further arguments, and doesn't have the program's variables
 /// @param writableFolders the folders of the image, such as its volumes, that the program may
 ///   change. Their paths must not contain links. The changes are kept in memory until it ends
+/// @param environments read-only folders that are mounted last, in this order. The caller must
+///   ensure that each mount point is a folder, and that no link leads to it
 public record ImageRoot(
     Path host,
     List<Bind> binds,
     String workingFolder,
     List<String> supervisor,
-    List<Path> writableFolders) {
+    List<Path> writableFolders,
+ List<Bind> environments) {
   static final String SCRATCH = "/tmp";
 
   private static final int MAX_BINDS = 256;
 
+  /// The `host` of a root without an image. No path exists below it.
+  private static final Path NO_IMAGE = Path.of("/dev/null");
+
   /// @throws MillraceException INVALID_ARGUMENT
   public ImageRoot {
+    environments = List.copyOf(environments);
     binds = List.copyOf(binds);
     supervisor = List.copyOf(supervisor);
     writableFolders = List.copyOf(writableFolders);
@@ -44,6 +51,11 @@ public record ImageRoot(
     List<Path> points = binds.stream().map(Bind::path).toList();
     // Every path starts with itself, so a count above 1 means a duplicate or a nested mount point.
     for (Path point : points) {
+      if (host.equals(NO_IMAGE) && (HostView.isVisible(point, List.of()) || point.startsWith("/etc"))) {
+        throw MillraceException.invalid(
+            "mount point '%s': without an image, this is one of the worker's system folders: choose another path"
+                .formatted(Text.printable(point.toString())));
+      }
       if (points.stream().filter(point::startsWith).count() > 1) {
         throw MillraceException.invalid(
             "mount point '%s': it is used twice, or is inside another mount: choose another path"
@@ -54,23 +66,41 @@ public record ImageRoot(
 
   /// Creates a root without binds, in which the program starts in its scratch folder.
   public ImageRoot(Path host) {
-    this(host, List.of(), SCRATCH, List.of(), List.of());
+    this(host, List.of(), SCRATCH, List.of(), List.of(), List.of());
+  }
+
+  /// Returns a root without an image, which shows the system files that all sandboxed programs see.
+  public static ImageRoot ofSystem() {
+    return new ImageRoot(NO_IMAGE);
+  }
+
+  public boolean isSystem() {
+    return host.equals(NO_IMAGE);
+  }
+
+  public ImageRoot withEnvironments(List<Bind> others) {
+    return new ImageRoot(host, binds, workingFolder, supervisor, writableFolders, others);
+  }
+
+  /// Whether a bind is at, above or below a path.
+  boolean overlaps(Path path) {
+    return binds.stream().map(Bind::path).anyMatch(point -> point.startsWith(path) || path.startsWith(point));
   }
 
   public ImageRoot withBinds(List<Bind> others) {
-    return new ImageRoot(host, others, workingFolder, supervisor, writableFolders);
+    return new ImageRoot(host, others, workingFolder, supervisor, writableFolders, environments);
   }
 
   public ImageRoot withWorkingFolder(String other) {
-    return new ImageRoot(host, binds, other, supervisor, writableFolders);
+    return new ImageRoot(host, binds, other, supervisor, writableFolders, environments);
   }
 
   public ImageRoot withSupervisor(List<String> other) {
-    return new ImageRoot(host, binds, workingFolder, other, writableFolders);
+    return new ImageRoot(host, binds, workingFolder, other, writableFolders, environments);
   }
 
   public ImageRoot withWritableFolders(List<Path> others) {
-    return new ImageRoot(host, binds, workingFolder, supervisor, others);
+    return new ImageRoot(host, binds, workingFolder, supervisor, others, environments);
   }
 
   /// Whether the program works in its scratch folder and has `/out`, like a program without an

@@ -128,7 +128,7 @@ record JobTrace(
         boolean isSoftware =
             ref.bucket().equals(BucketName.PROGRAMS)
                 || spec.program().runsScript()
-                || spec.program().settings().environmentArchive().equals(Optional.of(ref));
+                || spec.program().settings().environmentArchives().contains(ref);
         if (derivation.isPresent() || !isSoftware) {
           furtherFileDerivations.add(derivation);
         }

@@ -100,7 +100,7 @@ public final class JobJson {
     if (request.options().protectsFiles() || request.program().isStep()) {
       json.with(NEEDS_RELEASE_07, true);
     }
-    if (request.program().isUnsplitCommand()) {
+    if (request.program().isUnsplitCommand() || request.program().settings().needsRelease08()) {
       json.with(NEEDS_RELEASE_08, true);
     }
     if (request.orphans().prune()) {

@@ -22,8 +22,9 @@ final class StepJson {
           "stdin",
           "binds",
           "temporaryDirectories",
-          "leaseSeconds");
+          "leaseSeconds", "environments");
 
+  private static final Set<String> ENVIRONMENT_FIELDS = Set.of("path", "archive");
   private static final Set<String> BIND_FIELDS = Set.of("path", "bucket", "key", "writable");
 
   private StepJson() {}
@@ -32,6 +33,10 @@ final class StepJson {
     JsonObject json = new JsonObject().with("name", step.name()).with("run", step.run());
     step.entrypoint().ifPresent(words -> json.withTexts("entrypoint", words));
     step.stdin().ifPresent(file -> json.with("stdin", VersionJson.ref(file)));
+    // A server of release 0.7 refuses this field, even if it is empty.
+    if (!step.environments().isEmpty()) {
+      json.withObjects("environments", step.environments(), StepJson::of);
+    }
     return json.withTexts("arguments", step.arguments())
         .withTextMap("variables", step.variables())
         .with("workingDirectory", step.workingDirectory())
@@ -48,11 +53,18 @@ final class StepJson {
         .with("writable", bind.writable());
   }
 
+  private static JsonObject of(Step.Environment environment) {
+    return new JsonObject().with("path", environment.path()).with("archive", VersionJson.ref(environment.archive()));
+  }
+
   /// Refuses unknown fields in the step of a request. A misspelt `writable` must not be ignored.
   static void checkFields(JsonObject step) {
     step.allow(FIELDS);
     if (step.has("binds")) {
       var _ = step.objects("binds", bind -> bind.allow(BIND_FIELDS));
+    }
+    if (step.has("environments")) {
+      var _ = step.objects("environments", environment -> environment.allow(ENVIRONMENT_FIELDS));
     }
   }
 
@@ -67,7 +79,12 @@ final class StepJson {
         json.has("stdin") ? Optional.of(VersionJson.ref(json.object("stdin"))) : Optional.empty(),
         json.has("binds") ? json.objects("binds", StepJson::bind) : List.of(),
         json.has("temporaryDirectories") ? json.texts("temporaryDirectories") : List.of(),
-        json.has("leaseSeconds") ? json.integer("leaseSeconds") : 0);
+        json.has("leaseSeconds") ? json.integer("leaseSeconds") : 0,
+        json.has("environments") ? json.objects("environments", StepJson::environment) : List.of());
+  }
+
+  private static Step.Environment environment(JsonObject json) {
+    return new Step.Environment(json.text("path"), VersionJson.ref(json.object("archive")));
   }
 
   private static Step.Bind bind(JsonObject json) {

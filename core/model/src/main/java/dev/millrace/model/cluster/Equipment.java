@@ -31,6 +31,10 @@ public record Equipment(
   /// Linux namespaces, which nodes before release 0.7 can't.
   public static final String RELOCATION = "relocates environments";
 
+  /// The key in `sandbox` that says whether the node can run steps that have environments or no
+  /// image, which nodes before release 0.8 can't.
+  public static final String STEP_ENVIRONMENTS = "mounts environments in steps";
+
   /// The equipment of a node that has not reported yet.
   public static final Equipment UNKNOWN = new Equipment(0, 0, Map.of(), Map.of());
 

@@ -92,6 +92,8 @@ public record WorkerOffer(
     return !foreign()
         && scratchBytes > 0
         && job.imageArchitecture().map(equipment::runsImages).orElse(true)
+        && (!job.program().settings().needsRelease08()
+ || equipment.sandbox().getOrDefault(Equipment.STEP_ENVIRONMENTS, false))
         && (job.options().unsandboxed()
             || equipment
                 .sandboxLevel()

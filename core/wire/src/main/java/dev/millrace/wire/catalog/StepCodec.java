@@ -70,6 +70,9 @@ public final class StepCodec {
           .setKey(bind.key())
           .setWritable(bind.writable());
     }
+    for (Step.Environment environment : step.environments()) {
+      row.addEnvironmentsBuilder().setPath(environment.path()).setArchive(ValueCodec.write(environment.archive()));
+    }
     return row.build();
   }
 
@@ -97,7 +100,8 @@ public final class StepCodec {
                     bind.getWritable()))
             .toList(),
         row.getTemporaryDirectoriesList(),
-        row.getLeaseSeconds());
+        row.getLeaseSeconds(),
+ row.getEnvironmentsList().stream().map(one -> new Step.Environment(one.getPath(), ValueCodec.read(one.getArchive()))).toList());
   }
 
   static StepResultRow write(StepResult result) {

@@ -1,5 +1,6 @@
 package dev.millrace.cli.jobs;
 
+import dev.millrace.base.Text;
 import dev.millrace.cli.command.Arguments;
 import dev.millrace.cli.command.Command;
 import dev.millrace.cli.command.Session;
@@ -40,6 +41,9 @@ public final class ExplainCommand implements Command {
           image.digests().forEach(digest -> session.field("manifest", digest));
           session.field("image id", image.id());
         });
+    explanation.computed().step().stream()
+        .flatMap(step -> step.environments().stream())
+        .forEach(one -> session.field("environment", one.archive() + ", at " + Text.printable(one.path())));
     ZoneId zone = session.zone();
     JobInfo computed = explanation.computed();
     session.field("computed", ProvenanceViews.times(computed, zone));

@@ -45,7 +45,8 @@ public final class JobSchemas {
       @JsonProperty("needsRelease0.4") Optional<Boolean> needsRelease04,
       @JsonProperty("needsRelease0.5") Optional<Boolean> needsRelease05,
       @JsonProperty("needsRelease0.6") Optional<Boolean> needsRelease06,
-      @JsonProperty("needsRelease0.7") Optional<Boolean> needsRelease07) {}
+      @JsonProperty("needsRelease0.7") Optional<Boolean> needsRelease07,
+ @JsonProperty("needsRelease0.8") Optional<Boolean> needsRelease08) {}
 
   /// A program that a worker provides by name, such as `compress`, as opposed to a shell command.
   ///
@@ -88,7 +89,7 @@ public final class JobSchemas {
       Optional<List<Integer>> okStatuses,
       Optional<Step> step) {}
 
-  record NewStep(Step step, Reference environmentArchive) {}
+  record NewStep(Step step, Optional<Reference> environmentArchive) {}
 
   record Step(
       Optional<String> name,
@@ -100,7 +101,11 @@ public final class JobSchemas {
       Optional<Reference> stdin,
       Optional<List<Bind>> binds,
       Optional<List<String>> temporaryDirectories,
-      Optional<Integer> leaseSeconds) {}
+      Optional<Integer> leaseSeconds,
+      Optional<List<StepEnvironment>> environments) {}
+
+  /// A stored environment that is mounted read-only at `path` in a step's container.
+  record StepEnvironment(String path, Reference archive) {}
 
   /// A stored file or folder that is mounted at `path` in a step's container.
   record Bind(String path, String bucket, String key, Optional<Boolean> writable) {}

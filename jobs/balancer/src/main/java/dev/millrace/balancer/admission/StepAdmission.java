@@ -119,9 +119,11 @@ record StepAdmission(Catalog catalog, OfferedPrograms programs, boolean inCluste
           "step: it takes no prefixes and no output: use binds instead");
     }
     ProgramSettings settings = request.program().settings();
-    if (settings.environmentArchive().isEmpty()) {
+    if (settings.environmentArchive().isEmpty()
+        && step.arguments().isEmpty()
+        && step.entrypoint().orElse(List.of()).isEmpty()) {
       throw MillraceException.invalid(
-          "step: it has no image: add one with 'millrace environments add', and name its stored file in environmentArchive");
+          "step: it has no image and no command: add arguments, or name an image's stored file in environmentArchive");
     }
     // Reject the options of ordinary jobs. `step.program` builds a program from only the step and
     // its image, so if the request's settings differ from that program's, it has an extra option.

@@ -170,6 +170,14 @@ final class EnvironmentSetup {
   private static final Map<String, String> COMPRESSIONS =
       Map.of("1f8b", "--gzip", "28b52ffd", "--zstd", "425a68", "--bzip2");
 
+  /// What is done to a conda environment or venv after it has been unpacked.
+  enum Preparation {
+    NONE,
+    ACTIVATE,
+    /// It is adapted to run from its real path, for a sandbox without namespaces, and activated.
+    RELOCATE
+  }
+
   /// An environment that is ready for runs.
   ///
   /// @param notRelocated a file that still refers to the environment's original path, if relocation
@@ -207,17 +215,15 @@ final class EnvironmentSetup {
         - 2 * reservedBytes.applyAsLong(folder.toFile().getTotalSpace());
   }
 
-  /// Unpacks an environment's archive into `folder`, and activates it unless it is a container
-  /// image.
+  /// Unpacks an environment's archive into `folder`, and prepares it unless it is a container image.
   ///
   /// @param name the stored archive, as it is named in error messages
   /// @param folder a new folder, which the caller must remove if this fails
-  /// @param relocate true if the sandbox has no namespaces, so that the environment must be adapted
-  ///   to run from its real path
   /// @throws MillraceException INVALID_ARGUMENT for an invalid archive; DISK_FULL, CANCELLED, and
   ///   any error from reading the archive
   Unpacked unpack(
-      ObjectRef name, StoredFile archive, Path folder, boolean relocate, TaskContext context) {
+      ObjectRef name, StoredFile archive, Path folder, Preparation preparation, TaskContext context) {
+ boolean relocate = preparation == Preparation.RELOCATE;
     byte[] head = head(archive);
     Optional<ImageSettings> image = imageSettings(name, head);
     if (image.isPresent()) {
@@ -255,7 +261,7 @@ final class EnvironmentSetup {
             };
         notRelocated = new EnvironmentRelocator(folder, prefixes, check).run();
       }
-      Map<String, String> variables = activate(name, folder, root, context);
+      Map<String, String> variables = preparation == Preparation.NONE ? Map.of() : activate(name, folder, root, context);
       return new Unpacked(
           ready, variables, cleanAndMeasure(name, folder), notRelocated, Optional.empty());
     } catch (IOException | UncheckedIOException | InvalidPathException e) {

@@ -1,5 +1,6 @@
 package dev.millrace.worker.executable;
 
+import dev.millrace.worker.executable.EnvironmentSetup.Preparation;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.millrace.base.ByteUnits;
 import dev.millrace.base.Limits;
@@ -58,8 +59,8 @@ public final class Environments {
 
   /// The cache key. If the sandbox has no Linux namespaces, a copy is *relocated*: its files are
   /// adapted to run from its real folder. A relocated copy doesn't work inside namespaces, and a
-  /// worker can gain namespaces while it runs, so the two kinds of copy are cached separately.
-  private record Key(VersionId version, boolean relocated) {}
+  /// worker can gain namespaces while it runs, so the kinds of copy are cached separately.
+  private record Key(VersionId version, Preparation preparation) {}
 
   /// One cached environment. Only the thread that holds `unpacking` unpacks it, and the lock of
   /// [Environments] guards the counters.
@@ -102,6 +103,11 @@ public final class Environments {
 
     Unpacked unpacked() {
       return unpacked;
+    }
+
+    /// The folder that holds the unpacked files.
+    public Path folder() {
+      return unpacked.folder().host();
     }
 
     /// The container image, unless this is a conda environment or a venv.
@@ -149,7 +155,7 @@ public final class Environments {
       var copy =
           new Copy(
               kept.archive(),
-              new Key(kept.archive().version().orElseThrow(), /* relocated= */ false));
+              new Key(kept.archive().version().orElseThrow(), Preparation.ACTIVATE));
       copy.kept = kept;
       copies.put(copy.key, copy);
     }
@@ -160,7 +166,18 @@ public final class Environments {
   ///
   /// @param archive a reference to an exact version
   public Hold hold(ObjectRef archive, TaskContext context) {
-    Copy copy = take(archive, /* relocated= */ !sandbox.report().level().hasNamespaces());
+    boolean hasNamespaces = sandbox.report().level().hasNamespaces();
+    return hold(archive, hasNamespaces ? Preparation.ACTIVATE : Preparation.RELOCATE, context);
+  }
+
+  /// Like [#hold(ObjectRef, TaskContext)], but runs none of the environment's programs. It is for a
+  /// step, which mounts the environment at its original path and activates it by itself.
+  public Hold holdInactive(ObjectRef archive, TaskContext context) {
+    return hold(archive, Preparation.NONE, context);
+  }
+
+  private Hold hold(ObjectRef archive, Preparation preparation, TaskContext context) {
+    Copy copy = take(archive, preparation);
     try {
       Unpacked ready = copy.unpacked;
       return new Hold(ready == null ? unpack(copy, archive, context) : ready, () -> release(copy));
@@ -171,8 +188,8 @@ public final class Environments {
   }
 
   /// Finds or creates a cache entry, marks it as the most recently used, and adds a holder.
-  private synchronized Copy take(ObjectRef archive, boolean relocated) {
-    Key key = new Key(archive.version().orElseThrow(), relocated);
+  private synchronized Copy take(ObjectRef archive, Preparation preparation) {
+    Key key = new Key(archive.version().orElseThrow(), preparation);
     Copy copy = Objects.requireNonNullElseGet(copies.remove(key), () -> new Copy(archive, key));
     copies.put(key, copy);
     copy.holders++;
@@ -206,7 +223,7 @@ public final class Environments {
         StoredFile stored = context.openWith(archive);
         ready =
             reopen(copy, stored)
-                .orElseGet(() -> unpack(archive, stored, copy.key.relocated(), context));
+                .orElseGet(() -> unpack(archive, stored, copy.key.preparation(), context));
         copy.unpacked = ready;
       }
       return ready;
@@ -240,12 +257,12 @@ public final class Environments {
   }
 
   private Unpacked unpack(
-      ObjectRef archive, StoredFile stored, boolean relocate, TaskContext context) {
+      ObjectRef archive, StoredFile stored, Preparation preparation, TaskContext context) {
     Path folder = sandbox.newEnvironmentFolder();
     try {
       // Try to have enough free disk space for the largest expected unpacked size.
       evictIdleCopies(MAX_EXPANSION_FACTOR * stored.sizeBytes() - setup.freeBytes(folder));
-      Unpacked ready = setup.unpack(archive, stored, folder, relocate, context);
+      Unpacked ready = setup.unpack(archive, stored, folder, preparation, context);
       LOG.info(
           "event=environment-unpacked version={} bytes={}",
           archive.version().orElseThrow(),

@@ -40,6 +40,16 @@ public record UnpackedImage(
   static final String NO_PIPEFAIL =
       "the image's shell has no pipefail, so a failure of any but the last command of a pipeline goes unnoticed: use an image with bash, or pass the data through files";
 
+  /// Stands in for the image of a step that has none, and so uses the worker's system programs.
+  ///
+  /// @param sharedFolders the software folders that the worker shares with every sandbox
+  public static UnpackedImage ofSystem(List<Path> sharedFolders) {
+    Map<String, String> variables = new HashMap<>(SandboxRequest.standardEnvironment());
+    variables.put("PATH", DEFAULT_PATH);
+    sharedFolders.forEach(folder -> variables.merge("PATH", ":" + folder + "/bin:" + folder, String::concat));
+    return new UnpackedImage(ImageRoot.ofSystem(), Map.copyOf(variables), /* entrypoint= */ List.of(), /* command= */ List.of(), "/tmp", /* shell= */ Optional.empty());
+  }
+
   /// Describes an unpacked image, finds its shell, and makes the image's user that of the sandbox.
   ///
   /// @param root the folder with the image's files, after [ImageFiles#prepare]

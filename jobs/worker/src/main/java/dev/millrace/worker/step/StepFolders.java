@@ -81,6 +81,8 @@ final class StepFolders implements AutoCloseable {
     step.binds().forEach(bind -> binds.put(bind.path(), bind));
     paths.addAll(binds.keySet());
     paths.addAll(step.temporaryDirectories());
+    // An empty folder in the tree is the mount point for each environment.
+    step.environments().forEach(environment -> paths.add(environment.path()));
     paths.add(MountPoints.TMP);
     // The root comes from the image, and `/dev/shm` from the sandbox unless the step binds it.
     paths.removeIf(path -> path.equals("/") || (path.equals(SHARED_MEMORY) && !isBind(path)));
@@ -104,10 +106,13 @@ final class StepFolders implements AutoCloseable {
   ImageRoot mountIn(ImageRoot image, String workingFolder, Runnable progress) {
     return runCheckingTree(() -> {
       var files = new ImageFiles(image.host());
+      if (image.isSystem()) {
+ paths.add("/var/tmp");
+ }
       attachAll();
       NavigableSet<String> needed = new TreeSet<>(paths);
       if (mountPointOf(workingFolder).isPresent()
-          || files.resolveFolder(Path.of(workingFolder)).isEmpty()) {
+          || (!workingFolder.equals("/") && files.resolveFolder(Path.of(workingFolder)).isEmpty())) {
         tree.makeFolders(workingFolder);
         needed.add(workingFolder);
       }
@@ -117,7 +122,7 @@ final class StepFolders implements AutoCloseable {
         needed.remove(MountPoints.TMP);
       }
       List<Bind> mounts =
-          MountPoints.covering(needed, files).stream().map(path -> mount(host, path)).toList();
+          MountPoints.covering(needed, files, image.isSystem() ? sandbox.sharedFolders() : List.of()).stream().map(path -> mount(host, path)).toList();
       return image.withBinds(mounts).withWorkingFolder(workingFolder);
     });
   }

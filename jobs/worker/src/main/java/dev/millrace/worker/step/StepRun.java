@@ -65,10 +65,9 @@ public final class StepRun {
     var container =
         new ContainerRun(machine.sandbox(), options, context, logged(stdout, stdoutLog), errors);
     // `snapshot` is a read-only view of the bound files as they were when the step was accepted.
-    // `held` keeps the unpacked image on disk, and `folders` is the tree that the container sees.
+    // `folders` is the tree that the container sees.
     try (var snapshot = new Snapshot(data::listMounted, file -> open(data, file));
-        Environments.Hold held =
-            machine.environments().hold(image.orElseThrow(StepRun::noImage), context);
+        var software = new StepSoftware(machine, context);
         var folders =
             new StepFolders(
                 step,
@@ -86,10 +85,10 @@ public final class StepRun {
           throw new UncheckedIOException(e);
         }
       });
-      UnpackedImage unpacked = held.image().orElseThrow(StepRun::noImage);
+      UnpackedImage unpacked = software.root(image);
       ImageRoot root;
       try {
-        root = folders.mountIn(unpacked.root(), workingFolder(unpacked), context::check);
+        root = folders.mountIn(unpacked.root().withEnvironments(software.mounts(step.environments())), workingFolder(unpacked), context::check);
       } catch (MillraceException e) {
         // A mistake in the step, such as an invalid bind, becomes an exit status and a message on
         // standard error, with no output and no changed files. Other failures are thrown again.
@@ -124,11 +123,6 @@ public final class StepRun {
 
   private static StoredFile open(TaskData data, ObjectRef file) {
     return new DataFile(data, data.additionalFile(file));
-  }
-
-  private static MillraceException noImage() {
-    return MillraceException.invalid(
-        "step: it needs a container image: add one with 'millrace environments add'");
   }
 
   private String workingFolder(UnpackedImage unpacked) {

@@ -1,5 +1,6 @@
 package dev.millrace.catalog.state;
 
+import dev.millrace.model.Program;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -77,10 +78,10 @@ public final class EntryCodec {
           commit.stored().details().equals(ObjectDetails.NONE)
               ? FeatureFormat.IDS
               : FeatureFormat.RECORDS;
-      case CatalogCommand.AcceptJob accept when accept.spec().program().isUnsplitCommand() ->
+      case CatalogCommand.AcceptJob accept when needsRelease08(accept.spec().program()) ->
           FeatureFormat.RELEASE_08;
       case CatalogCommand.RestoreJob restore
-          when restore.job().spec().program().isUnsplitCommand() ->
+          when needsRelease08(restore.job().spec().program()) ->
           FeatureFormat.RELEASE_08;
       case CatalogCommand.AcceptJob accept when accept.spec().options().protectsFiles() ->
           FeatureFormat.RELEASE_07;
@@ -128,6 +129,10 @@ public final class EntryCodec {
       case CatalogCommand.Fenced<?> fenced ->
           Math.max(FeatureFormat.JOBS, requiredFormat(fenced.command()));
     };
+  }
+
+  private static boolean needsRelease08(Program program) {
+    return program.isUnsplitCommand() || program.settings().needsRelease08();
   }
 
   /// Encodes a command for inclusion in an entry. This runs on the thread of the command's caller.

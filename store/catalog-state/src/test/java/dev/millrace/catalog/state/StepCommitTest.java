@@ -2,6 +2,8 @@ package dev.millrace.catalog.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.millrace.model.WrappedKey;
+import dev.millrace.model.Program;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Id128;
 import dev.millrace.model.BucketName;
@@ -140,6 +142,22 @@ final class StepCommitTest extends AbstractResultsTest {
     assertThat(run(command)).isEqualTo(ended);
     assertThat(rows()).isEqualTo(before);
     assertThat(EntryCodec.requiredFormat(command)).isEqualTo(FeatureFormat.RELEASE_07);
+  }
+
+  @Test
+  void aStepWithEnvironmentsOrWithoutAnImageNeedsFormat14() {
+    var archive = ObjectRef.current(new BucketName("lab"), new ObjectKey("archive"));
+    Step plain = Step.of(List.of("true"));
+    Step withEnvironment = plain.withEnvironments(List.of(new Step.Environment("/e", archive)));
+
+    assertThat(formatOf(plain.program(Optional.of(archive)))).isLessThan(FeatureFormat.RELEASE_08);
+    assertThat(formatOf(plain.program(Optional.empty()))).isEqualTo(FeatureFormat.RELEASE_08);
+    assertThat(formatOf(withEnvironment.program(Optional.of(archive)))).isEqualTo(FeatureFormat.RELEASE_08);
+  }
+
+  private static int formatOf(Program program) {
+    var spec = TestValues.jobSpec(program, List.of(), List.of(), new BucketName("lab"), new ObjectKey("a"));
+    return EntryCodec.requiredFormat(new CatalogCommand.AcceptJob(new JobId(new Id128(1, 2)), spec, WrappedKey.NONE, Optional.empty(), Optional.empty()));
   }
 
   @ParameterizedTest
