@@ -9,7 +9,20 @@
     <dependency>
       <groupId>io.nextflow</groupId>
       <artifactId>nextflow</artifactId>
-      <version>24.10.0</version>
+      <version>25.04.4</version>
+      <exclusions>
+        <!-- Maven Central doesn't have it, and only the client for Seqera's platform needs it. -->
+        <exclusion>
+          <groupId>io.seqera</groupId>
+          <artifactId>lib-trace</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <!-- Maven Central has no later version of it. -->
+    <dependency>
+      <groupId>io.nextflow</groupId>
+      <artifactId>nf-lang</artifactId>
+      <version>25.04.0</version>
     </dependency>
   </dependencies>
 </project>

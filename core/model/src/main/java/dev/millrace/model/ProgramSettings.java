@@ -384,14 +384,17 @@ public record ProgramSettings(
   public List<ObjectRef> environmentArchives() {
     return Stream.concat(
             environmentArchive.stream(),
-            step.stream().flatMap(one -> one.environments().stream()).map(Step.Environment::archive))
+            step.stream()
+                .flatMap(one -> one.environments().stream())
+                .map(Step.Environment::archive))
         .toList();
   }
 
   /// Whether any setting is used that release 0.7 lacks: a step without an image, or with
   /// environments.
   public boolean needsRelease08() {
-    return step.filter(one -> environmentArchive.isEmpty() || !one.environments().isEmpty()).isPresent();
+    return step.filter(one -> environmentArchive.isEmpty() || !one.environments().isEmpty())
+        .isPresent();
   }
 
   /// Returns a copy with environment variables parsed from `NAME=VALUE` strings. If a name is

@@ -1,6 +1,5 @@
 package dev.millrace.model;
 
-import java.util.function.UnaryOperator;
 import dev.millrace.base.ByteUnits;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.ShellWords;
@@ -15,14 +14,14 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// One step of a workflow: a command that runs in a container image, as with `docker run`, or else
-/// with the worker's system programs. Its
-/// *binds* mount stored files and folders at paths that the step specifies. The command runs once.
-/// Whatever its exit status, the files that it changed are then published in one commit. See
-/// decisions 254 and 255.
+/// with the worker's system programs. Its *binds* mount stored files and folders at paths that the
+/// step specifies. The command runs once. Whatever its exit status, the files that it changed are
+/// then published in one commit. See decisions 254 and 255.
 ///
 /// @param name a display name, or empty
 /// @param run identifies the workflow run that the step belongs to, or empty
@@ -110,7 +109,8 @@ public record Step(
     public Environment {
       path = normalizeAbsolutePath("environment", path);
       if (path.equals("/") || path.equals("/tmp")) {
-        throw invalid("environment '" + path + "'", "the step needs this folder: choose another path");
+        throw invalid(
+            "environment '" + path + "'", "the step needs this folder: choose another path");
       }
     }
   }
@@ -127,7 +127,18 @@ public record Step(
       List<Bind> binds,
       List<String> temporaryDirectories,
       int leaseSeconds) {
-    this(name, run, entrypoint, arguments, variables, workingDirectory, stdin, binds, temporaryDirectories, leaseSeconds, List.of());
+    this(
+        name,
+        run,
+        entrypoint,
+        arguments,
+        variables,
+        workingDirectory,
+        stdin,
+        binds,
+        temporaryDirectories,
+        leaseSeconds,
+        List.of());
   }
 
   /// @throws MillraceException INVALID_ARGUMENT
@@ -156,7 +167,8 @@ public record Step(
             .distinct()
             .toList();
     checkMounts(binds, temporaryDirectories);
-    environments = environments.stream().distinct().sorted(Comparator.comparing(Environment::path)).toList();
+    environments =
+        environments.stream().distinct().sorted(Comparator.comparing(Environment::path)).toList();
     checkEnvironments(environments, binds, temporaryDirectories);
     if (leaseSeconds < 0) {
       throw invalid("leaseSeconds", "it is negative: use 0 for no lease");
@@ -191,7 +203,8 @@ public record Step(
   /// Returns the program for a job that runs this step. The step itself travels in the program's
   /// settings. The program's `command` text is only for display, so it may be shortened.
   ///
-  /// @param image the stored file of a container image. Without one, the step sees the worker's system programs
+  /// @param image the stored file of a container image. Without one, the step sees the worker's
+  ///   system programs
   public Program.Executable program(Optional<ObjectRef> image) {
     String line =
         words(entrypoint, arguments).map(ShellWords::quoted).collect(Collectors.joining(" "));
@@ -227,7 +240,7 @@ public record Step(
             variables.entrySet().stream().map(Map.Entry::toString),
             binds.stream().map(bind -> bind.path() + bind.key()),
             temporaryDirectories.stream(),
- environments.stream().map(Environment::path))
+            environments.stream().map(Environment::path))
         .flatMap(texts -> texts);
   }
 
@@ -273,7 +286,10 @@ public record Step(
 
   /// Returns a copy in which `change` has been applied to the archive of each environment.
   public Step withArchives(UnaryOperator<ObjectRef> change) {
-    return withEnvironments(environments.stream().map(one -> new Environment(one.path(), change.apply(one.archive()))).toList());
+    return withEnvironments(
+        environments.stream()
+            .map(one -> new Environment(one.path(), change.apply(one.archive())))
+            .toList());
   }
 
   private Step copyWith(Consumer<Draft> change) {
@@ -289,7 +305,8 @@ public record Step(
         draft.stdin,
         draft.binds,
         draft.temporaryDirectories,
-        draft.leaseSeconds, draft.environments);
+        draft.leaseSeconds,
+        draft.environments);
   }
 
   /// A copy whose fields can be changed.
@@ -303,7 +320,7 @@ public record Step(
     List<Bind> binds = binds();
     List<String> temporaryDirectories = temporaryDirectories();
     int leaseSeconds = leaseSeconds();
- List<Environment> environments = environments();
+    List<Environment> environments = environments();
   }
 
   private static Stream<String> words(Optional<List<String>> entrypoint, List<String> arguments) {
@@ -337,7 +354,8 @@ public record Step(
     }
   }
 
-  private static void checkEnvironments(List<Environment> environments, List<Bind> binds, List<String> temporaryDirectories) {
+  private static void checkEnvironments(
+      List<Environment> environments, List<Bind> binds, List<String> temporaryDirectories) {
     if (environments.size() > MAX_ENVIRONMENTS) {
       throw invalid("environments", "there are more than " + MAX_ENVIRONMENTS + ": split the step");
     }

@@ -1,5 +1,7 @@
 package dev.millrace.workflow;
 
+import dev.millrace.model.JobInfo;
+import dev.millrace.model.Step;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -37,6 +39,7 @@ final class ContainerRequest {
   final List<Path> likelyInputs = new ArrayList<>();
 
   final List<Volume> volumes = new ArrayList<>();
+  final List<Step.Environment> environments = new ArrayList<>();
   final List<String> temporaryDirectories = new ArrayList<>();
 
   /// The entry point that replaces the image's, if there is one.
@@ -69,6 +72,9 @@ final class ContainerRequest {
   boolean mayPull = true;
 
   boolean removeAfterExit;
+
+  /// The step's job, which [StepRunner] sets when it has ended.
+  Optional<JobInfo> endedJob = Optional.empty();
 
   private Optional<String> stepName = Optional.empty();
 

@@ -1,6 +1,7 @@
 package dev.millrace.workflow;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -12,6 +13,7 @@ import java.util.Optional;
 /// @param memoryBytes the memory for a step that declares none, and the minimum for a CWL or WDL
 ///   step. If it is empty, [ClusterSize#defaultMemoryBytes] applies
 /// @param variables environment variables for every step, unless the engine sets them
+/// @param localRules patterns for the Snakemake rules that must run on this PC
 public record RunSettings(
     String id,
     String program,
@@ -19,4 +21,5 @@ public record RunSettings(
     Optional<String> defaultImage,
     Optional<Long> memoryBytes,
     Optional<Duration> timeLimit,
-    Map<String, String> variables) {}
+    Map<String, String> variables,
+    List<String> localRules) {}

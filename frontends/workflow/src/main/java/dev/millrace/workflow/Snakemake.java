@@ -9,10 +9,16 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 
-/// Adapts Snakemake.
+/// Adapts Snakemake, mainly through the Python package `millrace_snakemake`, which puts versions 7
+/// and later into cluster mode. [SnakemakeJobs] then receives their jobs.
+///
+/// A Snakemake process that runs a rule on this PC calls the emulated Singularity instead, if the
+/// rule has an image. [#adapt] completes those requests.
 final class Snakemake implements Engine {
   /// A variable that Snakemake sets for every rule, by which its requests are recognized.
   private static final String RULE_VARIABLE = "VECLIB_MAXIMUM_THREADS";
@@ -20,10 +26,43 @@ final class Snakemake implements Engine {
   /// Where Snakemake binds its own Python packages for a `script:` rule.
   private static final String CODE_FOLDER = "/mnt/snakemake";
 
+  private static final List<String> HOOKS =
+      Stream.of(
+              "__init__.py",
+              "apptainer.sh",
+              "conda.sh",
+              "job.py",
+              "software.py",
+              "sources.py",
+              "step.py",
+              "submit.py")
+          .map(name -> "python/snakemake-hooks/millrace_snakemake/" + name)
+          .toList();
+
+  private static final String PLUGIN =
+      "python/snakemake-hooks/snakemake_executor_plugin_millrace/__init__.py";
+
   private final RunContext run;
+
+  /// The file that Bash reads, through `BASH_ENV`, before it runs a rule on this PC.
+  private final Path shellStartup;
+
+  /// The file in which `sources.py` lists the entries of the source cache that this run has used.
+  private final Path usedSources;
 
   Snakemake(RunContext run) {
     this.run = run;
+    HOOKS.forEach(run.standIns()::install);
+    run.standIns().install(PLUGIN);
+    run.standIns().addProgram("millrace-snakemake", SnakemakeJobs.SUBMIT_SCRIPT);
+    String ownStartup = "[[ ! -f %1$s ]] || . %1$s\n".formatted(ShellWords.quoted(ownStartup()));
+    this.shellStartup =
+        run.standIns().write("shell.sh", ownStartup + StandIns.resource("snakemake-shell.sh"));
+    this.usedSources = run.standIns().write("snakemake/sources", "");
+  }
+
+  private String ownStartup() {
+    return run.host().variables().getOrDefault("BASH_ENV", "");
   }
 
   @Override
@@ -33,14 +72,18 @@ final class Snakemake implements Engine {
 
   @Override
   public void addVariables(Map<String, String> variables) {
-    // Bash reads the file in `BASH_ENV` before it runs a rule on this PC. The file written here
-    // first runs the user's own `BASH_ENV` file (`%1$s`), if that exists.
-    String ownStartup =
-        "[[ ! -f %1$s ]] || . %1$s\n"
-            .formatted(ShellWords.quoted(variables.getOrDefault("BASH_ENV", "")));
-    Path startup =
-        run.standIns().write("shell.sh", ownStartup + StandIns.resource("snakemake-shell.sh"));
-    variables.put("BASH_ENV", startup.toString());
+    variables.put("BASH_ENV", shellStartup.toString());
+    variables.put("MILLRACE_SNAKEMAKE_OWN_BASH_ENV", ownStartup());
+    variables.put("MILLRACE_SNAKEMAKE_MOUNT", run.folder().root().toString());
+    variables.put("MILLRACE_SNAKEMAKE_ENVIRONMENTS", run.stateFolder("conda").toString());
+    variables.put("MILLRACE_SNAKEMAKE_PLACEHOLDERS", run.placeholderFolder().toString());
+    variables.put("MILLRACE_SNAKEMAKE_SOURCES", usedSources.toString());
+    variables.put("MILLRACE_SNAKEMAKE_THREADS", Integer.toString(run.largestCores()));
+  }
+
+  @Override
+  public Map<String, ToIntFunction<StandInCall>> standIns(StepRunner steps) {
+    return Map.of(SnakemakeJobs.STAND_IN, new SnakemakeJobs(run, steps, shellStartup)::run);
   }
 
   @Override
@@ -83,19 +126,55 @@ final class Snakemake implements Engine {
 
   @Override
   public void adapt(ContainerRequest request, StandInCall call) {
-    request.ignoresInheritedInput |= call.variables().containsKey(RULE_VARIABLE);
-    request.replaceVolumes(volume -> {
-      if (run.folder().contains(run.folder().resolve(volume.source()))) {
-        return List.of(volume);
-      }
-      if (volume.target().startsWith(CODE_FOLDER)) {
-        return code(volume);
-      }
-      return List.of(
-          volume.target().contains("/snakemake/source-cache")
-              ? Volume.readOnly(volume.source(), volume.target())
-              : volume);
-    });
+    request.replaceVolumes(volume -> narrow(volume, request));
+    Map<String, String> variables = call.variables();
+    if (!variables.containsKey(RULE_VARIABLE)) {
+      return;
+    }
+    request.ignoresInheritedInput = true;
+    request
+        .variables
+        .keySet()
+        .removeIf(name -> name.matches("MILLRACE_(STEP|SNAKEMAKE)_.*|BASH_ENV"));
+    request.defaultVariables.put("TMPDIR", "/tmp");
+    Optional.ofNullable(variables.get(SnakemakeJobs.NAME_VARIABLE)).ifPresent(request::nameStep);
+    String memory = variables.getOrDefault(SnakemakeJobs.MEMORY_VARIABLE, "");
+    if (request.memoryBytes.isEmpty() && memory.matches("\\d{1,18}")) {
+      request.memoryBytes = Optional.of(Long.valueOf(memory));
+      request.memoryIsMinimum = true;
+    }
+  }
+
+  /// Replaces the volumes that Snakemake adds for its own files, which are all read-only.
+  private List<Volume> narrow(Volume volume, ContainerRequest request) {
+    if (run.folder().contains(run.folder().resolve(volume.source()))) {
+      return List.of(volume);
+    }
+    if (volume.target().contains("/snakemake/source-cache")) {
+      return usedSources(volume, request);
+    }
+    return volume.target().startsWith(CODE_FOLDER) ? code(volume) : List.of(volume);
+  }
+
+  /// Returns the volumes for the files in the source cache that this run has used, or that the
+  /// command mentions. The cache also holds the user's other projects, and Git clones whose
+  /// configuration contains a token.
+  private List<Volume> usedSources(Volume cache, ContainerRequest request) {
+    Stream<String> listed = run.folder().readText(usedSources).orElse("").lines();
+    Stream<String> mentioned =
+        request.arguments.stream().flatMap(text -> Stream.of(text.split("[\\s'\";<>|()=]+", -1)));
+    return Stream.concat(listed, mentioned)
+        .filter(path -> path.startsWith("/"))
+        .map(path -> Path.of(path).normalize().toString())
+        .filter(path ->
+            path.startsWith(cache.target() + "/")
+                && !path.matches("(?s).*(/:[^/]*@|private_token|/snakemake-git-cache).*"))
+        .distinct()
+        .map(path ->
+            Volume.readOnly(
+                Path.of(cache.source() + path.substring(cache.target().length())), path))
+        .filter(file -> Files.isRegularFile(file.source()))
+        .toList();
   }
 
   /// Returns the volumes for the Python packages of a `script:` rule. Snakemake asks for whole

@@ -53,7 +53,8 @@ final class StepClient {
 
   /// Submits a step. After an outage, it first checks whether the earlier attempt was accepted, so
   /// that a lost response doesn't run the step twice.
-  JobId submit(Step step, ObjectRef image, TaskLimits limits, List<ObjectRef> likelyInputs) {
+  JobId submit(
+      Step step, Optional<ObjectRef> image, TaskLimits limits, List<ObjectRef> likelyInputs) {
     AtomicBoolean uncertain = new AtomicBoolean();
     return withRetries(() -> {
       try {
@@ -86,10 +87,16 @@ final class StepClient {
   private static boolean isSame(Step one, Step other) {
     return one.name().equals(other.name())
         && one.arguments().equals(other.arguments())
+        && one.stdin().map(StepClient::fileNumber).equals(other.stdin().map(StepClient::fileNumber))
         && one.variables().equals(other.variables())
         && other
             .binds()
             .containsAll(one.binds().stream().filter(b -> !b.bucket().system()).toList());
+  }
+
+  /// The end of a key, which tells the uploads of one run apart. The server rewrites its beginning.
+  private static String fileNumber(ObjectRef file) {
+    return file.key().value().replaceFirst("(?s).*/([^/]*/[^/]*)$", "$1");
   }
 
   JobInfo await(JobId id) {

@@ -92,8 +92,8 @@ final class StepRunner {
       // exit status to report.
       call.onExit(() -> container.stop(Containers.KILLED));
       request.idFile.ifPresent(file -> writeId(file, container));
-      StoredImage image = image(request);
-      Step step = step(request, image.settings(), call);
+      Optional<StoredImage> image = request.image.map(name -> image(name, request.mayPull));
+      Step step = step(request, image.map(StoredImage::settings), call);
       // The likely inputs only help the scheduler to choose among several workers.
       List<ObjectRef> likelyInputs =
           run.cluster().workers().size() > 1 ? binds.likelyInputs(request, step) : List.of();
@@ -101,7 +101,9 @@ final class StepRunner {
           container.stopRequest().isDone()
               ? container.stopRequest().join()
               : await(
-                  steps.submit(step, image.archive(), limits(request), likelyInputs),
+                  steps.submit(
+                      step, image.map(StoredImage::archive), limits(request), likelyInputs),
+                  request,
                   container,
                   call);
       return status;
@@ -121,9 +123,8 @@ final class StepRunner {
     folder.writeText(file, container.id());
   }
 
-  private StoredImage image(ContainerRequest request) {
-    String name = request.image.orElseThrow();
-    if (request.mayPull) {
+  private StoredImage image(String name, boolean mayPull) {
+    if (mayPull) {
       return images.findOrPull(name);
     }
     return images
@@ -132,11 +133,11 @@ final class StepRunner {
             () -> DockerRun.invalidOption("image", name, "it isn't stored: remove --pull=never"));
   }
 
-  private Step step(ContainerRequest request, ImageSettings image, StandInCall call) {
+  private Step step(ContainerRequest request, Optional<ImageSettings> image, StandInCall call) {
     // From lowest to highest priority, the variables come from: Millrace's defaults, the image, the
     // settings of this run, and the container's own options. The worker adds those of the image.
     Map<String, String> variables = new LinkedHashMap<>(request.defaultVariables);
-    variables.keySet().removeAll(image.variables().keySet());
+    image.ifPresent(own -> variables.keySet().removeAll(own.variables().keySet()));
     variables.putAll(run.variables());
     variables.putAll(request.variables);
     Stream.concat(request.arguments.stream(), variables.values().stream())
@@ -157,6 +158,7 @@ final class StepRunner {
             .withVariables(variables)
             .withWorkingDirectory(request.workingDirectory)
             .withBinds(plan.binds())
+            .withEnvironments(request.environments)
             .withTemporaryDirectories(plan.temporaryDirectories())
             .withLeaseSeconds(StepClient.LEASE_SECONDS);
     step = request.entrypoint.map(step::withEntrypoint).orElse(step);
@@ -254,7 +256,7 @@ final class StepRunner {
   /// Waits for a step's job, passes on its output, and returns the container's exit status.
   /// Stopping the container cancels the job. If standard output is redirected to a file in the
   /// mount, `deliver` handles the output at the end. Otherwise it is copied to the stand-in.
-  private int await(JobId id, Container container, StandInCall call) {
+  private int await(JobId id, ContainerRequest request, Container container, StandInCall call) {
     standIns.jobStarted(id);
     var cancellation = container.stopRequest().thenRun(() -> steps.cancel(id));
     Optional<Path> outputFile = mountedFile(call.output());
@@ -274,6 +276,7 @@ final class StepRunner {
       cancellation.cancel(/* mayInterruptIfRunning= */ false);
     }
     standIns.jobEnded(id);
+    request.endedJob = Optional.of(job);
     job.stepResult().ifPresent(result -> refresh(result.changed()));
     if (outputFile.isPresent() && job.stepResult().isPresent()) {
       deliver(id, job.stepResult().get(), outputFile.get(), call);

@@ -13,6 +13,7 @@ import java.util.function.UnaryOperator;
 public record WorkflowHost(
     Millrace millrace,
     ImageStore images,
+    EnvironmentStore environments,
     Feedback feedback,
     Map<String, String> variables,
     UnaryOperator<String> addMachineNames) {}

@@ -8,11 +8,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.millrace.balancer.admission.ReuseCheck;
-import dev.millrace.base.Id128;
-import dev.millrace.model.Step;
 import dev.millrace.balancer.reuse.JobContent;
 import dev.millrace.base.Bytes;
 import dev.millrace.base.Clock;
+import dev.millrace.base.Id128;
 import dev.millrace.base.IdSource;
 import dev.millrace.base.SandboxLevel;
 import dev.millrace.client.Jobs.JobRequest;
@@ -30,6 +29,7 @@ import dev.millrace.model.Program;
 import dev.millrace.model.ProgramSettings;
 import dev.millrace.model.SandboxPolicy;
 import dev.millrace.model.Sha256;
+import dev.millrace.model.Step;
 import dev.millrace.model.TaskId;
 import dev.millrace.model.TaskLimits;
 import dev.millrace.model.TaskResult;
@@ -203,9 +203,13 @@ final class SandboxLevelsTest {
   @Test
   void aStepWithoutAnImageNeedsAWorkerOfRelease08() {
     Program program = Step.of(List.of("true")).program(Optional.empty());
-    var task = new JobProgram(new JobId(new Id128(1, 2)), program, Sha256.of(new byte[0]), JobOptions.USUAL, 1);
+    var task =
+        new JobProgram(
+            new JobId(new Id128(1, 2)), program, Sha256.of(new byte[0]), JobOptions.USUAL, 1);
     assertThat(offer(Map.of(Equipment.COMPLETE, true)).canRun(task)).isFalse();
-    assertThat(offer(Map.of(Equipment.COMPLETE, true, Equipment.STEP_ENVIRONMENTS, true)).canRun(task)).isTrue();
+    assertThat(
+            offer(Map.of(Equipment.COMPLETE, true, Equipment.STEP_ENVIRONMENTS, true)).canRun(task))
+        .isTrue();
   }
 
   @Test

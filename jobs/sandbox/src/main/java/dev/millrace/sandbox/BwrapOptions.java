@@ -83,12 +83,16 @@ final class BwrapOptions {
         image
             .map(mounts -> mounts.rootOptions(!unsupportedOptions.contains(OVERLAY)))
             .orElseGet(() -> hostFiles(view, exposedFiles)));
-    request.image().filter(ImageRoot::isSystem).ifPresent(root -> {
-      options.addAll(hostFiles(view, exposedFiles));
-      view.shared().stream()
-          .filter(folder -> !root.overlaps(folder))
-          .forEach(folder -> options.addAll(List.of("--ro-bind", folder.toString(), folder.toString())));
-    });
+    request
+        .image()
+        .filter(ImageRoot::isSystem)
+        .ifPresent(root -> {
+          options.addAll(hostFiles(view, exposedFiles));
+          view.shared().stream()
+              .filter(folder -> !root.overlaps(folder))
+              .forEach(folder ->
+                  options.addAll(List.of("--ro-bind", folder.toString(), folder.toString())));
+        });
     add(options, "--proc /proc --dev /dev");
     long capacity = TemporaryFiles.capacityBytes(request.limits());
     addTemporary(unsupportedOptions, options, TemporaryFiles.SHARED_MEMORY, capacity);

@@ -142,11 +142,12 @@ final class ImageMounts {
     return options;
   }
 
-  /// The options for the binds, the environments and the working folder. They must come after the options that mount
-  /// `/tmp`.
+  /// The options for the binds, the environments and the working folder. They must come after the
+  /// options that mount `/tmp`.
   List<String> bindOptions() {
     List<String> options = new ArrayList<>();
-    for (Bind bind : Stream.concat(image.binds().stream(), image.environments().stream()).toList()) {
+    for (Bind bind :
+        Stream.concat(image.binds().stream(), image.environments().stream()).toList()) {
       options.addAll(
           List.of(bind.writable() ? "--bind" : "--ro-bind", bind.host().toString(), bind.inside()));
     }

@@ -28,7 +28,7 @@ public record ImageRoot(
     String workingFolder,
     List<String> supervisor,
     List<Path> writableFolders,
- List<Bind> environments) {
+    List<Bind> environments) {
   static final String SCRATCH = "/tmp";
 
   private static final int MAX_BINDS = 256;
@@ -51,7 +51,8 @@ public record ImageRoot(
     List<Path> points = binds.stream().map(Bind::path).toList();
     // Every path starts with itself, so a count above 1 means a duplicate or a nested mount point.
     for (Path point : points) {
-      if (host.equals(NO_IMAGE) && (HostView.isVisible(point, List.of()) || point.startsWith("/etc"))) {
+      if (host.equals(NO_IMAGE)
+          && (HostView.isVisible(point, List.of()) || point.startsWith("/etc"))) {
         throw MillraceException.invalid(
             "mount point '%s': without an image, this is one of the worker's system folders: choose another path"
                 .formatted(Text.printable(point.toString())));
@@ -84,7 +85,9 @@ public record ImageRoot(
 
   /// Whether a bind is at, above or below a path.
   boolean overlaps(Path path) {
-    return binds.stream().map(Bind::path).anyMatch(point -> point.startsWith(path) || path.startsWith(point));
+    return binds.stream()
+        .map(Bind::path)
+        .anyMatch(point -> point.startsWith(path) || path.startsWith(point));
   }
 
   public ImageRoot withBinds(List<Bind> others) {

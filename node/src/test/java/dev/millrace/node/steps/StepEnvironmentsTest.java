@@ -101,7 +101,8 @@ final class StepEnvironmentsTest {
   void anEnvironmentMustExistAndBeReadable() {
     var secret = new Step.Environment("/e", Lab.ref("lab/closed/secret"));
     Lab.assertFails(ErrorCode.ACCESS_DENIED, () -> run(shell("true", secret), Optional.empty()));
-    Lab.assertFails(ErrorCode.NO_SUCH_KEY, () -> run(shell("true", at("/e", "none")), Optional.empty()));
+    Lab.assertFails(
+        ErrorCode.NO_SUCH_KEY, () -> run(shell("true", at("/e", "none")), Optional.empty()));
     assertThat(Lab.assertFails(ErrorCode.INVALID_ARGUMENT, () -> shell("true", at("/p", "first"))))
         .contains("something else is mounted");
   }

@@ -22,7 +22,8 @@ final class StepJson {
           "stdin",
           "binds",
           "temporaryDirectories",
-          "leaseSeconds", "environments");
+          "leaseSeconds",
+          "environments");
 
   private static final Set<String> ENVIRONMENT_FIELDS = Set.of("path", "archive");
   private static final Set<String> BIND_FIELDS = Set.of("path", "bucket", "key", "writable");
@@ -54,7 +55,9 @@ final class StepJson {
   }
 
   private static JsonObject of(Step.Environment environment) {
-    return new JsonObject().with("path", environment.path()).with("archive", VersionJson.ref(environment.archive()));
+    return new JsonObject()
+        .with("path", environment.path())
+        .with("archive", VersionJson.ref(environment.archive()));
   }
 
   /// Refuses unknown fields in the step of a request. A misspelt `writable` must not be ignored.

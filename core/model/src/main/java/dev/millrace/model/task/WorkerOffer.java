@@ -93,7 +93,7 @@ public record WorkerOffer(
         && scratchBytes > 0
         && job.imageArchitecture().map(equipment::runsImages).orElse(true)
         && (!job.program().settings().needsRelease08()
- || equipment.sandbox().getOrDefault(Equipment.STEP_ENVIRONMENTS, false))
+            || equipment.sandbox().getOrDefault(Equipment.STEP_ENVIRONMENTS, false))
         && (job.options().unsandboxed()
             || equipment
                 .sandboxLevel()

@@ -71,7 +71,9 @@ public final class StepCodec {
           .setWritable(bind.writable());
     }
     for (Step.Environment environment : step.environments()) {
-      row.addEnvironmentsBuilder().setPath(environment.path()).setArchive(ValueCodec.write(environment.archive()));
+      row.addEnvironmentsBuilder()
+          .setPath(environment.path())
+          .setArchive(ValueCodec.write(environment.archive()));
     }
     return row.build();
   }
@@ -101,7 +103,9 @@ public final class StepCodec {
             .toList(),
         row.getTemporaryDirectoriesList(),
         row.getLeaseSeconds(),
- row.getEnvironmentsList().stream().map(one -> new Step.Environment(one.getPath(), ValueCodec.read(one.getArchive()))).toList());
+        row.getEnvironmentsList().stream()
+            .map(one -> new Step.Environment(one.getPath(), ValueCodec.read(one.getArchive())))
+            .toList());
   }
 
   static StepResultRow write(StepResult result) {

@@ -77,19 +77,9 @@ final class EnvironmentPacker {
       // seen no files yet, so it throws its "no programs" error.
       check.finish();
     }
-    try (var tar = new TarArchiveOutputStream(Compression.gzip(sink), UTF_8.name());
-        Stream<Path> walk = Files.walk(root);
-        Progress progress = session.progress("pack", /* forceShow= */ false)) {
-      tar.setLongFileMode(TarArchiveOutputStream.LONGFILE_POSIX);
-      tar.setBigNumberMode(TarArchiveOutputStream.BIGNUMBER_POSIX);
-      tar.setAddPaxHeadersForNonAsciiNames(true);
-      addPrefixes(tar);
+    try (Stream<Path> walk = Files.walk(root)) {
       // The walk's first entry is the folder itself.
-      for (Path path : walk.skip(1).sorted().toList()) {
-        session.stop().check();
-        add(path, tar);
-        progress.update(tar.getBytesWritten(), /* totalBytes= */ -1, /* note= */ "");
-      }
+      write(walk.skip(1).sorted().toList(), /* checked= */ true, sink);
     } catch (UncheckedIOException e) {
       throw Objects.requireNonNull(e.getCause());
     }
@@ -98,6 +88,32 @@ final class EnvironmentPacker {
       session.printNotice(
           "links that point outside the environment won't work on the workers: "
               + EachNames.listed(linksLeadingOutside));
+    }
+  }
+
+  /// Writes an archive of some of the folder's contents, and closes `sink`. It isn't checked,
+  /// because a step may combine it with other environments, such as the Python of a venv.
+  void packForSteps(List<Path> contents, OutputStream sink) throws IOException {
+    write(contents, /* checked= */ false, sink);
+  }
+
+  private void write(List<Path> contents, boolean checked, OutputStream sink) throws IOException {
+    try (var tar = new TarArchiveOutputStream(Compression.gzip(sink), UTF_8.name());
+        Progress progress = session.progress("pack", /* forceShow= */ false)) {
+      tar.setLongFileMode(TarArchiveOutputStream.LONGFILE_POSIX);
+      tar.setBigNumberMode(TarArchiveOutputStream.BIGNUMBER_POSIX);
+      tar.setAddPaxHeadersForNonAsciiNames(true);
+      addPrefixes(tar);
+      if (!checked && !contents.contains(root.resolve("bin"))) {
+        // Workers refuse an environment without this folder.
+        tar.putArchiveEntry(new TarArchiveEntry("bin/"));
+        tar.closeArchiveEntry();
+      }
+      for (Path path : contents) {
+        session.stop().check();
+        add(path, checked, tar);
+        progress.update(tar.getBytesWritten(), /* totalBytes= */ -1, /* note= */ "");
+      }
     }
   }
 
@@ -112,7 +128,7 @@ final class EnvironmentPacker {
     tar.closeArchiveEntry();
   }
 
-  private void add(Path path, TarArchiveOutputStream tar) throws IOException {
+  private void add(Path path, boolean checked, TarArchiveOutputStream tar) throws IOException {
     var file = Files.readAttributes(path, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
     String name = root.relativize(path).toString();
     // Skip sockets, pipes and devices, and any file that has the name used by `addPrefixes`.
@@ -133,11 +149,13 @@ final class EnvironmentPacker {
     entry.setSize(file.isRegularFile() ? file.size() : 0);
     tar.putArchiveEntry(entry);
     if (file.isRegularFile()) {
-      try (InputStream content = Files.newInputStream(path)) {
-        check.add(name, content);
+      if (checked) {
+        try (InputStream content = Files.newInputStream(path)) {
+          check.add(name, content);
+        }
       }
       Files.copy(path, tar);
-    } else if (file.isSymbolicLink()) {
+    } else if (checked && file.isSymbolicLink()) {
       check.add(name, InputStream.nullInputStream());
     }
     tar.closeArchiveEntry();

@@ -48,6 +48,7 @@ import java.util.stream.Stream;
 /// cluster.
 public final class WorkflowCommand implements Command {
   private static final String DEFAULT_IMAGE = "--default-image";
+  private static final String LOCAL_RULES = "--local-rules";
   private static final String MOUNT_POINT = "--mount-point";
 
   /// How long the mount waits for the store. It is long enough for the masters to elect a leader,
@@ -66,7 +67,7 @@ public final class WorkflowCommand implements Command {
             "The stored folder to run in, and the engine's command. Each container that the engine starts with docker, podman, singularity or apptainer runs as a job")
         .value(
             "IMAGE",
-            "The image for steps that don't name one. Without it, such steps run on this PC",
+            "The image for steps that don't name one. Without it, such steps run on this PC, except for Snakemake's",
             DEFAULT_IMAGE)
         .value(
             "SIZE",
@@ -77,12 +78,17 @@ public final class WorkflowCommand implements Command {
             "NAME[=VALUE]",
             "Set a variable in every step. Without a value, pass on this shell's variable",
             "--env")
+        .values(
+            "RULE[,RULE…]",
+            "Run these Snakemake rules on this PC, for example because they download files. A * matches any text",
+            LOCAL_RULES)
         .value(
             "DIR",
             "Where to mount the folder. To resume a run, use the same path again (default: a fixed path under ~/.local/state/millrace)",
             MOUNT_POINT)
         .example("millrace workflow mr://lab/rnaseq/ -- nextflow run main.nf -profile docker")
-        .example("millrace workflow mr://lab/rnaseq/ --default-image tools -- snakemake");
+        .example(
+            "millrace workflow mr://lab/rnaseq/ --local-rules 'download_*' -- snakemake --sdm conda");
   }
 
   @Override
@@ -121,6 +127,7 @@ public final class WorkflowCommand implements Command {
             new WorkflowHost(
                 session.millrace(),
                 new StoredImages(session),
+                new FolderEnvironments(session),
                 new SessionFeedback(session),
                 session.terminal().context().environment(),
                 session::addMachineNames);
@@ -227,7 +234,11 @@ public final class WorkflowCommand implements Command {
         image,
         memoryBytes,
         time,
-        variables);
+        variables,
+        arguments.values(LOCAL_RULES).stream()
+            .flatMap(list -> Stream.of(list.split(",", -1)))
+            .map(String::strip)
+            .toList());
   }
 
   /// Returns the engine's name, the time and a random suffix: `nextflow-20250131-142500-9f3a`.

@@ -43,7 +43,8 @@ public final class ExplainCommand implements Command {
         });
     explanation.computed().step().stream()
         .flatMap(step -> step.environments().stream())
-        .forEach(one -> session.field("environment", one.archive() + ", at " + Text.printable(one.path())));
+        .forEach(one ->
+            session.field("environment", one.archive() + ", at " + Text.printable(one.path())));
     ZoneId zone = session.zone();
     JobInfo computed = explanation.computed();
     session.field("computed", ProvenanceViews.times(computed, zone));

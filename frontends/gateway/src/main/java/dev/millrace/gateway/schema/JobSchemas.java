@@ -46,7 +46,7 @@ public final class JobSchemas {
       @JsonProperty("needsRelease0.5") Optional<Boolean> needsRelease05,
       @JsonProperty("needsRelease0.6") Optional<Boolean> needsRelease06,
       @JsonProperty("needsRelease0.7") Optional<Boolean> needsRelease07,
- @JsonProperty("needsRelease0.8") Optional<Boolean> needsRelease08) {}
+      @JsonProperty("needsRelease0.8") Optional<Boolean> needsRelease08) {}
 
   /// A program that a worker provides by name, such as `compress`, as opposed to a shell command.
   ///

@@ -1,7 +1,7 @@
-"""Adapts cwltool and miniwdl to `millrace workflow`. Other Python programs are left alone.
+"""Adapts cwltool, miniwdl and Snakemake to `millrace workflow`. Other Python programs are left alone.
 
-Both start only as many steps as fit the cores and memory of the machine they run on, and neither has a setting for
-all of that, so they are shown the size of the cluster. The steps that cwltool runs on this PC are reported.
+The first two start only as many steps as fit the cores and memory of the machine they run on, and neither has a setting
+for all of that, so they are shown the size of the cluster. The steps that cwltool runs on this PC are reported.
 """
 
 import importlib
@@ -36,6 +36,18 @@ def report_local_step(event: str, arguments: "tuple[Any, ...]") -> None:
             subprocess.call(["millrace-local-step", *words], stdin=subprocess.DEVNULL)
 
 
+class SnakemakeFinder:
+    """An import hook that finds nothing, and adds the package `millrace_snakemake` when Snakemake is imported."""
+
+    installed = False
+
+    def find_spec(self, name: str, *_: Any) -> None:
+        if name == "snakemake" and not self.installed:
+            self.installed = True
+            sys.path.append(str(Path(__file__).parent / "snakemake-hooks"))
+            importlib.import_module("millrace_snakemake").install()
+
+
 def load_hidden_module() -> None:
     """Loads the installation's own sitecustomize, which this file hides."""
     sys.path[:] = [entry for entry in sys.path if Path(entry) != Path(__file__).parent]
@@ -47,6 +59,8 @@ def load_hidden_module() -> None:
 
 
 load_hidden_module()
+if sys.version_info[:2] >= (3, 7):  # noqa: UP036 - a rule may use an older Python
+    sys.meta_path.insert(0, SnakemakeFinder())
 if Path(getattr(sys, "argv", [""])[0]).name in ENGINES:
     report_cluster(int(os.environ["MILLRACE_WORKFLOW_CORES"]), int(os.environ["MILLRACE_WORKFLOW_MEMORY"]))
     sys.addaudithook(report_local_step)

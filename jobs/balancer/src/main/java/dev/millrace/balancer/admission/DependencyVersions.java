@@ -1,6 +1,5 @@
 package dev.millrace.balancer.admission;
 
-import dev.millrace.model.Step;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import dev.millrace.model.ListPage;
@@ -10,6 +9,7 @@ import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.Program;
 import dev.millrace.model.ProgramSettings;
+import dev.millrace.model.Step;
 import dev.millrace.model.WithFiles;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.net.Catalog;
@@ -18,9 +18,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Pins a job's environment archives and `--with` files (extra stored files that are mounted for the
-/// command) to exact versions. This happens before computing the digest that identifies the job's
-/// result for reuse.
+/// Pins a job's environment archives and `--with` files (extra stored files that are mounted for
+/// the command) to exact versions. This happens before computing the digest that identifies the
+/// job's result for reuse.
 final class DependencyVersions {
   private DependencyVersions() {}
 
@@ -30,8 +30,12 @@ final class DependencyVersions {
   static Program pin(Program program, Catalog catalog, InputVersionCache versionCache) {
     ProgramSettings settings = program.settings();
     Optional<ObjectRef> archive = settings.environmentArchive().map(it -> pinArchive(it, catalog));
-    Optional<Step> step = settings.step().map(one -> one.withArchives(it -> pinArchive(it, catalog)));
-    return pinFiles(program.with(settings.withEnvironmentArchive(archive).withStep(step)), catalog, versionCache);
+    Optional<Step> step =
+        settings.step().map(one -> one.withArchives(it -> pinArchive(it, catalog)));
+    return pinFiles(
+        program.with(settings.withEnvironmentArchive(archive).withStep(step)),
+        catalog,
+        versionCache);
   }
 
   /// Resolves an environment archive to an exact version. The lookup is needed even if a version

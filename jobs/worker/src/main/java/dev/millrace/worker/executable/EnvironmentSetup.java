@@ -215,15 +215,20 @@ final class EnvironmentSetup {
         - 2 * reservedBytes.applyAsLong(folder.toFile().getTotalSpace());
   }
 
-  /// Unpacks an environment's archive into `folder`, and prepares it unless it is a container image.
+  /// Unpacks an environment's archive into `folder`, and prepares it unless it is a container
+  /// image.
   ///
   /// @param name the stored archive, as it is named in error messages
   /// @param folder a new folder, which the caller must remove if this fails
   /// @throws MillraceException INVALID_ARGUMENT for an invalid archive; DISK_FULL, CANCELLED, and
   ///   any error from reading the archive
   Unpacked unpack(
-      ObjectRef name, StoredFile archive, Path folder, Preparation preparation, TaskContext context) {
- boolean relocate = preparation == Preparation.RELOCATE;
+      ObjectRef name,
+      StoredFile archive,
+      Path folder,
+      Preparation preparation,
+      TaskContext context) {
+    boolean relocate = preparation == Preparation.RELOCATE;
     byte[] head = head(archive);
     Optional<ImageSettings> image = imageSettings(name, head);
     if (image.isPresent()) {
@@ -261,7 +266,8 @@ final class EnvironmentSetup {
             };
         notRelocated = new EnvironmentRelocator(folder, prefixes, check).run();
       }
-      Map<String, String> variables = preparation == Preparation.NONE ? Map.of() : activate(name, folder, root, context);
+      Map<String, String> variables =
+          preparation == Preparation.NONE ? Map.of() : activate(name, folder, root, context);
       return new Unpacked(
           ready, variables, cleanAndMeasure(name, folder), notRelocated, Optional.empty());
     } catch (IOException | UncheckedIOException | InvalidPathException e) {

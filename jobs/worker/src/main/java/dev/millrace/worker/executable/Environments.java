@@ -1,6 +1,5 @@
 package dev.millrace.worker.executable;
 
-import dev.millrace.worker.executable.EnvironmentSetup.Preparation;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.millrace.base.ByteUnits;
 import dev.millrace.base.Limits;
@@ -12,6 +11,7 @@ import dev.millrace.program.StoredFile;
 import dev.millrace.program.TaskContext;
 import dev.millrace.sandbox.Folders;
 import dev.millrace.sandbox.Sandbox;
+import dev.millrace.worker.executable.EnvironmentSetup.Preparation;
 import dev.millrace.worker.executable.EnvironmentSetup.Unpacked;
 import dev.millrace.worker.executable.PersistentImageCache.Kept;
 import java.nio.file.Path;

@@ -46,8 +46,15 @@ public record UnpackedImage(
   public static UnpackedImage ofSystem(List<Path> sharedFolders) {
     Map<String, String> variables = new HashMap<>(SandboxRequest.standardEnvironment());
     variables.put("PATH", DEFAULT_PATH);
-    sharedFolders.forEach(folder -> variables.merge("PATH", ":" + folder + "/bin:" + folder, String::concat));
-    return new UnpackedImage(ImageRoot.ofSystem(), Map.copyOf(variables), /* entrypoint= */ List.of(), /* command= */ List.of(), "/tmp", /* shell= */ Optional.empty());
+    sharedFolders.forEach(
+        folder -> variables.merge("PATH", ":" + folder + "/bin:" + folder, String::concat));
+    return new UnpackedImage(
+        ImageRoot.ofSystem(),
+        Map.copyOf(variables),
+        /* entrypoint= */ List.of(),
+        /* command= */ List.of(),
+        "/tmp",
+        /* shell= */ Optional.empty());
   }
 
   /// Describes an unpacked image, finds its shell, and makes the image's user that of the sandbox.

@@ -27,11 +27,13 @@ final class MountPoints {
   /// Returns paths that cover all of `paths`. None of them is inside another.
   ///
   /// @param sharedFolders other mounts, which must not be hidden
-  static List<String> covering(Collection<String> paths, ImageFiles image, List<Path> sharedFolders) {
+  static List<String> covering(
+      Collection<String> paths, ImageFiles image, List<Path> sharedFolders) {
     // Each path is covered by the topmost folder above it that is vacant (missing or empty in the
     // image), or else by itself. `vacant` caches those checks. `/tmp` never counts as vacant.
     Map<String, Boolean> vacant = new HashMap<>(Map.of(TMP, false));
-    sharedFolders.forEach(shared -> foldersAbove(shared.toString()).forEach(folder -> vacant.put(folder, false)));
+    sharedFolders.forEach(
+        shared -> foldersAbove(shared.toString()).forEach(folder -> vacant.put(folder, false)));
     Set<String> points = new TreeSet<>();
     for (String path : paths) {
       points.add(

@@ -107,12 +107,13 @@ final class StepFolders implements AutoCloseable {
     return runCheckingTree(() -> {
       var files = new ImageFiles(image.host());
       if (image.isSystem()) {
- paths.add("/var/tmp");
- }
+        paths.add("/var/tmp");
+      }
       attachAll();
       NavigableSet<String> needed = new TreeSet<>(paths);
       if (mountPointOf(workingFolder).isPresent()
-          || (!workingFolder.equals("/") && files.resolveFolder(Path.of(workingFolder)).isEmpty())) {
+          || (!workingFolder.equals("/")
+              && files.resolveFolder(Path.of(workingFolder)).isEmpty())) {
         tree.makeFolders(workingFolder);
         needed.add(workingFolder);
       }
@@ -122,7 +123,11 @@ final class StepFolders implements AutoCloseable {
         needed.remove(MountPoints.TMP);
       }
       List<Bind> mounts =
-          MountPoints.covering(needed, files, image.isSystem() ? sandbox.sharedFolders() : List.of()).stream().map(path -> mount(host, path)).toList();
+          MountPoints.covering(
+                  needed, files, image.isSystem() ? sandbox.sharedFolders() : List.of())
+              .stream()
+              .map(path -> mount(host, path))
+              .toList();
       return image.withBinds(mounts).withWorkingFolder(workingFolder);
     });
   }

@@ -12,7 +12,6 @@ import dev.millrace.sandbox.ImageRoot;
 import dev.millrace.worker.data.DataFile;
 import dev.millrace.worker.data.TaskData;
 import dev.millrace.worker.executable.ContainerRun;
-import dev.millrace.worker.executable.Environments;
 import dev.millrace.worker.executable.StepCall;
 import dev.millrace.worker.executable.UnpackedImage;
 import java.io.IOException;
@@ -88,7 +87,11 @@ public final class StepRun {
       UnpackedImage unpacked = software.root(image);
       ImageRoot root;
       try {
-        root = folders.mountIn(unpacked.root().withEnvironments(software.mounts(step.environments())), workingFolder(unpacked), context::check);
+        root =
+            folders.mountIn(
+                unpacked.root().withEnvironments(software.mounts(step.environments())),
+                workingFolder(unpacked),
+                context::check);
       } catch (MillraceException e) {
         // A mistake in the step, such as an invalid bind, becomes an exit status and a message on
         // standard error, with no output and no changed files. Other failures are thrown again.

@@ -46,9 +46,11 @@ final class StepSoftware implements AutoCloseable {
   List<Bind> mounts(List<Step.Environment> environments) {
     List<Bind> mounts = new ArrayList<>();
     for (Step.Environment environment : environments) {
-      Environments.Hold held = keep(machine.environments().holdInactive(environment.archive(), context));
+      Environments.Hold held =
+          keep(machine.environments().holdInactive(environment.archive(), context));
       if (held.image().isPresent()) {
-        throw refusal(environment, "it is a container image: name it in environmentArchive instead");
+        throw refusal(
+            environment, "it is a container image: name it in environmentArchive instead");
       }
       Path path = Path.of(environment.path());
       // An environment's links are untrusted, and bubblewrap would follow one in a mount point.
@@ -58,10 +60,12 @@ final class StepSoftware implements AutoCloseable {
           .ifPresent(outer -> {
             Path inOuter = Path.of("/").resolve(Path.of(outer.inside()).relativize(path));
             if (!new ImageFiles(outer.host()).resolveFolder(inOuter).equals(Optional.of(inOuter))) {
-              throw refusal(environment, "the environment around it has no such folder: choose another path");
+              throw refusal(
+                  environment, "the environment around it has no such folder: choose another path");
             }
           });
-      mounts.add(new Bind(held.folder(), environment.path(), /* folder= */ true, /* writable= */ false));
+      mounts.add(
+          new Bind(held.folder(), environment.path(), /* folder= */ true, /* writable= */ false));
     }
     return mounts;
   }
@@ -72,7 +76,8 @@ final class StepSoftware implements AutoCloseable {
   }
 
   private static MillraceException refusal(Step.Environment environment, String reason) {
-    return MillraceException.invalid("environment '" + Text.printable(environment.path()) + "': " + reason);
+    return MillraceException.invalid(
+        "environment '" + Text.printable(environment.path()) + "': " + reason);
   }
 
   @Override

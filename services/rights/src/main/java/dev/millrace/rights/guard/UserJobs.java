@@ -149,8 +149,9 @@ final class UserJobs implements Jobs {
   }
 
   private Step permitted(Step step) {
-    Step bound = step.withBinds(step.binds().stream().map(this::permitted).toList())
-.withArchives(archive -> permissions.require(Right.READ, archive));
+    Step bound =
+        step.withBinds(step.binds().stream().map(this::permitted).toList())
+            .withArchives(archive -> permissions.require(Right.READ, archive));
     return step.stdin()
         .map(file -> bound.withStdin(permissions.require(Right.READ, file)))
         .orElse(bound);

@@ -1,6 +1,5 @@
 package dev.millrace.catalog.state;
 
-import dev.millrace.model.Program;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -9,6 +8,7 @@ import dev.millrace.base.Check;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.ObjectDetails;
+import dev.millrace.model.Program;
 import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CommandId;
@@ -80,8 +80,7 @@ public final class EntryCodec {
               : FeatureFormat.RECORDS;
       case CatalogCommand.AcceptJob accept when needsRelease08(accept.spec().program()) ->
           FeatureFormat.RELEASE_08;
-      case CatalogCommand.RestoreJob restore
-          when needsRelease08(restore.job().spec().program()) ->
+      case CatalogCommand.RestoreJob restore when needsRelease08(restore.job().spec().program()) ->
           FeatureFormat.RELEASE_08;
       case CatalogCommand.AcceptJob accept when accept.spec().options().protectsFiles() ->
           FeatureFormat.RELEASE_07;

@@ -2,8 +2,6 @@ package dev.millrace.catalog.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.millrace.model.WrappedKey;
-import dev.millrace.model.Program;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Id128;
 import dev.millrace.model.BucketName;
@@ -22,12 +20,14 @@ import dev.millrace.model.Manifest;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.Overwrite;
+import dev.millrace.model.Program;
 import dev.millrace.model.Provenance;
 import dev.millrace.model.Step;
 import dev.millrace.model.StepResult;
 import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.StoredVersion;
 import dev.millrace.model.VersionId;
+import dev.millrace.model.WrappedKey;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.ObjectCommand;
@@ -152,12 +152,17 @@ final class StepCommitTest extends AbstractResultsTest {
 
     assertThat(formatOf(plain.program(Optional.of(archive)))).isLessThan(FeatureFormat.RELEASE_08);
     assertThat(formatOf(plain.program(Optional.empty()))).isEqualTo(FeatureFormat.RELEASE_08);
-    assertThat(formatOf(withEnvironment.program(Optional.of(archive)))).isEqualTo(FeatureFormat.RELEASE_08);
+    assertThat(formatOf(withEnvironment.program(Optional.of(archive))))
+        .isEqualTo(FeatureFormat.RELEASE_08);
   }
 
   private static int formatOf(Program program) {
-    var spec = TestValues.jobSpec(program, List.of(), List.of(), new BucketName("lab"), new ObjectKey("a"));
-    return EntryCodec.requiredFormat(new CatalogCommand.AcceptJob(new JobId(new Id128(1, 2)), spec, WrappedKey.NONE, Optional.empty(), Optional.empty()));
+    var spec =
+        TestValues.jobSpec(
+            program, List.of(), List.of(), new BucketName("lab"), new ObjectKey("a"));
+    return EntryCodec.requiredFormat(
+        new CatalogCommand.AcceptJob(
+            new JobId(new Id128(1, 2)), spec, WrappedKey.NONE, Optional.empty(), Optional.empty()));
   }
 
   @ParameterizedTest

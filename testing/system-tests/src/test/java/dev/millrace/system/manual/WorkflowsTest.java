@@ -86,7 +86,6 @@ final class WorkflowsTest {
             OutsideTools.offlinePath(),
             OutsideTools.folder("snakemake") + "/venv/bin",
             OutsideTools.folder("cwl-wdl") + "/conda/bin");
-    // Environment modules set BASH_ENV, which must not displace the hook for Snakemake.
     String commands =
         """
         export XDG_CACHE_HOME=$PWD/cache XDG_STATE_HOME=$PWD/state NXF_HOME=$PWD/nxf
@@ -95,7 +94,7 @@ final class WorkflowsTest {
         ./millrace put docs/examples/samples/recordings/ lab/recordings/
         echo '{cwlVersion: v1.2, class: CommandLineTool, baseCommand: date, inputs: [], outputs: []}' |
           ./millrace put - lab/date.cwl
-        BASH_ENV=/dev/null ./millrace workflow lab -- snakemake 2>&1
+        ./millrace workflow lab --local-rules '*' -- snakemake 2>&1
         ./millrace workflow lab -- nextflow run main.nf 2>&1
         ./millrace workflow lab -- cwltool date.cwl 2>&1
         """;
@@ -104,7 +103,6 @@ final class WorkflowsTest {
           Map.of("PATH", path, "NEXTFLOW_LIBRARIES", OutsideTools.classPath("nextflow"));
       assertThat(reader.run(commands, variables))
           .containsSubsequence(
-              "the step 'wc -l < recordings/bed-",
               "no step ran on the cluster, and 3 on this PC",
               "the step 'total' has no container image, so it runs on this PC",
               "no step ran on the cluster, and 3 on this PC",

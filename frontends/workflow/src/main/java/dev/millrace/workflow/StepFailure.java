@@ -1,0 +1,57 @@
+package dev.millrace.workflow;
+
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// Recognizes, in the output of a failed step, that it needed something which only this PC has.
+final class StepFailure {
+  /// What curl, wget, Git, Python, R, Java and Go print if they can't reach a host.
+  private static final Pattern NO_NETWORK =
+      Pattern.compile(
+          "(?i)(could not|couldn't|unable to) resolve (host|proxy)|temporary failure in name resolution"
+              + "|name or service not known|network is unreachable|UnknownHostException|no such host"
+              + "|failed to connect to|cannot open (the connection to 'http|URL)|connection refused");
+
+  private static final Pattern NO_COMMAND =
+      Pattern.compile(
+          "(?m)(?:^|[ '‘])([\\w.+-]+)(?:: (?:command )?not found|['’]: No such file or directory)");
+  private static final Pattern NO_PACKAGE =
+      Pattern.compile("(?:No module named|there is no package called) ['‘]([\\w.]+)");
+  private static final Pattern NO_FILE =
+      Pattern.compile("No such file or directory|Read-only file system");
+  private static final Pattern ABSOLUTE_PATH = Pattern.compile("(?<![\\w./])/[^\\s:'\"‘’]+");
+
+  private StepFailure() {}
+
+  static boolean neededNetwork(String output) {
+    return NO_NETWORK.matcher(output).find();
+  }
+
+  /// Returns the program, package or file that the step lacked, if this PC may have it.
+  ///
+  /// @param hasProgram whether this PC has a program
+  /// @param hasPath whether a path is one of this PC that steps don't see
+  static Optional<String> missing(
+      String output, Predicate<String> hasProgram, Predicate<Path> hasPath) {
+    return NO_COMMAND
+        .matcher(output)
+        .results()
+        .map(match -> match.group(1))
+        .filter(hasProgram)
+        .findFirst()
+        .or(() -> NO_PACKAGE.matcher(output).results().map(match -> match.group(1)).findFirst())
+        .or(() ->
+            output
+                .lines()
+                .filter(NO_FILE.asPredicate())
+                .map(ABSOLUTE_PATH::matcher)
+                .flatMap(Matcher::results)
+                .map(MatchResult::group)
+                .filter(path -> path.indexOf('\0') < 0 && hasPath.test(Path.of(path)))
+                .findFirst());
+  }
+}

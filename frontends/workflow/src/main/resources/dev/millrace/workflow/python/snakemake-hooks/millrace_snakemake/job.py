@@ -1,0 +1,216 @@
+"""Describes one Snakemake job, or one group of jobs, for Millrace.
+
+`write` leaves three files: the job script, `SCRIPT.json`, which `SnakemakeJob.java` reads, and `SCRIPT.tar.gz`, which
+the step unpacks before it runs the script.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import glob
+import io
+import json
+import os
+import re
+import shlex
+import sys
+import tarfile
+from collections.abc import Iterable
+from pathlib import Path
+from typing import Any
+
+from . import IMPLIED_CONTAINERS, STEP_FOLDER, Deployment, module, once, software, sources, step
+
+# The folder in a step for its job script, these hooks, and the scripts that replace conda and Apptainer.
+FOLDER = "/millrace"
+
+HOOKS = Path(__file__).parents[2]
+
+# The variables that Snakefiles and tools commonly read. Any others stay on the PC.
+PASSED_VARIABLES = re.compile(
+    f"USER|LOGNAME|TZ|LANG|LC_[A-Z]+|CONDA_PREFIX|CONDA_DEFAULT_ENV|SNAKEMAKE_OUTPUT_CACHE|{IMPLIED_CONTAINERS}"
+)
+
+
+class Launch:
+    """The options of the main process."""
+
+    options: Any = None
+
+
+def is_in_mount(path: str | Path) -> bool:
+    expanded = os.path.expanduser(os.path.expandvars(path))
+    return software.is_inside(os.path.realpath(expanded), os.environ["MILLRACE_SNAKEMAKE_MOUNT"])
+
+
+def write(executor: Any, job: Any, script: str) -> None:
+    workflow = executor.workflow
+    jobs = sorted(job.jobs, key=str) if job.is_group() else [job]
+    for one in jobs:
+        # The step reports a missing script, with its rule.
+        with contextlib.suppress(Exception):
+            sources.fetch(one)
+    text = f"#!/bin/sh\n{executor.format_job_exec(job)}\n"
+    Path(script).write_text(text, encoding="utf-8")
+
+    environments = conda_environments(jobs)
+    cache = str(getattr(workflow.sourcecache, "cache_path", None) or workflow.sourcecache.cache)
+    inputs = absolute(file for one in jobs for file in one.input)
+    awaited = {*inputs, *absolute(job.get_wait_for_files())}
+    # The step can cache a local file by itself, but not before it has waited for it.
+    downloaded = [entry for entry, original in dict(sources.cached).items() if not original]
+    entries = sorted({*downloaded, *(entry for entry in list(sources.cached) if os.path.abspath(entry) in awaited)})
+    engine = software.engine()
+    mentioned = sources.mentioned_variables()
+    plan = {
+        "jobs": {step.identity(one): len(one.input) for one in jobs},
+        "modulePath": engine.module_path,
+        "runtimeCache": str(workflow.sourcecache.runtime_cache_path),
+    }
+    files = {
+        f"{FOLDER}/job.sh": prologue(mentioned) + sources.without_tokens(text),
+        f"{FOLDER}/plan.json": json.dumps(plan),
+        f"{FOLDER}/bin/activate": software.activation(environments),
+        **{f"{FOLDER}/{name}": content for name, content in step_files().items()},
+        **{name: sources.without_tokens(Path(name).read_text()) for name in glob.glob(glob.escape(script) + ".wait*")},
+    }
+    write_archive(script + ".tar.gz", files, entries)
+
+    logs = absolute(file for one in jobs for file in one.log)
+    benchmarks = absolute(one.benchmark for one in jobs if one.benchmark)
+    persistence = workflow.persistence
+    folders = [executor.tmpdir, persistence.path, persistence.shadow_path, persistence.conda_env_path]
+    folders += [persistence.container_img_path, os.environ.get("SNAKEMAKE_OUTPUT_CACHE"), Path(cache).parents[1]]
+    folders += [one.resources.get("tmpdir") for one in jobs]
+    description = {
+        "name": name_of(job, jobs),
+        "rules": sorted({one.rule.name for one in jobs}),
+        "threads": int(job.threads),
+        "memoryMegabytes": memory_megabytes(job),
+        "images": sorted({str(one.container_img.url) if one.container_img else "" for one in jobs}),
+        "environments": sorted(set(environments.values())),
+        "python": sys.executable,
+        "engineEnvironments": engine.folders,
+        "engineIsPortable": engine.is_portable,
+        "searchPath": os.environ.get("PATH", "").split(":"),
+        "directory": str(workflow.workdir_init),
+        "inputs": [path for path in inputs if not software.is_inside(path, cache)],
+        "code": pipeline_files(workflow, jobs, [*engine.folders, cache]),
+        "cachedSources": [sources.without_tokens(entry) for entry in downloaded],
+        "outputs": [os.getcwd(), *absolute(file for one in jobs for file in one.output), *logs, *benchmarks],
+        "logs": logs,
+        "temporaryFolders": [str(folder) for folder in folders if str(folder).startswith("/")],
+        "variables": variables(cache),
+        "mentionedVariables": mentioned,
+        "usesConda": Deployment.conda,
+        "localNeed": next(filter(None, map(local_need, jobs)), ""),
+        "hasContainerOptions": has_container_options(),
+        "hasBenchmark": bool(benchmarks),
+    }
+    Path(script + ".json").write_text(json.dumps(description), encoding="utf-8")
+
+
+def absolute(paths: Iterable[Any]) -> list[str]:
+    return [os.path.abspath(path) for path in paths]
+
+
+def name_of(job: Any, jobs: list[Any]) -> str:
+    rules = " + ".join(sorted({one.rule.name for one in jobs}))
+    wildcards = "" if job.is_group() else ", ".join(map(str, job.wildcards_dict.values()))
+    return f"{rules} ({wildcards})" if wildcards else rules
+
+
+def memory_megabytes(job: Any) -> int:
+    """The value is a placeholder text while it depends on files that don't exist yet."""
+    value = job.resources.get("mem_mb")
+    return int(value) if isinstance(value, (int, float)) else 0
+
+
+def has_container_options() -> bool:
+    in_variables = any(re.match("(APPTAINER|SINGULARITY)ENV_", name) for name in os.environ)
+    return in_variables or any(getattr(Launch.options, name, "") for name in ("apptainer_args", "singularity_args"))
+
+
+def local_need(job: Any) -> str:
+    """Names something that the job uses and that only this PC has, or returns an empty text."""
+    workflow, options = job.dag.workflow, Launch.options
+    files = (*job.input, *job.output, *job.log)
+    if any(getattr(file, "is_storage", False) or getattr(file, "is_remote", False) for file in files):
+        return "a storage provider"
+    if hasattr(workflow, "get_cache_mode"):
+        is_cached = workflow.get_cache_mode(job.rule)
+    else:
+        is_cached = getattr(getattr(job.rule, "cache", None), "output", False)
+    if is_cached and options.cache is not None:
+        return "the output cache"
+    methods = str(getattr(options, "software_deployment_method", "")).lower()
+    return "environment modules" if job.rule.env_modules and (options.use_envmodules or "modules" in methods) else ""
+
+
+def conda_environments(jobs: list[Any]) -> dict[str, str]:
+    """Maps each address that Snakemake activates, which may be a name, to the environment's folder."""
+    used = (one.conda_env for one in jobs if Deployment.conda and one.conda_env)
+    return {str(one.address): software.folder_of(str(one.address)) for one in used if not one.is_containerized}
+
+
+def prologue(mentioned: list[str]) -> str:
+    """Adds the hooks, and sets those of the pipeline's variables that the step doesn't have already."""
+    own_path = [entry for entry in os.environ.get("PYTHONPATH", "").split(":") if entry and Path(entry) != HOOKS]
+    lines = [f'[ "${{{name}+set}}" ] || export {name}={shlex.quote(os.environ[name])}' for name in mentioned]
+    lines.append('export MILLRACE_STEP_PYTHONPATH="${PYTHONPATH-}"')
+    lines.append("export PYTHONPATH=" + shlex.quote(":".join([f"{FOLDER}/python", *own_path])))
+    return "\n".join(lines) + "\n"
+
+
+def variables(cache: str) -> dict[str, str]:
+    passed = {name: value for name, value in os.environ.items() if PASSED_VARIABLES.fullmatch(name)}
+    # The paths of cached sources are part of the job.
+    passed["XDG_CACHE_HOME"] = str(Path(cache).parents[1])
+    passed[STEP_FOLDER] = FOLDER
+    return passed
+
+
+def pipeline_files(workflow: Any, jobs: list[Any], provided: list[str]) -> list[str]:
+    """The local files and folders that hold the pipeline's code and configuration."""
+    base = Path(os.path.abspath(str(workflow.main_snakefile))).parent
+    project = base.parent if base.name == "workflow" else base
+    used = {*sources.parsed, *software.imported_files()}
+    for job in jobs:
+        # A command may use the pipeline's own scripts, through `workflow.basedir`.
+        with contextlib.suppress(Exception):
+            mentioned = re.findall(re.escape(f"{project}/") + r"[^\s'\",;:|)]+", f"{job.shellcmd} {job.params}")
+            used.update(path for path in map(os.path.normpath, mentioned) if Path(path) not in (base, project))
+    # A library that the Snakefile imports may have read its credentials, which are in hidden files.
+    files = {path for path in used if not re.search(r"/(\.|__pycache__)", path.replace(f"{project}/", "/", 1))}
+    files.update(filter(None, dict(sources.cached).values()), absolute(workflow.overwrite_configfiles or ()))
+    needed = set()
+    for file in map(Path, files):
+        if not any(software.is_inside(file, folder) for folder in [*provided, HOOKS]):
+            # Scripts find other files next to themselves, so a file in `scripts` brings that whole folder.
+            in_subfolder = project in file.parent.parents and file.parent.name in ("scripts", "bin", "lib", "src")
+            needed.add(str(file.parent if in_subfolder else file))
+    return sorted(needed)
+
+
+@once
+def step_files() -> dict[str, str]:
+    """The files that are the same for all steps, by their paths in `FOLDER`."""
+    here = Path(__file__).parent
+    hooks = [HOOKS / "sitecustomize.py", here / "__init__.py", here / "step.py"]
+    files = {f"python/{file.relative_to(HOOKS)}": file.read_text() for file in hooks}
+    platform = module("deployment.conda").Conda().platform if Deployment.conda else ""
+    conda = (here / "conda.sh").read_text().replace("@PLATFORM@", shlex.quote(platform))
+    apptainer = (here / "apptainer.sh").read_text()
+    tools = {"conda": conda, "mamba": conda, "apptainer": apptainer, "singularity": apptainer}
+    return {**files, **{f"bin/{name}": script for name, script in tools.items()}}
+
+
+def write_archive(path: str, files: dict[str, str], cache_entries: list[str]) -> None:
+    with tarfile.open(path, "w:gz", compresslevel=1) as archive:
+        for name, text in files.items():
+            content = text.encode()
+            member = tarfile.TarInfo(name.lstrip("/"))
+            member.size, member.mode = len(content), 0o755
+            archive.addfile(member, io.BytesIO(content))
+        for entry in cache_entries:
+            archive.add(entry, sources.without_tokens(entry), recursive=False)

@@ -1,0 +1,87 @@
+"""Prepares the Snakemake process that runs one job in a step.
+
+The step's root is already the rule's image, and its conda environments are already mounted. `job.py` has put small
+scripts in place of conda and Apptainer.
+"""
+
+from __future__ import annotations
+
+import json
+import logging
+import os
+import sys
+from pathlib import Path
+from typing import Any
+
+from . import STEP_FOLDER, module, once, wrap
+
+
+def adapt(options: Any) -> None:
+    folder = Path(os.environ[STEP_FOLDER])
+    options.conda_base_path = str(folder)
+    options.scheduler = "greedy"
+    add_hooks(folder)
+    # The main process has already reported the job, and its progress.
+    if not options.verbose:
+        logging.getLogger("snakemake.logging").addFilter(is_worth_showing)
+        if not hasattr(options, "executor"):
+            options.quiet = ["progress", "rules"]
+
+
+def is_worth_showing(record: logging.LogRecord) -> bool:
+    is_from_snakemake = record.pathname.startswith(os.path.dirname(module("workflow").__file__))
+    return record.levelno > logging.INFO or not is_from_snakemake
+
+
+@once
+def add_hooks(folder: Path) -> None:
+    plan = json.loads((folder / "plan.json").read_text())
+    sys.path.extend(entry for entry in plan["modulePath"] if entry not in sys.path)
+    # Only in a group does Snakemake start itself again. A rule's own programs must not load the hooks.
+    if len(plan["jobs"]) == 1:
+        own = [os.environ.pop("PYTHONPATH").partition(":")[2], os.environ["MILLRACE_STEP_PYTHONPATH"]]
+        if any(own):
+            os.environ["PYTHONPATH"] = ":".join(filter(None, own))
+
+    # After a checkpoint, Snakemake would also create the environments of earlier rules.
+    module("deployment.conda").Env.create = lambda environment, *_: environment.address
+    module("workflow").Workflow.global_conda = lambda *_: None
+
+    # A script in a container finds Snakemake's packages at their usual paths.
+    singularity = module("deployment.singularity")
+    if hasattr(singularity, "get_snakemake_searchpath_mountpoints"):
+        singularity.get_snakemake_searchpath_mountpoints = singularity.get_snakemake_searchpaths
+    else:
+        singularity.SNAKEMAKE_MOUNTPOINT = singularity.SNAKEMAKE_SEARCHPATH
+
+    @wrap(module("sourcecache").SourceCache, "__init__")
+    def share_runtime_cache(original: Any, cache: Any, *arguments: Any, **options: Any) -> None:
+        original(cache, *arguments, **options)
+        cache._runtime_cache_path = plan["runtimeCache"]
+
+    # Snakemake looks for optional files, such as a wrapper's pin file. The PC has sent all that exist.
+    @wrap(module("sourcecache").SourceCache, "_do_cache")
+    def skip_downloads(original: Any, cache: Any, source: Any, *arguments: Any, **options: Any) -> Any:
+        location = str(getattr(source, "path_or_uri", ""))
+        if type(source).__name__ in ("GithubFile", "GitlabFile") or location.startswith(("http", "ftp")):
+            raise module("exceptions").WorkflowError(f"{source.get_filename()} isn't cached, and steps have no network")
+        return original(cache, source, *arguments, **options)
+
+    @wrap(module("workflow").JobScheduler, "schedule")
+    def schedule(original: Any, scheduler: Any) -> Any:
+        dag = getattr(scheduler, "dag", None) or scheduler.workflow.dag
+        if not (folder / "started").exists():
+            require_same_inputs(dag, plan["jobs"])
+            (folder / "started").touch()
+        return original(scheduler)
+
+
+def identity(job: Any) -> str:
+    return repr((job.rule.name, sorted((name, str(value)) for name, value in job.wildcards_dict.items())))
+
+
+def require_same_inputs(dag: Any, expected: dict[str, int]) -> None:
+    """A Snakefile that lists a folder of the PC finds fewer files here, and its job would miss some inputs."""
+    for job in dag.jobs:
+        if len(job.input) != expected.get(identity(job), len(job.input)):
+            sys.exit(f"millrace: the rule {job.rule.name} has different inputs here than on the PC")

@@ -1,0 +1,81 @@
+"""Puts Snakemake's main process into cluster mode, with `millrace-snakemake` as the command that runs a job."""
+
+from __future__ import annotations
+
+import asyncio
+import os
+import re
+import sys
+import tempfile
+import time
+from typing import Any
+
+from . import Deployment, job, module, once, wrap
+
+COMMAND = "millrace-snakemake"
+
+# How often Snakemake looks for finished jobs. Its default is ten seconds.
+POLL_SECONDS = 0.1
+
+# The options of Snakemake 7 for other schedulers, which a published profile may set.
+OTHER_SCHEDULERS = ("cluster", "cluster_status", "cluster_cancel", "cluster_sidecar", "drmaa", "slurm")
+
+
+def adapt(options: Any) -> None:
+    has_plugins = hasattr(options, "executor")
+    if has_plugins or options.use_singularity:
+        prefix = "apptainer_prefix" if has_plugins else "singularity_prefix"
+        setattr(options, prefix, os.environ["MILLRACE_SNAKEMAKE_PLACEHOLDERS"])
+    is_main = str(options.mode).lower() in ("0", "default", "execmode.default")
+    if not is_main or wants_local_execution(options):
+        return
+    if Deployment.conda and (not options.conda_prefix or job.is_in_mount(options.conda_prefix)):
+        options.conda_prefix = os.environ["MILLRACE_SNAKEMAKE_ENVIRONMENTS"]
+    if options.dryrun or options.touch or getattr(options, "executor", None) in ("dryrun", "touch"):
+        return
+    options.cores = options.cores or options.jobs or int(os.environ["MILLRACE_WORKFLOW_CORES"])
+    options.jobs = options.jobs or options.cores
+    options.max_threads = options.max_threads or int(os.environ["MILLRACE_SNAKEMAKE_THREADS"])
+    options.jobscript = None
+    options.immediate_submit = False
+    options.max_jobs_per_second = None if has_plugins else 100
+    if has_plugins:
+        options.executor = "millrace"
+    else:
+        for name in OTHER_SCHEDULERS:
+            setattr(options, name, None)
+        options.cluster_sync = COMMAND
+        adapt_version_7()
+    job.Launch.options = options
+    # Only a job that Millrace sends back to this PC needs `snakemake-shell.sh`.
+    os.environ.pop("BASH_ENV", None)
+    if os.environ.get("MILLRACE_SNAKEMAKE_OWN_BASH_ENV"):
+        os.environ["BASH_ENV"] = os.environ["MILLRACE_SNAKEMAKE_OWN_BASH_ENV"]
+
+
+def wants_local_execution(options: Any) -> bool:
+    typed = re.search(r"(^| )(--executor[ =]|-e ?)local( |$)", " ".join(sys.argv[1:]))
+    return bool(typed or options.debug or options.edit_notebook)
+
+
+def private_folder() -> str:
+    """A folder for job scripts. Snakemake's own is in the mount, where every file would be stored."""
+    return tempfile.mkdtemp(prefix="jobs-", dir=os.path.dirname(os.environ["MILLRACE_SNAKEMAKE_SOURCES"]))
+
+
+@once
+def adapt_version_7() -> None:
+    executors = module("executors")
+    if asyncio.iscoroutinefunction(executors.sleep):
+        executors.sleep = lambda: asyncio.sleep(POLL_SECONDS)
+    else:
+        executors.sleep = lambda: time.sleep(POLL_SECONDS)
+
+    @wrap(executors.SynchronousClusterExecutor, "__init__")
+    def create(original: Any, executor: Any, *arguments: Any, **options: Any) -> None:
+        original(executor, *arguments, **options)
+        executor._tmpdir = private_folder()
+        # Checking a local process needs no rate limit.
+        executor.status_rate_limiter = type(executor.status_rate_limiter)(10_000, 1)
+
+    executors.SynchronousClusterExecutor.write_jobscript = job.write

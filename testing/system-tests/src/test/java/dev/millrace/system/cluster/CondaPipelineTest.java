@@ -1,0 +1,281 @@
+package dev.millrace.system.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.millrace.client.operation.NetworkOperations;
+import dev.millrace.client.operation.Operation;
+import dev.millrace.model.JobFilter;
+import dev.millrace.model.JobId;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.task.LogRequest;
+import dev.millrace.model.task.RunningTask;
+import dev.millrace.model.task.TaskAttempt;
+import dev.millrace.system.process.Cli;
+import dev.millrace.system.s3.OutsideTools;
+import dev.millrace.testkit.Await;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Snakemake in cluster mode, on three nodes, as an ordinary account. The engine is version 7,
+/// unless `-Dmillrace.snakemake=FOLDER` gives the conda environment of another.
+@Tag("release")
+@Tag("cluster")
+@Tag("fetch:snakemake-conda")
+@Tag("needs:bzip2")
+@Tag("needs:dpkg-deb")
+@Tag("needs:fuse")
+@Tag("needs:procps")
+@Tag("needs:sandbox")
+@Timeout(value = 20, unit = TimeUnit.MINUTES)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@SuppressWarnings("NullAway.Init") // JUnit calls start first
+final class CondaPipelineTest {
+  private static final Path WORKFLOWS = Path.of("../workflows").toAbsolutePath().normalize();
+  private static final String SNAKEMAKE = "snakemake --use-conda --conda-frontend conda";
+  private static final String RUN =
+      "$MILLRACE workflow anna/conda --local-rules 'download_*' -- " + SNAKEMAKE;
+  private static final String RESULTS = "sh -c 'tail -n +1 results/*; ls . work'";
+
+  private Path work;
+  private Server local;
+  private Cluster cluster;
+  private Cli pc;
+  private final Map<String, String> variables = new HashMap<>();
+
+  @BeforeAll
+  void start(@TempDir Path folder) throws Exception {
+    work = folder;
+    pc = Cli.of(work.resolve("pc"), work);
+    String engine =
+        System.getProperty("millrace.snakemake", OutsideTools.folder("snakemake-conda") + "/conda");
+    variables.put("PATH", engine + "/bin:" + WORKFLOWS + ":" + OutsideTools.offlinePath());
+    variables.put("HOME", work + "/user");
+    variables.put("XDG_STATE_HOME", work + "/user/state");
+    variables.put("XDG_CACHE_HOME", work + "/user/cache");
+    variables.put("WORKFLOWS", WORKFLOWS.toString());
+    variables.put("CONDA_CHANNELS", "file://" + work + "/channel");
+    variables.put("CONDA_PKGS_DIRS", work + "/packages");
+    variables.put("CONDA_OFFLINE", "true");
+    variables.put("CONDA_SOLVER", "classic");
+    Cli server = Cli.of(work.resolve("home"), work);
+    local = new Server("conda-pipeline", server, List.of("local", "3", "--restart", "never"));
+    cluster = Cluster.ofLocal(local, server);
+    // After an HTTPS login, the PC can move to another gateway if its own is the killed node.
+    var gateway =
+        Await.until(
+                "the certificates of all gateways",
+                () ->
+                    cluster
+                        .client()
+                        .call(NetworkOperations.LIST_GATEWAYS, Operation.NONE)
+                        .gateways(),
+                all -> all.size() == 3)
+            .getFirst();
+    sh(
+        """
+        mkdir user; make-channel channel
+        echo long-password | $MILLRACE --home home users add anna --commands yes --password-stdin
+        echo long-password | $MILLRACE login %s --fingerprint %s --user anna --password-stdin
+        """
+            .formatted(gateway.url(), gateway.fingerprint()));
+  }
+
+  @AfterAll
+  void stop() throws Exception {
+    try (var _ = local;
+        var _ = cluster) {
+      local.stop();
+    }
+  }
+
+  /// It comes last, because it kills a node.
+  @Test
+  @Order(Integer.MAX_VALUE)
+  void aCondaPipelineGivesTheLocalResultsEvenIfAWorkerIsKilled() throws Exception {
+    String expected =
+        sh(
+            """
+            cp -r "$WORKFLOWS/conda-pipeline" in; cd in; mkdir data places; touch places/none
+            printf 'acgt\\nttga\\n' > data/liver.txt; printf 'gg\\ncc\\naa\\n' > data/lung.txt
+            $MILLRACE put ./ anna/conda/ >&2
+            %s --cores 4 >&2
+            %s
+            """
+                .formatted(SNAKEMAKE, RESULTS));
+    assertThat(expected).contains("YES LOUD", "209715200").doesNotContain("forgotten", ".upper");
+
+    assertThat(sh(RUN + " 2>&1"))
+        .contains("steps ran on the cluster, and 1 on this PC")
+        .doesNotContain("runs on this PC");
+
+    assertThat(inFolder("conda", RESULTS)).isEqualTo(expected);
+    assertThat(inFolder("conda", "grep -rlx sandbox places").lines())
+        .containsExactlyInAnyOrder("places/shout-liver", "places/shout-lung", "places/gather");
+    String maxRss = inFolder("conda", "awk 'END { print $3 }' benchmarks/allocate.tsv");
+    assertThat(Double.parseDouble(maxRss)).isBetween(200.0, 300.0);
+    assertThat(sh(RUN + " 2>&1")).contains("Nothing to be done");
+
+    inFolder("conda", "rm -rf results work");
+    var status = cluster.awaitHealth();
+    var rerun = new FutureTask<>(() -> sh(RUN + " --config pause=10 2>&1"));
+    Thread.ofPlatform().start(rerun);
+    var victim =
+        Await.until("a running job", this::runningShout, Optional::isPresent).orElseThrow();
+    local.killChild(Cluster.node(status, victim.getValue()).pid());
+
+    assertThat(rerun.get()).doesNotContain("from this PC as the environment", "runs on this PC");
+    assertThat(inFolder("conda", RESULTS)).isEqualTo(expected);
+    assertThat(cluster.client().jobs().pieces(victim.getKey(), 0).attempts())
+        .filteredOn(attempt -> attempt.outcome() == TaskAttempt.Outcome.FINISHED)
+        .map(TaskAttempt::node)
+        .hasSize(1)
+        .doesNotContain(victim.getValue());
+  }
+
+  private Optional<Map.Entry<JobId, NodeId>> runningShout() {
+    var jobs = cluster.client().jobs();
+    return jobs.stream(JobFilter.UNFINISHED)
+        .filter(job -> job.job().step().orElseThrow().name().startsWith("shout"))
+        .flatMap(job ->
+            jobs.running(job.job().id(), LogRequest.NONE).stream()
+                .map(RunningTask::node)
+                .map(node -> Map.entry(job.job().id(), node)))
+        .findFirst();
+  }
+
+  /// The command has no option for containers, as with release 0.7, which added it.
+  @Test
+  void aRuleRunsInItsImageAndLeavesTheUsersImageCacheAlone() throws Exception {
+    sh(
+        "make-image tools.tar; $MILLRACE environments add tools tools.tar --reference tools:1; mkdir images");
+    store(
+        "image",
+        """
+        rule in_image:
+            output: "out"
+            container: "docker://tools:1"
+            benchmark: "benchmark"
+            shell: "test ! -e /usr/bin/tar; touch $TMPDIR/file; uname -n > {output}"
+        """);
+
+    String printed =
+        sh("APPTAINER_CACHEDIR=$PWD/images $MILLRACE workflow anna/image -- snakemake 2>&1");
+
+    assertThat(printed).contains("1 step ran on the cluster:").doesNotContain("stays on this PC");
+    assertThat(inFolder("image", "sh -c 'cat out; find . -name \"*.simg\"'"))
+        .isEqualTo("sandbox\n");
+    assertThat(work.resolve("images")).isEmptyDirectory();
+  }
+
+  @Test
+  void aStepGetsThePipelinesCodeButNoSecrets() throws Exception {
+    Files.createDirectories(work.resolve("code/workflow/scripts"));
+    Files.writeString(
+        work.resolve("code/workflow/Snakefile"),
+        """
+        import os
+        GREETING = os.environ.get("GREETING", "unset") + os.environ.get("GITHUB_TOKEN", "")
+        rule look:
+            input: workflow.source_path("scripts/tool")
+            output: "seen"
+            shell: "sh {workflow.basedir}/scripts/tool > {output}; echo {GREETING} >> {output}; grep -rls 'SECRET[-]' ~ {workflow.basedir}/.. /millrace >> {output} || env | grep -c 'SECRET[-]' >> {output} || :"
+        """);
+    String printed =
+        sh(
+            """
+            cache=$XDG_CACHE_HOME/snakemake/snakemake/source-cache
+            mkdir -p code/.git $cache/snakemake-git-cache/clone
+            echo SECRET-1 | tee code/.git/config code/notes $cache/snakemake-git-cache/clone/config > $cache/other
+            echo 'uname -n' > code/workflow/scripts/tool
+            GREETING=hello GITHUB_TOKEN=SECRET-2 $MILLRACE workflow anna/code -- snakemake -s $PWD/code/workflow/Snakefile 2>&1
+            """);
+
+    assertThat(printed).contains("sending " + work + "/code/workflow/scripts from this PC");
+    assertThat(inFolder("code", "cat seen")).isEqualTo("sandbox\nhello\n0\n");
+  }
+
+  @Test
+  void jobsThatNeedThisPcRunThere() throws Exception {
+    sh(
+        "mkdir own listed; touch listed/a listed/b; echo 'echo own' > own/own-tool; chmod +x own/own-tool");
+    store(
+        "mixed",
+        """
+        import glob, os
+        rule all:
+            input: "tool", "joined", "%1$s/outside"
+        rule tool:
+            output: "tool"
+            shell: "own-tool > {output}"
+        rule outside:
+            output: touch("%1$s/outside")
+        rule each:
+            output: touch("each/{name}")
+        rule join:
+            input: ["each/" + os.path.basename(path) for path in sorted(glob.glob("%1$s/listed/*"))]
+            output: "joined"
+            shell: "echo {input} > {output}"
+        """
+            .formatted(work));
+
+    String printed = sh("PATH=$PATH:$PWD/own $MILLRACE workflow anna/mixed -- snakemake 2>&1");
+
+    assertThat(printed)
+        .contains(
+            "the rule tool runs on this PC, because it needs own-tool",
+            "it writes outside the workflow's folder",
+            "has different inputs here",
+            "and 3 on this PC");
+    assertThat(inFolder("mixed", "cat tool joined")).isEqualTo("own\neach/a each/b\n");
+  }
+
+  /// The rule only prints what curl would.
+  @Test
+  void aFailedDownloadKeepsItsLogAndSuggestsLocalRules() throws Exception {
+    store(
+        "offline",
+        """
+        rule get_genome:
+            output: "genome"
+            log: "get.log"
+            shell: "touch {output}; echo 'curl: (6) Could not resolve host: example.invalid' > {log}; exit 6"
+        """);
+
+    String printed = sh("! $MILLRACE workflow anna/offline -- " + SNAKEMAKE + " 2>&1");
+
+    assertThat(printed).contains("needs the network", "--local-rules get_genome");
+    assertThat(inFolder("offline", "ls")).isEqualTo("Snakefile\nget.log\n");
+  }
+
+  private void store(String folder, String snakefile) throws Exception {
+    Files.writeString(work.resolve("Snakefile"), snakefile);
+    sh("$MILLRACE put Snakefile anna/" + folder + "/");
+  }
+
+  private String inFolder(String folder, String command) throws Exception {
+    return sh("$MILLRACE workflow anna/" + folder + " -- " + command);
+  }
+
+  private String sh(String script) throws Exception {
+    Cli.Result result = pc.shell(variables, "set -e\n" + script);
+    assertThat(result.status()).as("%s%n%s%s", script, result.out(), result.err()).isZero();
+    return result.out();
+  }
+}

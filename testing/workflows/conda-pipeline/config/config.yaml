@@ -1,0 +1,2 @@
+samples: [liver, lung]
+pause: 0

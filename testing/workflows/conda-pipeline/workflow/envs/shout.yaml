@@ -1,0 +1,4 @@
+channels: [nodefaults]
+dependencies: [shout]
+variables:
+  SHOUT_VARIABLE: loud

@@ -1,0 +1,2 @@
+def quantity(number: int, unit: str) -> str:
+    return f"{number} {unit}\n"

@@ -1,0 +1,2 @@
+channels: [nodefaults]
+dependencies: [number, shout]

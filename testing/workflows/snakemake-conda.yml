@@ -1,0 +1,26 @@
+# A conda environment for Debian's Snakemake 7, which conda-forge doesn't have. `testing/fetch` copies it in.
+dependencies:
+  - python=3.11
+  - conda
+  - appdirs
+  - configargparse
+  - datrie
+  - docutils
+  - gitpython
+  - humanfriendly
+  - jinja2
+  - jsonschema
+  - nbformat
+  - psutil
+  - pulp=2.7
+  - pyyaml
+  - requests
+  - retry
+  - setuptools<80
+  - smart_open
+  - stopit
+  - tabulate
+  - throttler
+  - toposort
+  - wrapt
+  - yte
