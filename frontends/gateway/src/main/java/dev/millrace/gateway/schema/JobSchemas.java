@@ -116,6 +116,7 @@ public final class JobSchemas {
   record Cut(
       Optional<Program.Cut.Unit> unit,
       Optional<Program.Cut.Unit> format,
+      Optional<Boolean> unsplit,
       Optional<Integer> headerLines,
       Optional<String> recordStart,
       Optional<String> recordEnd,
