@@ -65,6 +65,20 @@ def test_a_folder_comes_back_as_it_was(mr: millrace.Client, place: str, tmp_path
     assert mr.put(f"{tmp_path}/out/größe/", f"{place}x/") == [f"{place}x/日本語.csv"]
 
 
+def test_a_symbolic_link_is_marked_and_never_read_silently(mr: millrace.Client, place: str, tmp_path: Path) -> None:
+    mr.put(b"real.csv", f"{place}path")
+    source = Name.parse(f"{place}path")
+    link = Name.parse(f"{place}link.csv")
+    mr.request("POST", "/copy", json={"source": source._asdict(), **link._asdict(), "file": {"kind": "link"}})
+    assert [entry.is_link for entry in mr.ls(place)] == [True, False]
+    with pytest.warns(match="symbolic link"), mr.open(f"{place}link.csv") as file:
+        assert file.read() == b"real.csv"
+    with fails("INVALID_KEY", "symbolic link"):
+        mr.get(f"{place}link.csv", tmp_path)
+    with fails("BAD_INPUT", "symbolic link"):
+        mr.run("count", f"{place}link.csv")
+
+
 def test_failures_have_codes(mr: millrace.Client, place: str, tmp_path: Path) -> None:
     for name in f"{place}absent", f"{place}absent/":
         with fails("NO_SUCH_KEY"):

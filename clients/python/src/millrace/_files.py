@@ -26,7 +26,7 @@ class Entry:
     stored: datetime.datetime | None = None
     version: str | None = None
     etag: str = dataclasses.field(default="", repr=False)
-    is_link: bool = dataclasses.field(default=False, repr=False)
+    is_link: bool = False
 
     @property
     def is_folder(self) -> bool:
@@ -143,6 +143,8 @@ class Reader(io.RawIOBase):
         self._owner = _fork.process()
         self._blocks: Generator[bytes, None, None] | None = None
         self._rest = memoryview(b"")
+        if entry.is_link:
+            warn(f"{entry.name}: it is a symbolic link, so this reads the path that it points to, not that file")
 
     def readable(self) -> bool:
         return True

@@ -210,7 +210,8 @@ def _details(entry: _files.Entry) -> dict[str, Any]:
     name = entry.name.removeprefix("mr://").removesuffix("/")
     if entry.is_folder:
         return {"name": name, "size": 0, "type": "directory"}
-    return {"name": name, "size": entry.size, "type": "file", "version": entry.version, "mtime": entry.stored}
+    details = {"name": name, "size": entry.size, "type": "file", "version": entry.version, "mtime": entry.stored}
+    return details | {"islink": entry.is_link}
 
 
 class _Reader(AbstractBufferedFile):  # type: ignore[misc]

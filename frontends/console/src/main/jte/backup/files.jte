@@ -68,9 +68,9 @@
                   @if(folder)
                     <a class="file file--folder" href="${place.subfolder(entry.name()).url("")}">@template.frame.icon("folder")<span>${name}</span></a>
                   @elseif(!inBucket)
-                    <a class="file" href="${Url.of(place.subfolder(KeyPaths.parent(entry.name())).url(""), "find", KeyPaths.name(entry.name()))}">@template.frame.icon("file")<span>${name}<small>${size} · ${time}</small></span></a>
+                    <a class="file" href="${Url.of(place.subfolder(KeyPaths.parent(entry.name())).url(""), "find", KeyPaths.name(entry.name()))}">@template.frame.icon("file")<span>${name}<small>${size} · ${time}</small></span>@template.files.linkBadge(entry.symbolicLink().orElse(false))</a>
                   @else
-                    <span class="file">@template.frame.icon(dev.millrace.console.files.FileType.of(new dev.millrace.model.ObjectKey(entry.name())).icon())<span>${name}<small>${size} · ${time}</small></span></span>
+                    <span class="file">@template.frame.icon(dev.millrace.console.files.FileType.of(new dev.millrace.model.ObjectKey(entry.name())).icon())<span>${name}<small>${size} · ${time}</small></span>@template.files.linkBadge(entry.symbolicLink().orElse(false))</span>
                   @endif
                 </th>
                 <td class="num wide-only">${size}</td>

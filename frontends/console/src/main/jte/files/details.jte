@@ -10,12 +10,13 @@
 !{var formats = request.formats();}
 !{var folder = view.folder();}
 !{var current = view.current().orElse(null);}
+!{var link = current != null && current.file().file().link();}
 <section class="details" id="details" aria-label="File details" tabindex="-1">
   <div>
     <div class="details__title">
       <div>
         <h2>${formats.name(folder.shownName(view.key()))}</h2>
-        <p class="muted">${current == null ? "Deleted" : FileType.of(view.key()).label() + " · " + formats.size(current.file().sizeBytes())}</p>
+        <p class="muted">${current == null ? "Deleted" : link ? "Symbolic link" : FileType.of(view.key()).label() + " · " + formats.size(current.file().sizeBytes())}</p>
       </div>
       <div class="details__steps">
         <button class="button button--quiet button--icon" type="button" data-neighbour="-1" aria-label="Previous file">@template.frame.icon("left")</button>
@@ -28,6 +29,8 @@
         <p>Uploaded by a visitor who gave the name <b>${formats.name(current.sender().get())}</b>.</p>
       @endif
       @template.files.preview(file = current.file(), preview = current.preview(), small = true)
+    @endif
+    @if(current != null && !link)
       <form class="row" method="post" data-toasts>
         <input type="hidden" name="file" value="${Url.encode(view.key().value())}">
         <a class="button" href="${Folder.urlOf(current.file().ref(), "/download")}" hx-boost="false">@template.frame.icon("download")Download</a>
@@ -41,7 +44,7 @@
       </form>
     @endif
   </div>
-  @if(current != null)
+  @if(current != null && !link)
     @template.analyses.ofFile(request, current.file().ref())
   @endif
   @if(request.caller().administrator())
@@ -76,14 +79,15 @@
     <ol class="timeline">
       @for(var version : view.versions())
         !{var time = formats.exactTime(version.createdMillis());}
+        !{var size = version.file().link() ? "Symbolic link" : formats.size(version.sizeBytes());}
         @if(version.deleteMarker())
           <li class="is-trouble"><p><b>${time}</b>Deleted${authors.bySuffix(version)}</p></li>
         @elseif(version.current())
-          <li class="is-current"><p><b>${time}</b>${formats.size(version.sizeBytes())}${authors.bySuffix(version)}</p><span class="badge badge--live">Current</span></li>
+          <li class="is-current"><p><b>${time}</b>${size}${authors.bySuffix(version)}</p><span class="badge badge--live">Current</span></li>
         @else
           <li>
             <p>
-              <b>${time}</b><a href="${view.url("/view", version)}" aria-label="${formats.size(version.sizeBytes())}: open the version from ${time}">${formats.size(version.sizeBytes())}</a>${authors.bySuffix(version)}${current != null && trash.contains(version) ? ", from a deleted file" : ""}
+              <b>${time}</b><a href="${view.url("/view", version)}" aria-label="${size}: open the version from ${time}">${size}</a>${authors.bySuffix(version)}${current != null && trash.contains(version) ? ", from a deleted file" : ""}
               @if(current != null && current.preview().isText() && !FileType.of(view.key()).equals(FileType.WORKBOOK))
                 · <a href="${view.url("/compare", version)}" aria-label="Compare the version from ${time}">Compare</a>
               @endif

@@ -95,11 +95,11 @@
         @for(var file : listing.files())
           !{var name = formats.name(folder.shownName(file.key()));}
           !{var url = view.url(position, "file", file.key());}
-          !{var size = file.deleteMarker() ? "" : formats.size(file.sizeBytes());}
+          !{var size = file.deleteMarker() || file.file().link() ? "" : formats.size(file.sizeBytes());}
           !{var time = view.deleted() ? deletions.at(file.key().value()) : formats.time(file.createdMillis());}
           <tr data-item="${Selection.item(folder.bucket(), file.key().value(), false)}" aria-current="${view.details().filter(open -> open.key().equals(file.key())).isPresent() ? "true" : null}">
             <td class="table__check"><label><input type="checkbox" name="file" value="${Url.encode(file.key().value())}" data-bytes="${file.deleteMarker() ? null : Long.toString(file.sizeBytes())}" aria-label="Select ${name}"></label></td>
-            <th class="table__name" scope="row"><a class="file" href="${url}" hx-get="${url}" hx-select="#details" hx-target="#details" hx-swap="outerHTML" hx-push-url="true" hx-sync="#listing:replace" data-details>@template.files.symbol(file.in(folder.bucket()), file.sizeBytes())<span>${name}<small>${size}${size.isEmpty() ? "" : " · "}${time}</small></span>@if(!file.current())<span class="badge">Name in use</span>@endif@template.files.sharedBadge(shared.contains(file.key().value()))</a></th>
+            <th class="table__name" scope="row"><a class="file" href="${url}" hx-get="${url}" hx-select="#details" hx-target="#details" hx-swap="outerHTML" hx-push-url="true" hx-sync="#listing:replace" data-details>@template.files.symbol(file.in(folder.bucket()), file.sizeBytes(), file.file().link())<span>${name}<small>${size}${size.isEmpty() ? "" : " · "}${time}</small></span>@template.files.linkBadge(file.file().link())@if(!file.current())<span class="badge">Name in use</span>@endif@template.files.sharedBadge(shared.contains(file.key().value()))</a></th>
             <td class="num wide-only">${size}</td>
             <td class="wide-only">${time}</td>
               @if(!view.deleted())<td class="table__menu">@template.files.menuButton(name, Folder.urlOf(dev.millrace.model.ObjectRef.current(folder.bucket(), file.key()), "/download"))</td>@endif

@@ -28,7 +28,7 @@
           @if(path.endsWith("/"))
             <button class="file file--folder" type="button" hx-post="${view.url(path)}">@template.frame.icon("folder")<span>${name}</span></button>
           @else
-            <label class="file" for="${id}">@template.frame.icon("file")<span>${name}</span></label>
+            <label class="file" for="${id}">@template.frame.icon("file")<span>${name}</span>@template.files.linkBadge(view.isLink(path))</label>
           @endif
         </li>
       @endfor

@@ -6,8 +6,10 @@
 !{var folder = Folder.containing(file.bucket(), file.key().value());}
 @template.frame.layout(request = request, title = request.formats().name(folder.shownName(file.key())), above = folder.crumbs(request, true), actions = @`
   <a class="button" href="${dev.millrace.console.frame.Url.of(view.listUrl(), "file", file.key())}">Details</a>
-  @template.sql.ask(file = file.ref())
-  <a class="button button--primary" href="${Folder.urlOf(file.ref(), "/download")}" hx-boost="false">@template.frame.icon("download")Download</a>
+  @if(!file.file().link())
+    @template.sql.ask(file = file.ref())
+    <a class="button button--primary" href="${Folder.urlOf(file.ref(), "/download")}" hx-boost="false">@template.frame.icon("download")Download</a>
+  @endif
 `, content = @`
 <div class="page__body">
   <div class="stack" id="viewer" data-item="${dev.millrace.console.files.Selection.item(file.bucket(), file.key().value(), false)}">
@@ -17,7 +19,7 @@
       <a class="button button--quiet button--icon push" href="${view.listUrl()}" data-key="Escape" aria-label="Close preview">@template.frame.icon("close")</a>
     </nav>
     <p class="muted">
-      Version from ${request.formats().time(file.createdMillis())} · ${request.formats().size(file.sizeBytes())}.
+      Version from ${request.formats().time(file.createdMillis())} · ${file.file().link() ? "Symbolic link" : request.formats().size(file.sizeBytes())}.
       @if(view.preview() instanceof Preview.None)
         This file has no preview.
       @elseif(view.preview() instanceof Preview.Parquet)

@@ -20,10 +20,10 @@
         <li>
           <div>
             @if(file.share().isPresent())
-              <a class="file" href="/received/${file.share().get()}" hx-boost="false">@template.frame.icon("download")<span>${name}</span></a>
+              <a class="file" href="/received/${file.share().get()}" hx-boost="false">@template.frame.icon("download")<span>${name}</span>@template.files.linkBadge(file.symbolicLink().orElse(false))</a>
               <span class="file__place">Shared with you</span>
             @else
-              <a class="file" href="${folder.url("", "file", file.path())}">@template.frame.icon(FileType.of(new ObjectKey(file.path())).icon())<span>${name}</span></a>
+              <a class="file" href="${folder.url("", "file", file.path())}">@template.frame.icon(FileType.of(new ObjectKey(file.path())).icon())<span>${name}</span>@template.files.linkBadge(file.symbolicLink().orElse(false))</a>
               <a class="file__place" href="${folder.url()}">${formats.name(folder.path())}</a>
             @endif
           </div>

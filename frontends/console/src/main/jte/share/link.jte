@@ -12,7 +12,11 @@
   !{var picture = view.file().flatMap(view::thumbnailOf);}
   @if(picture.isPresent())<img class="thumbnail" src="${picture.get()}" alt="Preview">@endif
   <div class="row parcel__action">
-    <a class="button button--primary button--large" href="${view.downloadOf(view.path())}">@template.frame.icon("download")${view.file().map(file -> "Download (" + formats.size(file.sizeBytes()) + ")").orElse("Download all as ZIP")}</a>
+    @if(view.file().filter(file -> file.symbolicLink()).isPresent())
+      <p>This is a symbolic link, which holds only the path of another file. Ask the sender for the file itself.</p>
+    @else
+      <a class="button button--primary button--large" href="${view.downloadOf(view.path())}">@template.frame.icon("download")${view.file().map(file -> "Download (" + formats.size(file.sizeBytes()) + ")").orElse("Download all as ZIP")}</a>
+    @endif
     @if(!view.path().isEmpty())
       <a class="button" href="${view.parentPage()}">@template.frame.icon("left")Parent folder</a>
     @endif
@@ -35,7 +39,11 @@
               <tr><th scope="row"><a class="file file--folder" href="${view.pageOf(folder)}">@template.frame.icon("folder")<span>${formats.name(SharePageContent.nameOf(folder))}</span></a></th><td class="wide-only"></td></tr>
             @endfor
             @for(var file : NaturalNameOrder.sorted(listing.files(), it -> it.path()))
-              <tr><th scope="row"><a class="file" href="${view.downloadOf(file.path())}">@template.frame.icon("download")@if(view.thumbnailOf(file).isPresent())<img class="thumbnail" loading="lazy" src="${view.thumbnailOf(file).get()}" alt="">@endif<span>${formats.name(SharePageContent.nameOf(file.path()))}<small aria-hidden="true">${formats.size(file.sizeBytes())}</small></span></a></th><td class="num wide-only">${formats.size(file.sizeBytes())}</td></tr>
+              @if(file.symbolicLink())
+                <tr><th scope="row"><a class="file" href="${view.pageOf(file.path())}">@template.frame.icon("link")<span>${formats.name(SharePageContent.nameOf(file.path()))}</span>@template.files.linkBadge(true)</a></th><td class="wide-only"></td></tr>
+              @else
+                <tr><th scope="row"><a class="file" href="${view.downloadOf(file.path())}">@template.frame.icon("download")@if(view.thumbnailOf(file).isPresent())<img class="thumbnail" loading="lazy" src="${view.thumbnailOf(file).get()}" alt="">@endif<span>${formats.name(SharePageContent.nameOf(file.path()))}<small aria-hidden="true">${formats.size(file.sizeBytes())}</small></span></a></th><td class="num wide-only">${formats.size(file.sizeBytes())}</td></tr>
+              @endif
             @endfor
           </tbody>
         </table>

@@ -89,7 +89,14 @@ public interface PublicLinks {
       long downloads) {}
 
   /// A file in a shared folder.
-  record Entry(String path, long sizeBytes, long createdMillis) {}
+  ///
+  /// @param symbolicLink whether it is a symbolic link, which can't be downloaded
+  record Entry(String path, long sizeBytes, long createdMillis, boolean symbolicLink) {
+    /// Creates the entry of an ordinary file.
+    public Entry(String path, long sizeBytes, long createdMillis) {
+      this(path, sizeBytes, createdMillis, /* symbolicLink= */ false);
+    }
+  }
 
   /// A shared file version, and a reader that writes a range of it to a stream.
   record PreviewSource(ObjectInfo file, BiConsumer<ByteRange, OutputStream> reader) {}
@@ -102,7 +109,7 @@ public interface PublicLinks {
 
   /// A link that has been validated for one request. Paths are relative to the shared folder, and
   /// the empty path is the shared file or folder itself. Calls fail with NO_SUCH_KEY if a path
-  /// doesn't exist.
+  /// doesn't exist, and with BAD_INPUT if they would deliver a symbolic link as content.
   interface OpenLink {
     About about();
 

@@ -344,7 +344,7 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
     List<String> notes = new ArrayList<>(planNotes);
     valid.linkNote().ifPresent(notes::add);
     notes.addAll(begun.notes());
-    return SandboxAdmission.withWarning(begun.withNotes(notes));
+    return SandboxAdmission.withWarning(begun.withNotes(notes.stream().distinct().toList()));
   }
 
   /// Reuses an identical job's result, or else records the job in the catalog and starts it. If an
@@ -370,8 +370,7 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
         request.options().volunteers().wanted() || request.reuse() == JobRequest.Reuse.APART
             ? Optional.empty()
             : Optional.of(valid.resultKey());
-    Provenance provenance =
-        Provenance.of(valid.digest(), reuseKey).withNotLimited(valid.unenforcedLimits());
+    Provenance provenance = valid.provenance(reuseKey);
     var accept =
         new CatalogCommand.AcceptJob(
             id,

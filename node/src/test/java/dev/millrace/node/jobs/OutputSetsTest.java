@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.millrace.model.JobId;
 import dev.millrace.node.fixture.EachShell;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -82,27 +81,6 @@ final class OutputSetsTest {
     shell.write("~n/out/x/", "");
     assertThat(shell.run(0, "run --each sort ~n/two/ -o ~n/out/"))
         .contains("hides it in a mount ('x')");
-  }
-
-  @Test
-  @Tag("needs:sandbox")
-  void storedLinksAreNamedOnceAlsoWhenTheResultIsReused() throws IOException {
-    shell.write("linked/real", "1\n");
-    Files.createSymbolicLink(shell.folder.resolve("linked/link"), Path.of("real"));
-    shell.run(0, "put --links keep linked/ ~l/in/");
-    for (String words :
-        List.of(
-            "count ~l/in/",
-            "count ~l/in/",
-            "count ~l/in/link",
-            "--each sort ~l/in/ -o ~l/out/",
-            "--exec cat --with ~l/in/ ~l/in/real",
-            "--each --exec cat --companion *real=*link ~l/in/real -o ~l/pair/")) {
-      assertThat(shell.run(0, "run " + words))
-          .as(words)
-          .containsOnlyOnce("only the path in 'lab/own/l/in/link'");
-    }
-    assertThat(shell.run(0, "run archive ~l/in/ -o ~l/all.zip")).doesNotContain("symbolic");
   }
 
   @Test

@@ -226,9 +226,10 @@ public final class FileSearch {
       Optional<Listed> file = path.endsWith("/") ? Optional.empty() : Optional.of(entry);
       Match match =
           Match.at(
-              base + path,
-              file.filter(it -> !it.deleteMarker()).map(Listed::sizeBytes),
-              file.map(Listed::createdMillis));
+                  base + path,
+                  file.filter(it -> !it.deleteMarker()).map(Listed::sizeBytes),
+                  file.map(Listed::createdMillis))
+              .withSymbolicLink(file.filter(it -> it.file().link()).isPresent());
       if (request.accepts(match)) {
         matches.add(match);
       }

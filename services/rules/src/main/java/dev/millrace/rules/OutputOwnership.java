@@ -250,17 +250,17 @@ final class OutputOwnership {
     String label =
         names.program().isPresent() ? scope.path(file.key()) : KeyPaths.name(file.input().value());
     // The second case has three tests:
-    // 1. The output was made from an input with this label, or was moved along with this input.
-    // 2. The output is this rule's own result.
+    // 1. The output is this rule's own result.
+    // 2. The output was made from an input with this label, or was moved along with this input.
     // 3. The original input has this file's name, or is deleted (so `allMatch` sees nothing).
-    return source(output)
-        .filter(source -> source.label().equals(label))
-        .or(() -> sources.ofMoved(output).filter(source -> isMadeOf(source, file)))
-        .filter(_ -> jobs.ownsResult(output, action.program(file)))
-        .filter(source ->
-            sources.nameAfterMoves(source.input()).stream()
-                .allMatch(KeyScope.of(scope.bucket(), file.input())::equals))
-        .isPresent();
+    return jobs.ownsResult(output, action.program(file))
+        && source(output)
+            .filter(source -> source.label().equals(label))
+            .or(() -> sources.ofMoved(output).filter(source -> isMadeOf(source, file)))
+            .filter(source ->
+                sources.nameAfterMoves(source.input()).stream()
+                    .allMatch(KeyScope.of(scope.bucket(), file.input())::equals))
+            .isPresent();
   }
 
   /// Whether the input from which an output was made has this file's name, after following moves.

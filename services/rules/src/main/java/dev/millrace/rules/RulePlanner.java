@@ -9,6 +9,7 @@ import dev.millrace.model.ImportOrigin;
 import dev.millrace.model.KeyScope;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
+import dev.millrace.model.Program;
 import dev.millrace.model.StoredVersion;
 import dev.millrace.model.VersionId;
 import dev.millrace.records.DeltaTables;
@@ -41,6 +42,9 @@ record RulePlanner(
     TrackedFileStore trackedFiles,
     RuleAction action,
     OutputOwnership ownership) {
+  private static final String LINK_REASON =
+      "it is a symbolic link, which holds only a path: store the file that it points to, or leave it out with --exclude";
+
   /// What a queued file turned out to be.
   enum Finding {
     INPUT,
@@ -163,6 +167,10 @@ record RulePlanner(
           && wasSupersededInQuietTime(version)) {
         return new Plan(file, Optional.empty(), Finding.NO_INPUT);
       }
+      if (version.stored().file().link() && !archivesInputs(file)) {
+        TrackedFile link = file.withVersionAndProducer(Optional.of(version.id()), file.producer());
+        return new Plan(file, Optional.of(link.failed(LINK_REASON)), finding);
+      }
       return new Plan(file, Optional.of(planVersion(file, version)), finding);
     } catch (MillraceException e) {
       if (RuleDispatcher.isTransient(e)) {
@@ -173,6 +181,12 @@ record RulePlanner(
     } catch (UncheckedIOException e) {
       return new Plan(file, Optional.of(file.failed(String.valueOf(e.getMessage()))), finding);
     }
+  }
+
+  /// Whether the rule creates archives, which store a symbolic link as a link.
+  private boolean archivesInputs(TrackedFile file) {
+    return action.program(file) instanceof Program.Instruction named
+        && named.name().equals("archive");
   }
 
   /// Returns whether a file's record matches the rule's `--each-version` setting, which an edit may

@@ -100,12 +100,13 @@ public final class AccountShares {
         Optional<Listed> current = records.versions().currentVersions(file).findFirst();
         files.add(
             new FindOperations.Match(
-                file.bucket(),
-                file.path(),
-                FileKind.of(file.path()),
-                current.map(Listed::sizeBytes),
-                current.map(Listed::createdMillis),
-                Optional.of(row.key())));
+                    file.bucket(),
+                    file.path(),
+                    FileKind.of(file.path()),
+                    current.map(Listed::sizeBytes),
+                    current.map(Listed::createdMillis),
+                    Optional.of(row.key()))
+                .withSymbolicLink(current.filter(it -> it.file().link()).isPresent()));
       }
     }
     return files;

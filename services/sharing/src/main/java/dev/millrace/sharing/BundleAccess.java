@@ -184,6 +184,7 @@ final class BundleAccess implements PublicLinks.OpenLink {
   }
 
   private static Entry withPrefix(String prefix, Entry entry) {
-    return new Entry(prefix + entry.path(), entry.sizeBytes(), entry.createdMillis());
+    return new Entry(
+        prefix + entry.path(), entry.sizeBytes(), entry.createdMillis(), entry.symbolicLink());
   }
 }

@@ -160,7 +160,7 @@ final class LinkAccess implements PublicLinks.OpenLink {
     ObjectRef ref = ref(path);
     ObjectInfo info = LinkErrors.hidingNames(() -> files.stat(ref));
     audit("link-view", path);
-    return new Entry(path, info.sizeBytes(), info.createdMillis());
+    return new Entry(path, info.sizeBytes(), info.createdMillis(), info.file().link());
   }
 
   @Override
@@ -170,11 +170,20 @@ final class LinkAccess implements PublicLinks.OpenLink {
           ErrorCode.ACCESS_DENIED,
           "preview: not available for a link with a download limit: download the file");
     }
-    ObjectRef ref = ref(path);
-    ObjectInfo info = LinkErrors.hidingNames(() -> files.stat(ref));
+    ObjectInfo info = statContent(path);
     audit("link-view", path);
     return new PublicLinks.PreviewSource(
         info, (range, sink) -> write(out -> files.get(info.ref(), range, out), sink));
+  }
+
+  /// Looks up a file whose content the visitor will receive.
+  private ObjectInfo statContent(String path) {
+    ObjectRef ref = ref(path);
+    ObjectInfo info = LinkErrors.hidingNames(() -> files.stat(ref));
+    if (info.file().link()) {
+      throw LinkErrors.symbolicLink();
+    }
+    return info;
   }
 
   /// Resolves a visitor's path to a file. The path is relative to the link's folder, and must be
@@ -219,7 +228,10 @@ final class LinkAccess implements PublicLinks.OpenLink {
             .filter(it -> !it.key().value().equals(prefix))
             .map(it ->
                 new Entry(
-                    it.key().value().substring(rootLength), it.sizeBytes(), it.createdMillis()))
+                    it.key().value().substring(rootLength),
+                    it.sizeBytes(),
+                    it.createdMillis(),
+                    it.file().link()))
             .toList(),
         page.next().map(it -> it.key().substring(rootLength)));
   }
@@ -238,6 +250,10 @@ final class LinkAccess implements PublicLinks.OpenLink {
                   whole.set(range.equals(ByteRange.whole()));
                   return range;
                 }));
+    if (object.info().file().link()) {
+      object.close();
+      throw LinkErrors.symbolicLink();
+    }
     // A link that has reached its limit still lets a visitor resume an earlier download. This is
     // only an early check: the request is counted when `Download` sends it.
     if (link.usedUp() && !link.usage().admit(request(object), now()).resumed()) {
@@ -251,8 +267,7 @@ final class LinkAccess implements PublicLinks.OpenLink {
   /// the storage nodes, or has no chunks, in which case this gateway relays the data.
   @Override
   public LinkPlan plan(String path, String name, long from) {
-    ObjectRef ref = ref(path);
-    ObjectInfo info = LinkErrors.hidingNames(() -> files.stat(ref));
+    ObjectInfo info = statContent(path);
     LinkPlan relayed = LinkPlan.relayed(name, info.sizeBytes(), info.etag());
     // A link with a download limit is always relayed, because storage nodes don't count downloads.
     LinkPlan plan =

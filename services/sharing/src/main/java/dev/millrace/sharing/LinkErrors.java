@@ -40,6 +40,12 @@ final class LinkErrors {
         ErrorCode.NO_SUCH_KEY, "file: it doesn't exist or was deleted: ask the sender");
   }
 
+  static MillraceException symbolicLink() {
+    return new MillraceException(
+        ErrorCode.BAD_INPUT,
+        "file: it is a symbolic link, which holds only a path: ask the sender for the file itself");
+  }
+
   /// Runs a call to the store, and replaces any error message that could reveal a name.
   static <T> T hidingNames(Supplier<T> call) {
     try {

@@ -30,6 +30,7 @@ import dev.millrace.model.ListRequest;
 import dev.millrace.model.NotFoundErrors;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
+import dev.millrace.model.SymbolicLinks;
 import dev.millrace.model.catalog.Page;
 import dev.millrace.model.catalog.RecordChange;
 import dev.millrace.net.Catalog;
@@ -348,6 +349,11 @@ public final class Links {
       Optional<StoredLink.Recipient> recipient,
       Optional<Allowance> uploads) {
     StoredLink link = draft(caller, request, recipient, uploads);
+    Target target = link.target();
+    if (!target.folder()) {
+      var file = new ObjectRef(target.bucket(), new ObjectKey(target.path()), target.version());
+      SymbolicLinks.requireFile(parts.files().stat(file));
+    }
     if (recipient.isPresent() || uploads.isPresent()) {
       // Require a data format newer than release 0.2's. A node of that release would mistake this
       // link for a public download link.

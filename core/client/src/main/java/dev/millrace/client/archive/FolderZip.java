@@ -1,5 +1,7 @@
 package dev.millrace.client.archive;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
@@ -28,6 +30,7 @@ import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import java.util.zip.Deflater;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
@@ -35,6 +38,10 @@ import java.util.zip.ZipOutputStream;
 /// Streams the files under a prefix as an uncompressed ZIP archive. The archive contains the
 /// versions that were current when the folder was listed, under their paths relative to the prefix.
 /// No entry name is absolute or contains `..`. Not thread-safe.
+///
+/// Symbolic links are left out, and a text file in the archive lists them. Many ZIP programs would
+/// extract a link as a file that holds its target path, and the others would create a link that
+/// someone else has aimed at the recipient's files.
 ///
 /// An `of` method lists the files and reserves memory for them, and `writeTo` then streams their
 /// contents. Closing the instance returns that memory, so it must always be closed.
@@ -50,6 +57,10 @@ public final class FolderZip implements AutoCloseable {
   private static final Semaphore MEMORY = new Semaphore(ARCHIVE_CHARS * 3 / 2);
 
   private static final int BUFFER_BYTES = 64 << 10;
+
+  private static final String LINK_LIST = "Symbolic links not included.txt";
+  private static final String LINK_LIST_HEADING =
+      "These symbolic links are not in the archive. A link holds only the path of another file.\r\n\r\n";
 
   /// A file or a folder to archive, and its name in the archive.
   ///
@@ -74,6 +85,7 @@ public final class FolderZip implements AutoCloseable {
   private final Files files;
 
   private final List<Member> members = new ArrayList<>();
+  private final List<String> linkPaths = new ArrayList<>();
   private int reservedChars;
 
   private FolderZip(Files files) {
@@ -131,6 +143,10 @@ public final class FolderZip implements AutoCloseable {
       ObjectInfo file =
           files.stat(new ObjectRef(scope.bucket(), new ObjectKey(scope.path()), part.version()));
       reserve(ENTRY_CHARS + scope.path().length());
+      if (file.file().link()) {
+        linkPaths.add(naming.apply(scope.path()));
+        return;
+      }
       members.add(
           new Member(
               file.ref(),
@@ -168,6 +184,10 @@ public final class FolderZip implements AutoCloseable {
     // Skip the marker of the folder that becomes the archive's root, whose name would be empty.
     if (!(listed.folderMarker() && naming.apply(listed.key().value()).isEmpty())) {
       reserve(ENTRY_CHARS + listed.key().value().length());
+      if (listed.file().link()) {
+        linkPaths.add(naming.apply(listed.key().value()));
+        return;
+      }
       long modified =
           listed.file().modified().map(Instant::toEpochMilli).orElse(listed.createdMillis());
       members.add(new Member(listed.in(bucket), naming, modified, listed.folderMarker()));
@@ -204,7 +224,11 @@ public final class FolderZip implements AutoCloseable {
   /// Writes the archive, and reports each version with its bucket before it is read.
   public void writeVersionsTo(OutputStream sink, Consumer<ObjectRef> beforeEachFile) {
 
-    List<String> names = EntryNames.PORTABLE.of(members.stream().map(Member::path).toList());
+    // The list of links comes last, so that a stored file of the same name keeps that name.
+    Stream<String> linkList = linkPaths.isEmpty() ? Stream.empty() : Stream.of(LINK_LIST);
+    List<String> names =
+        EntryNames.PORTABLE.of(
+            Stream.concat(members.stream().map(Member::path), linkList).toList());
     Archive zip = new Archive(new BufferedOutputStream(sink, BUFFER_BYTES));
     try {
       Set<String> folders = new HashSet<>();
@@ -222,6 +246,9 @@ public final class FolderZip implements AutoCloseable {
         files.get(member.version(), ByteRange.whole(), zip);
         zip.closeEntry();
       }
+      if (!linkPaths.isEmpty()) {
+        writeLinkList(zip, names.getLast());
+      }
       zip.finish();
       zip.flush();
     } catch (IOException e) {
@@ -230,6 +257,15 @@ public final class FolderZip implements AutoCloseable {
     } finally {
       zip.release();
     }
+  }
+
+  private void writeLinkList(Archive zip, String name) throws IOException {
+    zip.putNextEntry(new ZipEntry(name));
+    zip.write(LINK_LIST_HEADING.getBytes(UTF_8));
+    for (String path : linkPaths) {
+      zip.write((Text.printable(path) + "\r\n").getBytes(UTF_8));
+    }
+    zip.closeEntry();
   }
 
   @Override

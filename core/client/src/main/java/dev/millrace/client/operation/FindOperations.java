@@ -66,13 +66,33 @@ public final class FindOperations {
   /// @param path a key, or a folder path that is empty or ends with `/`
   /// @param share the id of a colleague's share, if that is the only way the caller can read the
   ///   file
+  /// @param symbolicLink present and true if the file is a symbolic link
   public record Match(
       BucketName bucket,
       String path,
       FileKind kind,
       Optional<Long> sizeBytes,
       Optional<Long> createdMillis,
-      Optional<String> share) {
+      Optional<String> share,
+      Optional<Boolean> symbolicLink) {
+    /// Creates a match that isn't a symbolic link.
+    public Match(
+        BucketName bucket,
+        String path,
+        FileKind kind,
+        Optional<Long> sizeBytes,
+        Optional<Long> createdMillis,
+        Optional<String> share) {
+      this(bucket, path, kind, sizeBytes, createdMillis, share, Optional.empty());
+    }
+
+    /// Returns this match as a symbolic link if `link` is true.
+    public Match withSymbolicLink(boolean link) {
+      return link
+          ? new Match(bucket, path, kind, sizeBytes, createdMillis, share, Optional.of(true))
+          : this;
+    }
+
     /// Creates a match for `place`, which has the form `BUCKET/PATH`.
     public static Match at(String place, Optional<Long> sizeBytes, Optional<Long> createdMillis) {
       String[] parts = place.split("/", 2);

@@ -100,8 +100,18 @@ public final class SnapshotFileOperations {
   }
 
   /// A file or folder in a snapshot. A folder's name ends with `/`, and it has no size or time.
+  ///
+  /// @param symbolicLink present and true if the file is a symbolic link
   public record SnapshotEntry(
-      String name, Optional<Long> sizeBytes, Optional<Long> createdMillis) {}
+      String name,
+      Optional<Long> sizeBytes,
+      Optional<Long> createdMillis,
+      Optional<Boolean> symbolicLink) {
+    /// Creates an entry that isn't a symbolic link.
+    public SnapshotEntry(String name, Optional<Long> sizeBytes, Optional<Long> createdMillis) {
+      this(name, sizeBytes, createdMillis, Optional.empty());
+    }
+  }
 
   /// A page of a folder, in the order of the keys.
   ///

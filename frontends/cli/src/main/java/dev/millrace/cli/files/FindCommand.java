@@ -93,7 +93,16 @@ public final class FindCommand implements Command {
     if (session.json()) {
       session.printJson(matches, RecordJson::fields);
     } else {
-      matches.forEach(match -> session.line(Printable.of(match.place())));
+      matches.forEach(match -> print(match, session));
+    }
+  }
+
+  /// Prints only the name to standard output, which scripts read.
+  private static void print(Match match, Session session) {
+    session.line(Printable.of(match.place()));
+    if (match.symbolicLink().orElse(false)) {
+      session.flush();
+      session.printNotice(match.place() + " is a symbolic link");
     }
   }
 
@@ -120,7 +129,8 @@ public final class FindCommand implements Command {
       return new Found(
           page.entries().stream()
               .map(it ->
-                  Match.at(step.in().orElse("") + it.name(), it.sizeBytes(), it.createdMillis()))
+                  Match.at(step.in().orElse("") + it.name(), it.sizeBytes(), it.createdMillis())
+                      .withSymbolicLink(it.symbolicLink().orElse(false)))
               .filter(step::accepts)
               .toList(),
           page.next());

@@ -181,6 +181,7 @@ public final class GetCommand implements Command {
 
   /// Writes an object to standard output.
   static void toStandardOutput(OpenObject object, OutputStream out, Session session) {
+    warnIfLink(object.info(), session);
     try (Progress progress = session.progress("get", /* forceShow= */ false)) {
       long total = object.part().length();
       read(
@@ -200,6 +201,7 @@ public final class GetCommand implements Command {
       reportJson(object.info(), total, target, session);
       return;
     }
+    warnIfLink(object.info(), session);
     // A partial download doesn't get the file's attributes.
     FileAttributes attributes = isWholeFile ? object.info().file() : FileAttributes.NONE;
     try (AtomicFile file = AtomicFile.create(target, attributes);
@@ -212,6 +214,14 @@ public final class GetCommand implements Command {
       file.commit(/* durable= */ true);
     }
     reportJson(object.info(), total, target, session);
+  }
+
+  private static void warnIfLink(ObjectInfo file, Session session) {
+    if (file.file().link()) {
+      session.printNotice(
+          "%s/%s is a symbolic link, so the output is the path that it points to, not that file's content"
+              .formatted(file.bucket(), file.key()));
+    }
   }
 
   // Whether a stored symbolic link may be created at `target`. A pipe or device can't be replaced

@@ -1,6 +1,5 @@
 package dev.millrace.cli.files;
 
-import dev.millrace.base.ByteUnits;
 import dev.millrace.cli.command.Arguments;
 import dev.millrace.cli.command.Command;
 import dev.millrace.cli.command.ObjectName;
@@ -112,7 +111,8 @@ public final class ListCommand implements Command {
   }
 
   private static void line(StringBuilder line, Listed listed, boolean versions, ZoneId zone) {
-    String size = listed.deleteMarker() ? "deleted" : ByteUnits.format(listed.sizeBytes());
+    String size =
+        listed.deleteMarker() ? "deleted" : Printable.size(listed.sizeBytes(), listed.file());
     line.repeat(' ', Math.max(0, SIZE_COLUMNS - size.length())).append(size).append("  ");
     line.append(Printable.time(listed.createdMillis(), zone)).append("  ");
     if (versions) {

@@ -1,12 +1,12 @@
 package dev.millrace.cli.files;
 
-import dev.millrace.base.ByteUnits;
 import dev.millrace.cli.command.Arguments;
 import dev.millrace.cli.command.Command;
 import dev.millrace.cli.command.ObjectName;
 import dev.millrace.cli.command.Session;
 import dev.millrace.cli.command.Syntax;
 import dev.millrace.cli.show.JsonViews;
+import dev.millrace.cli.show.Printable;
 import dev.millrace.cli.show.Table;
 import dev.millrace.client.operation.HistoryOperations;
 import dev.millrace.model.DeleteMarker;
@@ -58,7 +58,8 @@ public final class VersionsCommand implements Command {
   private static List<?> cells(VersionInfo version, Session session) {
     String created = session.time(version.createdMillis());
     return switch (version) {
-      case ObjectInfo it -> List.of(it.id(), created, ByteUnits.format(it.sizeBytes()), it.etag());
+      case ObjectInfo it ->
+          List.of(it.id(), created, Printable.size(it.sizeBytes(), it.file()), it.etag());
       case DeleteMarker marker -> List.of(marker.id(), created, "deleted", "");
     };
   }

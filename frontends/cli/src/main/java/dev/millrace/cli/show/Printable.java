@@ -1,6 +1,8 @@
 package dev.millrace.cli.show;
 
+import dev.millrace.base.ByteUnits;
 import dev.millrace.base.RawText;
+import dev.millrace.model.FileAttributes;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
@@ -78,5 +80,11 @@ public final class Printable {
   /// Returns the name of a constant in lower case.
   public static String word(Enum<?> constant) {
     return constant.name().toLowerCase(Locale.ROOT);
+  }
+
+  /// Formats the size column of a file. A symbolic link is marked instead, in two words like a
+  /// size, so that scripts still find the other columns.
+  public static String size(long sizeBytes, FileAttributes file) {
+    return file.link() ? "-> link" : ByteUnits.format(sizeBytes);
   }
 }

@@ -217,7 +217,10 @@ public record RecordingList(List<RecordingRow> recordings, Optional<String> next
             .map(key -> new ListRequest.Cursor(key, Optional.empty()));
     do {
       ListPage page = files.list(cursor.map(all::from).orElse(all));
-      page.entries().forEach(entry -> stored.add(entry.key().value()));
+      // A symbolic link isn't a recording, whatever its name.
+      page.entries().stream()
+          .filter(entry -> !entry.file().link())
+          .forEach(entry -> stored.add(entry.key().value()));
       cursor = page.next();
     } while (cursor.isPresent() && stored.size() < PAGE_KEYS);
     return cursor.map(ListRequest.Cursor::key);

@@ -19,6 +19,7 @@ import dev.millrace.client.operation.CohortOperations.RecordingSummary;
 import dev.millrace.client.operation.ResultOperations;
 import dev.millrace.client.operation.UseOperations;
 import dev.millrace.client.serve.VersionResponse;
+import dev.millrace.console.files.Downloads;
 import dev.millrace.console.files.Folder;
 import dev.millrace.console.frame.ConsoleRequest;
 import dev.millrace.console.frame.JobFindings;
@@ -68,7 +69,9 @@ public final class ResultPages {
             .map(data -> data.bucket() + "/" + data.key())
             .orElse(folder.bucket() + "/" + folder.path());
     String name = (Recordings.nameOf(recording) + "/" + file).replace('/', '_');
-    new VersionResponse(request.exchange()).named(name).send(request.files(), folder.ref(file));
+    new VersionResponse(request.exchange())
+        .named(name)
+        .send(Downloads.content(request, folder.ref(file)));
   }
 
   /// Returns the analysed recording, if the user can read it. Recordings that were analysed from a

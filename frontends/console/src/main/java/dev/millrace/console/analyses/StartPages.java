@@ -24,6 +24,7 @@ import dev.millrace.console.jobs.ResultPreview;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.KeyScope;
 import dev.millrace.model.Listed;
+import dev.millrace.model.ObjectInfo;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.VolunteerUse;
@@ -186,14 +187,16 @@ public final class StartPages {
     BucketName bucket = selection.folder().bucket();
     Recordings recordings = new Recordings();
     for (ObjectKey key : selection.files()) {
-      // A `.dat` file holds the samples of a WFDB recording, whose main file is the `.hea` header.
-      if (Recordings.isMainFile(Folder.nameOf(key)) || key.value().endsWith(".dat")) {
-        recordings.add(StoredSource.of(files, ObjectRef.current(bucket, key)), key.value());
+      ObjectInfo file = files.stat(ObjectRef.current(bucket, key));
+      var source = new StoredSource(files, file.ref(), file.sizeBytes());
+      if (file.file().link()) {
+        recordings.addLink(bucket + "/" + key, key.value());
+      } else if (Recordings.isMainFile(Folder.nameOf(key)) || key.value().endsWith(".dat")) {
+        // A `.dat` file holds the samples of a WFDB recording, whose main file is the `.hea`
+        // header.
+        recordings.add(source, key.value());
       } else {
-        recordings.addOther(
-            bucket + "/" + key,
-            key.value(),
-            () -> StoredSource.of(files, ObjectRef.current(bucket, key)));
+        recordings.addOther(bucket + "/" + key, key.value(), () -> source);
       }
     }
     selection.folders().forEach(folder -> recordings.addFolder(files, bucket, folder.prefix()));

@@ -2,12 +2,14 @@ package dev.millrace.console.files;
 
 import static dev.millrace.base.MillraceException.invalid;
 
+import dev.millrace.client.OpenObject;
 import dev.millrace.client.archive.FolderZip;
 import dev.millrace.client.serve.ContentDisposition;
 import dev.millrace.client.serve.VersionResponse;
 import dev.millrace.console.frame.ConsoleRequest;
 import dev.millrace.console.frame.Routes;
 import dev.millrace.model.ObjectRef;
+import dev.millrace.model.SymbolicLinks;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -31,7 +33,7 @@ public final class Downloads {
   }
 
   private static void file(ConsoleRequest request) {
-    new VersionResponse(request.exchange()).send(request.files(), FilePages.ref(request));
+    new VersionResponse(request.exchange()).send(content(request, FilePages.ref(request)));
   }
 
   private static void inline(ConsoleRequest request) {
@@ -40,7 +42,19 @@ public final class Downloads {
         FileType.of(ref.key())
             .mediaType()
             .orElseThrow(() -> invalid("file: this type can’t be previewed: download it"));
-    new VersionResponse(request.exchange()).inline(type).send(request.files(), ref);
+    new VersionResponse(request.exchange()).inline(type).send(content(request, ref));
+  }
+
+  /// Opens a file for a response, and refuses a symbolic link.
+  public static VersionResponse.Opener content(ConsoleRequest request, ObjectRef ref) {
+    return choice -> {
+      OpenObject object = request.files().openChosen(ref, choice);
+      if (object.info().file().link()) {
+        object.close();
+        throw SymbolicLinks.refusal(ref);
+      }
+      return object;
+    };
   }
 
   private static void zip(ConsoleRequest request, Selection selection) {

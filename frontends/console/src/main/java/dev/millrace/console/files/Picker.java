@@ -119,6 +119,13 @@ public record Picker(boolean inputs, Optional<Folder> open, Listing listing, Lis
         .toList();
   }
 
+  /// Whether a listed path is a symbolic link.
+  public boolean isLink(String path) {
+    return listing.files().stream()
+        .anyMatch(file ->
+            file.file().link() && path.equals(open.orElseThrow().bucket() + "/" + file.key()));
+  }
+
   /// Returns the label for a path. Direct children of the open folder are shown by name only.
   public String label(String path) {
     boolean direct = KeyPaths.parent(path).equals(open.map(Folder::path).orElse(""));

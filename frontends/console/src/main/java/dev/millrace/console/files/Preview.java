@@ -1,6 +1,9 @@
 package dev.millrace.console.files;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.millrace.base.ByteUnits;
+import dev.millrace.base.Text;
 import dev.millrace.client.Files;
 import dev.millrace.model.ByteRange;
 import dev.millrace.model.ObjectInfo;
@@ -26,6 +29,7 @@ import java.util.stream.Collectors;
 public sealed interface Preview {
   long MAX_IMAGE_BYTES = 20 * ByteUnits.MIB;
   int MAX_COLUMNS = 50;
+  int MAX_LINK_BYTES = 4096;
 
   /// How many bytes are read to detect a table's format. A SQL query reads the same amount.
   int TABLE_HEAD_BYTES = 1 << 20;
@@ -75,6 +79,9 @@ public sealed interface Preview {
   /// No preview is available, because the file is empty, binary or too large.
   record None() implements Preview {}
 
+  /// A symbolic link, which is described instead of being previewed.
+  record Link(String target) implements Preview {}
+
   /// A file whose bytes could not be read.
   record Unreadable() implements Preview {}
 
@@ -87,6 +94,13 @@ public sealed interface Preview {
   /// Builds a preview, showing the sheet with the given index if the file is a workbook.
   static Preview of(Files files, ObjectInfo file, int maxBytes, int maxLines, int sheet) {
     FileType type = FileType.of(file.key());
+    if (file.file().link()) {
+      return new Link(
+          file.sizeBytes() == 0
+              ? ""
+              : Text.printable(
+                  new String(head(files, file, MAX_LINK_BYTES), UTF_8), MAX_LINK_BYTES));
+    }
     if (file.sizeBytes() == 0) {
       return new None();
     }

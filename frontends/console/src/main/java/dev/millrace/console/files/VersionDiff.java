@@ -10,6 +10,7 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.client.Files;
 import dev.millrace.model.ByteRange;
 import dev.millrace.model.ObjectInfo;
+import dev.millrace.model.SymbolicLinks;
 import java.io.ByteArrayOutputStream;
 import java.util.List;
 
@@ -45,7 +46,7 @@ public record VersionDiff(ObjectInfo older, ObjectInfo newer, List<String> lines
       throw tooLarge("a version is larger than 1 MiB");
     }
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    files.get(version.ref(), new ByteRange.Between(0, MAX_BYTES), bytes);
+    files.get(SymbolicLinks.requireFile(version).ref(), new ByteRange.Between(0, MAX_BYTES), bytes);
     String text =
         TextDecoder.decode(bytes.toByteArray())
             .orElseThrow(() ->

@@ -16,6 +16,7 @@ import dev.millrace.http.Response;
 import dev.millrace.model.ByteRange;
 import dev.millrace.model.ObjectInfo;
 import dev.millrace.model.ObjectRef;
+import dev.millrace.model.SymbolicLinks;
 import dev.millrace.sandbox.Sandbox;
 import java.io.OutputStream;
 import java.time.Duration;
@@ -92,7 +93,7 @@ public final class ImagePages {
   }
 
   private void view(ConsoleRequest request) {
-    ObjectInfo file = request.files().stat(FilePages.ref(request));
+    ObjectInfo file = SymbolicLinks.requireFile(request.files().stat(FilePages.ref(request)));
     int page = page(request);
     Picture picture;
     try {
@@ -111,7 +112,7 @@ public final class ImagePages {
   /// Sends one page of an image as a JPEG whose width and height are at most `sidePixels`.
   private void send(ConsoleRequest request, ThumbnailCache cache, int sidePixels) {
     Files files = request.files();
-    ObjectInfo file = files.stat(FilePages.ref(request));
+    ObjectInfo file = SymbolicLinks.requireFile(files.stat(FilePages.ref(request)));
     int page = page(request);
     Optional<byte[]> cached = cache.get(cacheSecret(file, page));
     byte[] jpeg =

@@ -58,6 +58,7 @@ public record SharePageContent(
   public Optional<String> thumbnailOf(PublicLinks.Entry entry) {
     return about.limit().isEmpty()
             && entry.sizeBytes() > 0
+            && !entry.symbolicLink()
             && Preview.converts(name(about, entry.path()))
         ? Optional.of(Url.of(url + "/thumbnail", "path", entry.path()))
         : Optional.empty();

@@ -52,6 +52,9 @@ public final class Recordings {
   /// full paths.
   private final Map<String, Other> others = new TreeMap<>();
 
+  /// The relative paths of the symbolic links, keyed by their full paths.
+  private final Map<String, String> links = new TreeMap<>();
+
   /// The files that were added as main files, keyed by their full paths. `list` omits any that turn
   /// out to be a secondary file of another recording.
   private final Map<String, Candidate> candidates = new LinkedHashMap<>();
@@ -155,6 +158,11 @@ public final class Recordings {
     others.put(fullPath, new Other(path, file));
   }
 
+  /// Remembers a stored symbolic link to report as left out.
+  public void addLink(String fullPath, String path) {
+    links.put(fullPath, path);
+  }
+
   /// Returns the files that belong to no recording, each with the reason. The key is the file's
   /// relative path, or its full path if an earlier file has the same relative path.
   public Map<String, String> leftOut() {
@@ -174,6 +182,8 @@ public final class Recordings {
                 .orElse("its name is not that of a recording"));
       }
     });
+    links.forEach((fullPath, path) ->
+        reasons.put(reasons.containsKey(path) ? fullPath : path, "it is a symbolic link"));
     return reasons;
   }
 
@@ -218,7 +228,11 @@ public final class Recordings {
   /// @param prefix empty, or with a final `/`
   public void addFolder(Files files, BucketName bucket, String prefix) {
     Map<String, StoredSource> byPath = new HashMap<>();
-    StoredSource.listWithPrefix(files, bucket, prefix)
+    StoredSource.listWithPrefix(
+            files,
+            bucket,
+            prefix,
+            link -> addLink(bucket + "/" + link, link.value().substring(prefix.length())))
         .forEach(file -> byPath.put(file.ref().key().value().substring(prefix.length()), file));
     addFolder(
         bucket + "/" + prefix,

@@ -12,30 +12,43 @@ import dev.millrace.model.Listed;
 import dev.millrace.model.ObjectInfo;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
+import dev.millrace.model.SymbolicLinks;
 import dev.millrace.tables.Source;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /// Lets the analysis code read one version of a stored file as a [Source]. Nothing is buffered:
 /// each read sends one request to the store.
 public record StoredSource(Files files, ObjectRef ref, long sizeBytes) implements Source {
-  /// Opens the version that `ref` specifies, or the current version if it specifies none.
+  /// Opens the version that `ref` specifies, or the current version if it specifies none. Fails
+  /// with BAD_INPUT for a symbolic link.
   public static StoredSource of(Files files, ObjectRef ref) {
-    ObjectInfo info = files.stat(ref);
+    ObjectInfo info = SymbolicLinks.requireFile(files.stat(ref));
     return new StoredSource(files, info.ref(), info.sizeBytes());
   }
 
-  /// The current versions of all files whose keys begin with `prefix`.
+  /// The current versions of all files whose keys begin with `prefix`, apart from symbolic links.
   public static List<StoredSource> listWithPrefix(Files files, BucketName bucket, String prefix) {
+    return listWithPrefix(files, bucket, prefix, _ -> {});
+  }
+
+  /// @param links receives the keys of the symbolic links
+  static List<StoredSource> listWithPrefix(
+      Files files, BucketName bucket, String prefix, Consumer<ObjectKey> links) {
     List<StoredSource> found = new ArrayList<>();
     ListRequest first = ListRequest.all(bucket, prefix);
     for (Optional<ListRequest> request = Optional.of(first); request.isPresent(); ) {
       ListPage page = files.list(request.get());
       for (Listed entry : page.entries()) {
         if (entry.folderMarker()) {
+          continue;
+        }
+        if (entry.file().link()) {
+          links.accept(entry.key());
           continue;
         }
         found.add(

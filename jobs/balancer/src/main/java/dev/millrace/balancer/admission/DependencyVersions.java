@@ -10,6 +10,7 @@ import dev.millrace.model.ObjectRef;
 import dev.millrace.model.Program;
 import dev.millrace.model.ProgramSettings;
 import dev.millrace.model.Step;
+import dev.millrace.model.SymbolicLinks;
 import dev.millrace.model.WithFiles;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.net.Catalog;
@@ -42,7 +43,7 @@ final class DependencyVersions {
   /// was specified, because a worker finds its cached copy by version id alone, while permissions
   /// were checked for the key.
   private static ObjectRef pinArchive(ObjectRef archive, Catalog catalog) {
-    return ObjectRef.of(JobSources.environment(catalog, archive));
+    return ObjectRef.of(SymbolicLinks.requireFile(JobSources.environment(catalog, archive)));
   }
 
   private static Program pinFiles(
@@ -74,22 +75,25 @@ final class DependencyVersions {
       WithFiles option, Catalog catalog, InputVersionCache versionCache) {
     if (!option.isFolder()) {
       ObjectRef ref = ObjectRef.current(option.bucket(), new ObjectKey(option.path()));
-      return List.of(versionCache.recordIfSymlink(JobSources.withFile(catalog, ref)));
+      return List.of(ObjectRef.of(SymbolicLinks.requireFile(JobSources.withFile(catalog, ref))));
     }
     List<ObjectRef> versions = new ArrayList<>();
+    List<ObjectRef> links = new ArrayList<>();
     ListRequest first = ListRequest.all(option.bucket(), option.path());
     for (Optional<ListRequest> next = Optional.of(first);
         next.isPresent() && versions.size() <= WithFiles.MOST_FILES; ) {
       ListPage page = catalog.query(new CatalogQuery.ListObjects(next.get()));
       page.entries().stream()
           .filter(file -> !file.key().value().endsWith("/")) // folder markers
-          .map(file -> versionCache.recordIfSymlink(file.in(option.bucket()), file.file()))
-          .forEach(versions::add);
+          .forEach(file -> (file.file().link() ? links : versions).add(file.in(option.bucket())));
       next = page.next().map(first::from);
     }
     if (versions.isEmpty()) {
-      throw NotFoundErrors.prefix(describeOption(option), option.bucket());
+      throw links.isEmpty()
+          ? NotFoundErrors.prefix(describeOption(option), option.bucket())
+          : SymbolicLinks.refusal(links.getFirst());
     }
+    links.forEach(versionCache::leaveOut);
     return versions;
   }
 

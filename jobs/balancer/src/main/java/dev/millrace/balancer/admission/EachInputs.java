@@ -16,6 +16,7 @@ import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.Program;
 import dev.millrace.model.ProgramSettings;
+import dev.millrace.model.SymbolicLinks;
 import dev.millrace.net.Catalog;
 import dev.millrace.net.JobSources;
 import dev.millrace.net.OutputFolder;
@@ -145,7 +146,7 @@ final class EachInputs {
   private Optional<ObjectRef> current(ObjectRef name) {
     return Failures.emptyOn(
         ErrorCode.NO_SUCH_KEY,
-        () -> validated.versionCache().recordIfSymlink(JobSources.input(catalog, name)));
+        () -> ObjectRef.of(SymbolicLinks.requireFile(JobSources.input(catalog, name))));
   }
 
   /// Returns the input groups in order, keyed by their output paths.
@@ -203,6 +204,7 @@ final class EachInputs {
             !localPaths.contains(path) && localFolders.stream().anyMatch(it -> it.selects(path)))
         .orElseGet(() ->
             !isInput(earlier.bucket(), earlier.key())
+                && !validated.versionCache().isLeftOut(earlier)
                 && matchesInputPrefix(earlier.bucket(), earlier.key().value()));
   }
 

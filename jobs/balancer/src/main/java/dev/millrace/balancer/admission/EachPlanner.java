@@ -13,6 +13,7 @@ import dev.millrace.model.KeySelection;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.Overwrite;
 import dev.millrace.model.Program;
+import dev.millrace.model.SymbolicLinks;
 import dev.millrace.net.Catalog;
 import dev.millrace.net.LostChunks;
 import dev.millrace.net.OutputFolder;
@@ -131,9 +132,11 @@ public final class EachPlanner {
       notes.add(
           EachNames.orphanNote(orphans.stream().map(OutputSet::path).distinct().toList(), prune));
     }
+    // A reused result wouldn't have this job's note about the symbolic links that it left out.
+    boolean mustRun = replacesSets || !mayReuse || validated.linkNote().isPresent();
     return new Plan(
         jobFor(validated, inputs, inputsByOutput.values()),
-        reuseAllowed && (replacesSets || !mayReuse) ? JobRequest.Reuse.FRESH : request.reuse(),
+        reuseAllowed && mustRun ? JobRequest.Reuse.FRESH : request.reuse(),
         pruned,
         notes);
   }
@@ -233,13 +236,14 @@ public final class EachPlanner {
   }
 
   /// Repeats the first note of the earlier jobs that computed the up-to-date outputs. Notes about
-  /// overwritten files are skipped, because they don't apply to this job.
+  /// overwritten files and symbolic links are skipped, because they don't apply to this job.
   private static Optional<String> earlierNote(List<OutputSet> sets, Set<String> upToDate) {
     return sets.stream()
         .filter(set -> upToDate.contains(set.path()))
         .flatMap(set -> set.writer().provenance().stream())
         .flatMap(from -> from.notes().stream())
-        .filter(note -> !Overwrite.isNote(note) && ReuseCheck.isShown(note))
+        .filter(note ->
+            !Overwrite.isNote(note) && !SymbolicLinks.isNote(note) && ReuseCheck.isShown(note))
         .findFirst()
         .map(note -> "in an earlier run, " + note);
   }

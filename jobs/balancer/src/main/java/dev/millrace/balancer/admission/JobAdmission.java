@@ -19,8 +19,11 @@ import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.ParameterRows;
 import dev.millrace.model.Program;
+import dev.millrace.model.Provenance;
 import dev.millrace.model.Sha256;
+import dev.millrace.model.Stored;
 import dev.millrace.model.StoredVersion;
+import dev.millrace.model.SymbolicLinks;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.image.ImageInfo;
 import dev.millrace.model.task.JobProgram;
@@ -135,10 +138,18 @@ public final class JobAdmission {
           owner);
     }
 
-    /// Returns a warning if some inputs are symbolic links. There is none for a program that
-    /// creates an archive, because it stores them as links.
+    /// Returns a note if symbolic links in the job's folders were left out.
     public Optional<String> linkNote() {
-      return call.createsArchive() ? Optional.empty() : versionCache.symlinkWarning();
+      return versionCache.linkNote();
+    }
+
+    /// The provenance with which the job is accepted.
+    ///
+    /// @param reuseKey the key under which later jobs may reuse the result
+    public Provenance provenance(Optional<Sha256> reuseKey) {
+      return Provenance.of(digest, reuseKey)
+          .withNotLimited(unenforcedLimits)
+          .withNotes(linkNote().stream().toList());
     }
 
     /// The key under which the job's result is recorded for reuse.
@@ -250,19 +261,19 @@ public final class JobAdmission {
     List<InputParts.Part> parts = new ArrayList<>();
     int from = 0;
     for (PrefixInput prefix : request.prefixes()) {
-      parts.addAll(resolveNamedInputs(request, from, prefix.before(), versionCache));
+      parts.addAll(resolveNamedInputs(request, call, from, prefix.before(), versionCache));
       parts.add(
           prefixes.list(prefix, call.createsArchive(), request.orphans().prune(), versionCache));
       from = prefix.before();
     }
-    parts.addAll(resolveNamedInputs(request, from, request.inputs().size(), versionCache));
+    parts.addAll(resolveNamedInputs(request, call, from, request.inputs().size(), versionCache));
     return new InputParts(parts);
   }
 
   /// Resolves the named inputs with indexes from `from` up to `to`. Only those that have no version
   /// are looked up.
   private List<InputParts.Part> resolveNamedInputs(
-      JobRequest request, int from, int to, InputVersionCache versionCache) {
+      JobRequest request, Call call, int from, int to, InputVersionCache versionCache) {
     if (from == to) {
       return List.of();
     }
@@ -270,7 +281,10 @@ public final class JobAdmission {
     List<ObjectRef> unversioned =
         requested.stream().filter(input -> input.version().isEmpty()).toList();
     Iterator<ObjectRef> resolved =
-        lookUp(unversioned, this::find).map(versionCache::add).toList().iterator();
+        lookUp(unversioned, input -> findReadable(input, request.program(), call))
+            .map(versionCache::add)
+            .toList()
+            .iterator();
     List<ObjectRef> refs =
         requested.stream()
             .map(input -> input.version().isPresent() ? input : resolved.next())
@@ -293,7 +307,16 @@ public final class JobAdmission {
             validated.owner());
     checkSize(validated, spec.inputs(), spec.labels());
     Admitted admitted =
-        buildAdmitted(spec, validated.call(), validated.digest(), validated.versionCache());
+        buildAdmitted(
+            spec,
+            validated.call(),
+            validated.digest(),
+            input ->
+                validated
+                    .versionCache()
+                    .get(input)
+                    .orElseGet(
+                        () -> findReadable(input, spec.program(), validated.call()).stored()));
     admitted
         .imageArchitecture()
         .ifPresent(image -> programs.requireImageWorker(image, spec.options()));
@@ -319,7 +342,7 @@ public final class JobAdmission {
           "job %s: '%s' has changed since the job started: run the job again"
               .formatted(job.id(), Text.printable(spec.program().displayName())));
     }
-    return buildAdmitted(spec, prepared.call(), digest, new InputVersionCache());
+    return buildAdmitted(spec, prepared.call(), digest, input -> find(input).stored());
   }
 
   /// Returns the total size of the job's inputs that still exist.
@@ -332,12 +355,8 @@ public final class JobAdmission {
   }
 
   private Admitted buildAdmitted(
-      JobSpec spec, Call call, Sha256 digest, InputVersionCache versionCache) {
-    InputContents contents =
-        new InputContents(
-            lookUp(
-                spec.inputs(),
-                input -> versionCache.get(input).orElseGet(() -> find(input).stored())));
+      JobSpec spec, Call call, Sha256 digest, Function<ObjectRef, Stored> inputs) {
+    InputContents contents = new InputContents(lookUp(spec.inputs(), inputs));
     return new Admitted(
         spec,
         call,
@@ -364,6 +383,13 @@ public final class JobAdmission {
 
   private StoredVersion find(ObjectRef input) {
     return JobSources.findFollowingMoves(catalog, input, JobSources::input);
+  }
+
+  /// Finds an input of a new job, and refuses a symbolic link unless the program receives it as a
+  /// link, as an archive and a workflow step do.
+  private StoredVersion findReadable(ObjectRef input, Program program, Call call) {
+    StoredVersion found = find(input);
+    return call.createsArchive() || program.isStep() ? found : SymbolicLinks.requireFile(found);
   }
 
   /// Checks that the scripts and tools that were sent with a command (`--ship`) still exist.

@@ -1,5 +1,7 @@
 package dev.millrace.balancer.admission;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.millrace.balancer.admission.InputParts.Prefixed;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
@@ -10,6 +12,8 @@ import dev.millrace.model.ListRequest;
 import dev.millrace.model.Listed;
 import dev.millrace.model.NotFoundErrors;
 import dev.millrace.model.ObjectRef;
+import dev.millrace.model.Sha256;
+import dev.millrace.model.SymbolicLinks;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.net.Catalog;
 import dev.millrace.wire.task.ResultKey;
@@ -30,30 +34,41 @@ final class Prefixes {
 
   /// Lists the current versions of the objects under a prefix.
   ///
-  /// @param includeFolderMarkers whether folder markers (objects that only stand for a folder)
-  ///   count as inputs
+  /// @param forArchive whether the job creates an archive. Only then do symbolic links and folder
+  ///   markers (objects that only stand for a folder) count as inputs
   /// @param mayBeEmpty whether it is acceptable for nothing to match
-  /// @throws MillraceException NO_SUCH_BUCKET; NO_SUCH_KEY if nothing matches; INVALID_ARGUMENT if
-  ///   too many objects match
+  /// @throws MillraceException NO_SUCH_BUCKET; NO_SUCH_KEY if nothing matches; BAD_INPUT if only
+  ///   symbolic links match; INVALID_ARGUMENT if too many objects match
   Prefixed list(
-      PrefixInput prefix,
-      boolean includeFolderMarkers,
-      boolean mayBeEmpty,
-      InputVersionCache versionCache) {
-    List<ObjectRef> refs = refs(prefix, includeFolderMarkers, versionCache);
+      PrefixInput prefix, boolean forArchive, boolean mayBeEmpty, InputVersionCache versionCache) {
+    List<ObjectRef> refs = new ArrayList<>();
+    List<ObjectRef> links = new ArrayList<>();
+    for (Listed listed : matches(prefix, /* includeFolderMarkers= */ forArchive)) {
+      (listed.file().link() && !forArchive ? links : refs).add(listed.in(prefix.bucket()));
+    }
+    if (refs.isEmpty() && !links.isEmpty()) {
+      throw SymbolicLinks.refusal(links.getFirst());
+    }
     if (refs.isEmpty() && !mayBeEmpty) {
       throw noMatchError(prefix);
     }
+    links.forEach(versionCache::leaveOut);
     return new Prefixed(
         prefix,
-        ResultKey.prefix(
-            prefix.bucket(), prefix.prefix(), prefix.labelHead(), ResultKey.listed(refs)),
+        ResultKey.prefix(prefix.bucket(), prefix.prefix(), prefix.labelHead(), digest(refs, links)),
         refs);
   }
 
-  private List<ObjectRef> refs(
-      PrefixInput prefix, boolean includeFolderMarkers, InputVersionCache versionCache) {
-    List<ObjectRef> refs = new ArrayList<>();
+  /// The links are part of the digest, so that a reused result has the right note about them.
+  private static Sha256 digest(List<ObjectRef> files, List<ObjectRef> links) {
+    Sha256 ofFiles = ResultKey.listed(files);
+    return links.isEmpty()
+        ? ofFiles
+        : Sha256.of((ofFiles + " without " + ResultKey.listed(links)).getBytes(UTF_8));
+  }
+
+  private List<Listed> matches(PrefixInput prefix, boolean includeFolderMarkers) {
+    List<Listed> matches = new ArrayList<>();
     Optional<ListRequest> next = Optional.of(ListRequest.all(prefix.bucket(), prefix.prefix()));
     while (next.isPresent()) {
       ListRequest request = next.get();
@@ -63,17 +78,17 @@ final class Prefixes {
           continue;
         }
         if (includeFolderMarkers || !listed.folderMarker()) {
-          refs.add(versionCache.recordIfSymlink(listed.in(prefix.bucket()), listed.file()));
+          matches.add(listed);
         }
       }
-      if (refs.size() > maxInputs) {
+      if (matches.size() > maxInputs) {
         throw MillraceException.invalid(
             "%s: it matches more than the %s inputs a job may have: split the inputs among several jobs"
                 .formatted(name(prefix), maxInputs));
       }
       next = page.next().map(request::from);
     }
-    return refs;
+    return matches;
   }
 
   /// Returns the error for a prefix that matches nothing.

@@ -15,6 +15,7 @@ import dev.millrace.model.Program;
 import dev.millrace.model.ProgramSettings;
 import dev.millrace.model.Step;
 import dev.millrace.model.StoredVersion;
+import dev.millrace.model.SymbolicLinks;
 import dev.millrace.model.TaskLimits;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.task.Resources;
@@ -67,7 +68,9 @@ record StepAdmission(Catalog catalog, OfferedPrograms programs, boolean inCluste
     validate(request, requestedStep);
     // Pin the standard input to one version.
     Optional<StoredVersion> stdin =
-        requestedStep.stdin().map(file -> JobSources.input(catalog, file));
+        requestedStep
+            .stdin()
+            .map(file -> SymbolicLinks.requireFile(JobSources.input(catalog, file)));
     Step step = stdin.map(ObjectRef::of).map(requestedStep::withStdin).orElse(requestedStep);
     List<StoredVersion> explicitFiles = new ArrayList<>(boundFiles(step));
     stdin.ifPresent(explicitFiles::add);

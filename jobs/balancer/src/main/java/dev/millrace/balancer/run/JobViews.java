@@ -11,6 +11,7 @@ import dev.millrace.model.JobProgress;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.Overwrite;
 import dev.millrace.model.Program;
+import dev.millrace.model.SymbolicLinks;
 import dev.millrace.model.TaskFailure;
 import dev.millrace.model.TaskId;
 import dev.millrace.model.TaskResult;
@@ -60,9 +61,9 @@ public final class JobViews {
 
   /// Fills in an ended job's *notes*, which are remarks for the user. If the program starts
   /// processes, the notes about how they ran replace those in `ended`. Any notes in the job's
-  /// record about changed files that it overwrote are then appended.
+  /// record about files that it overwrote, deleted or left out are then appended.
   ///
-  /// @param ofTasks supplies the notes about the processes. It is called only for such a program
+  /// @param ofTasks supplies the notes of the job that computed the result
   public static JobProgress withNotes(JobProgress ended, Supplier<List<String>> ofTasks) {
     Program program = ended.job().spec().program();
     List<String> notes =
@@ -72,9 +73,12 @@ public final class JobViews {
                 : ended.notes());
     ended.job().provenance().stream()
         .flatMap(from -> from.notes().stream())
-        .filter(Overwrite::isNote)
+        .filter(note -> Overwrite.isNote(note) || SymbolicLinks.isNote(note))
         .forEach(notes::add);
-    return ended.withNotes(notes);
+    if (ended.job().reusedFrom().isPresent() && !program.startsProcesses()) {
+      ofTasks.get().stream().filter(SymbolicLinks::isNote).forEach(notes::add);
+    }
+    return ended.withNotes(notes.stream().distinct().toList());
   }
 
   /// Turns a job's last progress report into that of an ended job, which has no speed, remaining

@@ -23,6 +23,7 @@ import dev.millrace.model.Overwrite;
 import dev.millrace.model.Provenance;
 import dev.millrace.model.Stored;
 import dev.millrace.model.StoredVersion;
+import dev.millrace.model.SymbolicLinks;
 import dev.millrace.model.TaskFailure;
 import dev.millrace.model.TaskResult;
 import dev.millrace.model.VolunteerId;
@@ -359,6 +360,11 @@ final class JobDriver implements Runnable {
             RunNotes.fromTaskCounters(
                 action.job().spec().program(), action.pieces(), action.results()));
     notes.addAll(ReuseCheck.notesToPublish(action.pieces(), action.results()));
+    // The note about symbolic links was stored when the job was accepted.
+    action.job().provenance().stream()
+        .flatMap(accepted -> accepted.notes().stream())
+        .filter(SymbolicLinks::isNote)
+        .forEach(notes::add);
     return notes;
   }
 

@@ -127,18 +127,22 @@ public final class FolderListing {
     if (name.equals(previous)) {
       skippedRows += history.size();
     } else if (history.getFirst() instanceof StoredVersion file && !erased.test(file)) {
-      entries.add(
-          name.endsWith("/")
-              ? folder(name)
-              : new SnapshotEntry(
-                  name, Optional.of(file.sizeBytes()), Optional.of(file.createdMillis())));
+      entries.add(name.endsWith("/") ? folder(name) : file(name, file));
       previous = name;
       skippedRows = 0;
     }
     return !isFull() && !isInLargeSubfolder();
   }
 
-  private static SnapshotEntry folder(String name) {
+  static SnapshotEntry folder(String name) {
     return new SnapshotEntry(name, Optional.empty(), Optional.empty());
+  }
+
+  static SnapshotEntry file(String name, StoredVersion file) {
+    return new SnapshotEntry(
+        name,
+        Optional.of(file.sizeBytes()),
+        Optional.of(file.createdMillis()),
+        file.stored().file().link() ? Optional.of(true) : Optional.empty());
   }
 }

@@ -103,10 +103,8 @@ final class SnapshotSearch {
       // already handled by the previous page.
       for (String name :
           path.equals(previous) ? List.<String>of() : query.matchesAlong(path, previous)) {
-        Optional<StoredVersion> file = name.endsWith("/") ? Optional.empty() : Optional.of(version);
         entries.add(
-            new SnapshotEntry(
-                name, file.map(StoredVersion::sizeBytes), file.map(StoredVersion::createdMillis)));
+            name.endsWith("/") ? FolderListing.folder(name) : FolderListing.file(name, version));
       }
       previous = path;
       examinedKeys++;

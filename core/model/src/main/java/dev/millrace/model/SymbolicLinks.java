@@ -1,0 +1,48 @@
+package dev.millrace.model;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import java.util.Collection;
+
+/// The errors and notes for a stored symbolic link in a place where a file's content is expected.
+/// The bytes of a link are its target path, and the server never follows it. See decision 267.
+public final class SymbolicLinks {
+  private static final String NOTE = "left out symbolic links, which are not followed: ";
+
+  private SymbolicLinks() {}
+
+  /// Returns the file, or fails with BAD_INPUT if it is a link.
+  public static ObjectInfo requireFile(ObjectInfo file) {
+    if (file.file().link()) {
+      throw refusal(file.ref());
+    }
+    return file;
+  }
+
+  /// Returns the file, or fails with BAD_INPUT if it is a link.
+  public static StoredVersion requireFile(StoredVersion file) {
+    if (file.stored().file().link()) {
+      throw refusal(ObjectRef.of(file));
+    }
+    return file;
+  }
+
+  /// The BAD_INPUT error for a link.
+  public static MillraceException refusal(ObjectRef link) {
+    return new MillraceException(
+        ErrorCode.BAD_INPUT,
+        "'%s': it is a symbolic link, which holds only a path: use the file that it points to"
+            .formatted(Text.printable(link.bucket() + "/" + link.key())));
+  }
+
+  /// The note for a job that has left out the links in its folders.
+  public static String note(Collection<ObjectRef> links) {
+    return NOTE + EachNames.listed(links.stream().map(it -> it.bucket() + "/" + it.key()).toList());
+  }
+
+  /// Whether one of a job's notes came from [#note].
+  public static boolean isNote(String note) {
+    return note.startsWith(NOTE);
+  }
+}

@@ -1,0 +1,2 @@
+@param boolean link
+@if(link)<b class="badge">Symbolic link</b>@endif

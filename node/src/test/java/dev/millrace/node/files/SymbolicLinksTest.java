@@ -1,0 +1,190 @@
+package dev.millrace.node.files;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.client.Millrace;
+import dev.millrace.client.access.Right;
+import dev.millrace.model.ObjectInfo;
+import dev.millrace.model.Program;
+import dev.millrace.model.SymbolicLinks;
+import dev.millrace.node.backup.BackupShell;
+import dev.millrace.node.fixture.EachShell;
+import dev.millrace.node.fixture.Lab;
+import dev.millrace.node.rules.AbstractRulesTest;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// The command line, the API and jobs never pass off a stored symbolic link as the file.
+@Tag("slow")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Timeout(120)
+final class SymbolicLinksTest {
+  private static final String REFUSED = "'lab/own/in/link.csv': it is a symbolic link";
+  private static final String LEFT_OUT = "which are not followed: 'lab/own/in/link.csv'";
+
+  private EachShell shell;
+
+  @BeforeAll
+  void open(@TempDir Path folder) throws IOException {
+    shell = new EachShell(folder);
+    shell.write("linked/real.csv", AbstractRulesTest.TABLE);
+    Files.createSymbolicLink(folder.resolve("linked/link.csv"), Path.of("real.csv"));
+    shell.run(0, "put --links keep linked/ ~in/");
+  }
+
+  @AfterAll
+  void close() {
+    shell.close();
+  }
+
+  @Test
+  void listingsMarkALink() {
+    assertThat(shell.run(0, "ls ~in/"))
+        .containsPattern("-> link .*/link.csv")
+        .containsOnlyOnce("->");
+    assertThat(shell.run(0, "versions ~in/link.csv")).contains("-> link");
+    assertThat(shell.run(0, "stat ~in/link.csv")).contains("symbolic link");
+    assertThat(shell.run(0, "ls --json ~in/")).containsOnlyOnce("\"link\"");
+    assertThat(shell.run(0, "find csv --in ~in/"))
+        .containsOnlyOnce("symbolic link")
+        .contains("lab/own/in/link.csv is a symbolic link");
+    assertThat(shell.run(0, "find csv --json --in ~in/")).containsOnlyOnce("symbolicLink");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"cat ~in/link.csv", "cat ~in/l*", "get ~in/link.csv"})
+  void printingALinkKeepsItsBytesAndWarns(String line) {
+    assertThat(shell.run(0, line)).contains("real.csv", "is a symbolic link").doesNotContain("HR");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"get ~in/ -o", "sync ~in/"})
+  void aDownloadRecreatesTheLink(String line) throws IOException {
+    String folder = line.substring(0, 3);
+    shell.run(0, line + " " + folder + "/");
+
+    assertThat(Files.readSymbolicLink(shell.folder.resolve(folder + "/link.csv")))
+        .hasToString("real.csv");
+  }
+
+  @Test
+  void theApiDeliversTheBytesWithTheirKindAndRefusesAJob() {
+    Millrace anna = shell.lab.as("anna");
+    ObjectInfo link = anna.files().stat(Lab.ref("lab/own/in/link.csv"));
+
+    assertThat(link.file().link()).isTrue();
+    assertThat(Lab.get(anna, link.ref())).isEqualTo("real.csv");
+    var count = new Program.Instruction("count", List.of());
+    Lab.assertFails(ErrorCode.BAD_INPUT, () -> anna.jobs().submit(Lab.job(count, link.ref())));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "run count ~in/link.csv",
+        "run count ~in/l*",
+        "run --each sort ~in/link.csv -o ~refused/",
+        "analyse ~in/link.csv -o ~refused/",
+        "share ~in/link.csv"
+      })
+  void aLinkIsRefusedWhereAFileIsNamed(String line) {
+    shell.lab.grant("anna", "own", Right.SHARE);
+
+    assertThat(shell.run(1, line)).contains(REFUSED);
+  }
+
+  @Test
+  void aJobLeavesOutTheLinksInAFolderAndItsRecordSaysSo() throws IOException {
+    for (String line : List.of("sort ~in/", "sort ~in/", "--each sort ~in/ -o ~each/")) {
+      assertThat(shell.run(0, "run " + line))
+          .containsOnlyOnce(LEFT_OUT)
+          .doesNotContain("real.csv\n");
+      assertThat(shell.lab.node().jobs().progress(shell.lastJob()).notes())
+          .as(line)
+          .anyMatch(SymbolicLinks::isNote);
+    }
+    assertThat(shell.read("~each/")).containsOnlyKeys("real.csv");
+    assertThat(shell.run(0, "run archive ~in/ -o ~all.zip")).doesNotContain("symbolic");
+  }
+
+  @Test
+  void pruningKeepsTheOutputOfAFileThatBecameALink() throws IOException {
+    shell.write("~p/in/a", "1\n");
+    shell.write("~p/in/b", "2\n");
+    shell.run(0, "run --each sort ~p/in/ -o ~p/out/");
+    shell.run(0, "cp ~in/link.csv ~p/in/b");
+
+    assertThat(shell.run(0, "run --each --prune sort ~p/in/ -o ~p/out/")).contains("p/in/b");
+
+    assertThat(shell.read("~p/out/")).containsEntry("b", "2\n");
+  }
+
+  @Test
+  @Tag("needs:sandbox")
+  void aCommandGetsNoLinkAsAFurtherFile() {
+    assertThat(shell.run(0, "run --with ~in/ ~in/real.csv --exec", "find /with/ -name '*.csv'"))
+        .containsOnlyOnce(LEFT_OUT)
+        .containsOnlyOnce("link.csv");
+    for (String options :
+        List.of("--with ~in/link.csv", "--each --companion real*=link* -o ~pair/")) {
+      assertThat(shell.run(1, "run --exec cat ~in/real.csv " + options)).contains(REFUSED);
+    }
+  }
+
+  @Test
+  void aQueryRefusesANamedLinkAndReportsOneInAPattern() {
+    assertThat(shell.run(1, "sql", "from 'mr://lab/own/in/link.csv'")).contains(REFUSED);
+    assertThat(shell.run(0, "sql", "select sum(HR) from 'mr://lab/own/in/*.csv'"))
+        .contains("142", LEFT_OUT);
+  }
+
+  @Test
+  void anAnalysisOfAFolderReportsALink() throws IOException {
+    assertThat(shell.run(0, "analyse ~in/ -o ~analysed/")).contains("it is a symbolic link");
+
+    assertThat(shell.read("~analysed/").keySet()).noneMatch(name -> name.startsWith("link"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"sort", "analyse"})
+  void aRuleReportsALinkAsFailed(String program) throws IOException {
+    String output = "~rule-" + program + "/";
+    shell.run(0, "rules add " + program + " ~in/ -o " + output + " " + program);
+
+    assertThat(AbstractRulesTest.settle(shell.lab.node(), program).failures())
+        .singleElement()
+        .asString()
+        .contains("link.csv", "a symbolic link");
+
+    assertThat(shell.read(output).keySet())
+        .anyMatch(name -> name.startsWith("real"))
+        .noneMatch(name -> name.startsWith("link"));
+    shell.run(0, "rules rm " + program);
+  }
+
+  @Test
+  void aLinkIsStillALinkInABackupAndAfterARestore(@TempDir Path folder) {
+    var backup = new BackupShell(folder);
+    backup.ok("mb lab");
+    backup.ok("put --links keep " + shell.folder.resolve("linked") + "/ lab/in/");
+    backup.init("usb");
+    backup.snapshot();
+    assertThat(backup.ok("find csv --backup usb --json")).containsOnlyOnce("symbolicLink");
+    backup.ok("backup restore usb KEY --home new");
+
+    assertThat(backup.ok("ls lab/in/ --home new")).contains("-> link");
+    assertThat(backup.fails("run --home new count mr://lab/in/link.csv")).contains("symbolic link");
+  }
+}
