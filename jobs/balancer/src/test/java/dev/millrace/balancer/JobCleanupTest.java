@@ -5,13 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.millrace.base.Bytes;
 import dev.millrace.base.Id128;
 import dev.millrace.model.BucketName;
+import dev.millrace.model.Content;
 import dev.millrace.model.FileAttributes;
 import dev.millrace.model.Job;
 import dev.millrace.model.JobId;
 import dev.millrace.model.JobOptions;
 import dev.millrace.model.JobSpec;
 import dev.millrace.model.JobState;
+import dev.millrace.model.JobVersions;
 import dev.millrace.model.ListRequest;
+import dev.millrace.model.Manifest;
+import dev.millrace.model.NodeId;
 import dev.millrace.model.ObjectDetails;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
@@ -21,6 +25,8 @@ import dev.millrace.model.Sha256;
 import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.Stored;
 import dev.millrace.model.StoredVersion;
+import dev.millrace.model.TaskId;
+import dev.millrace.model.TaskResult;
 import dev.millrace.model.VersionId;
 import dev.millrace.model.VolunteerWork;
 import dev.millrace.model.WrappedKey;
@@ -32,9 +38,11 @@ import dev.millrace.testkit.MemoryCatalog;
 import dev.millrace.testkit.SettableClock;
 import dev.millrace.testkit.TestCommands;
 import dev.millrace.testkit.TestValues;
+import dev.millrace.wire.catalog.KeptOutput;
 import dev.millrace.worker.MemoryContentStore;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -115,6 +123,48 @@ final class JobCleanupTest {
     assertThat(keys(BucketName.INPUTS)).as("a running job's input").containsExactly(used.key());
     assertThat(keys(BucketName.RESULTS)).containsExactly(young.key());
     assertThat(catalog.query(new CatalogQuery.ListJobs(Optional.empty(), 10)).entries()).hasSize(1);
+  }
+
+  @Test
+  void keptOutputExpiresEvenIfTheJobsRecordIsStillNeeded() {
+    catalog.execute(
+        new CatalogCommand.CreateBucket(BucketName.RESULTS, new StoragePolicy.Replicated(1)));
+    JobId job = accept(put(BucketName.RESULTS));
+    var result =
+        new TaskResult(
+            new TaskId(0, 0),
+            0,
+            1,
+            Manifest.EMPTY,
+            Map.of(),
+            Bytes.copyOf(new byte[9]),
+            new NodeId(new Id128(4, 4)),
+            0,
+            0,
+            Optional.empty());
+    catalog.execute(new CatalogCommand.RecordTasks(job, List.of(result), JobHistory.NONE, false));
+    catalog.execute(
+        new CatalogCommand.EndJob(job, JobState.FAILED, "no", List.of(), true, JobHistory.NONE));
+    catalog.execute(
+        new CatalogCommand.CommitVersion(
+            BucketName.RESULTS,
+            new ObjectKey("stored output"),
+            JobVersions.resultVersionId(job),
+            Stored.plain(
+                0,
+                "tag",
+                new Content.Chunked(Manifest.EMPTY),
+                new WrappedKey(1, Bytes.EMPTY),
+                Optional.of(job)),
+            new Precondition.None()));
+
+    clock.advanceMillis(6 * DAY);
+    cleanup.step(false);
+    assertThat(KeptOutput.all(catalog::query)).hasSize(1);
+
+    clock.advanceMillis(DAY);
+    assertThat(cleanup.step(false).jobs()).isZero();
+    assertThat(CatalogQuery.GetTasks.all(catalog::query, job)).isEmpty();
   }
 
   @Test

@@ -9,6 +9,7 @@ import dev.millrace.client.Jobs.JobRequest;
 import dev.millrace.client.Millrace;
 import dev.millrace.client.Steps;
 import dev.millrace.client.access.Right;
+import dev.millrace.client.access.Role;
 import dev.millrace.client.operation.AccountOperations;
 import dev.millrace.client.operation.AccountOperations.OfUser;
 import dev.millrace.client.operation.EraseOperations.Group;
@@ -24,12 +25,16 @@ import dev.millrace.model.JobId;
 import dev.millrace.model.JobInfo;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.Program;
+import dev.millrace.model.ProgramSettings;
 import dev.millrace.model.Step;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.node.backup.BackupShell;
+import dev.millrace.node.console.ConsoleNode;
+import dev.millrace.node.console.ConsoleUser;
 import dev.millrace.node.erase.Erasing;
 import dev.millrace.node.fixture.Lab;
 import dev.millrace.testkit.TestImages;
+import dev.millrace.wire.catalog.KeptOutput;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -101,6 +106,26 @@ final class UnpublishedOutputTest {
       assertThat(job.errorInfo().orElseThrow().is(ErrorCode.QUOTA_EXCEEDED)).as("%s", job).isTrue();
       assertThat(job.keptBytes()).isEmpty();
       assertThat(chunksOfJobs(lab)).isEmpty();
+    }
+  }
+
+  @Test
+  void theConsoleShowsAndDiscardsWhatAFailedCommandKeeps() {
+    try (var console = new ConsoleNode(temp.resolve("home"))) {
+      ConsoleUser admin = console.add("admin", Role.ADMINISTRATOR);
+      List.of("a", "b").forEach(name -> console.put("admin", name, name + "\n"));
+      Program command =
+          new Program.Executable(
+                  "grep a || exit 3", Program.Cut.LINES, Optional.empty(), false, List.of())
+              .with(ProgramSettings.NONE.withEach(true));
+      JobInfo job = Lab.run(console.node(), Lab.job(command, ref("admin/a"), ref("admin/b")));
+      String page = "/jobs/" + job.id();
+
+      assertThat(admin.get(page).text()).contains("Discard kept output (");
+      admin.submit(admin.get(page + "/cancel").one("form"));
+
+      assertThat(admin.get(page).text()).doesNotContain("Discard kept output");
+      assertThat(KeptOutput.all(console.node().catalog()::query)).isEmpty();
     }
   }
 
