@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.millrace.base.Bytes;
 import dev.millrace.base.Digests;
 import dev.millrace.model.Sha256;
+import dev.millrace.program.RunNotes;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.util.Map;
@@ -32,7 +33,10 @@ final class ResultDigest {
   }
 
   Sha256 finish(Bytes state, Map<String, Long> counters) {
-    new TreeMap<>(counters).forEach((name, count) -> add('c', name.getBytes(UTF_8), count));
+    Map<String, Long> compared = new TreeMap<>(counters);
+    // Workers before release 0.8 lack this counter, and their results must still compare equal.
+    compared.remove(RunNotes.LIMITS_CHECKED);
+    compared.forEach((name, count) -> add('c', name.getBytes(UTF_8), count));
     add('s', state.toArray(), 0);
     return new Sha256(Bytes.copyOf(metadata.digest(output.digest())));
   }

@@ -134,8 +134,8 @@ final class ProgramFaultsTest extends AbstractRunsTest {
                 "1MiB"));
     assertThat(limits).allMatch(limit -> limit.failure().get("kind").asText().equals("limit"));
     runs.fails(
-        "No space left on device'",
-        "write less to /tmp, or allow more with --scratch",
+        "its temporary files exceeded 2.00 MiB (doubled from 1.00 MiB for the retry)",
+        "allow more with --scratch",
         "cat /dev/zero > /tmp/x",
         "--scratch",
         "1MiB");
@@ -146,8 +146,8 @@ final class ProgramFaultsTest extends AbstractRunsTest {
     String number = FailingRuns.marker();
     String[] options = {"--processes", "16", "--time", "1s"};
     runs.fails(
-        "it took longer than 2000 ms, '/usr/bin/bash: fork: retry: Resource temporarily"
-            + " unavailable'",
+        "it took longer than 2000 ms (doubled from 1000 ms for the retry), '/usr/bin/bash: fork: retry:"
+            + " Resource temporarily unavailable'",
         "allow more with --processes, or --time",
         "while true; do sleep " + number + " & done",
         options);

@@ -203,11 +203,13 @@ abstract class AbstractRunContractTest {
   }
 
   /// Without namespaces, `/dev/shm` is the machine's, and has no limit. A step's output has none.
+  /// The ordinary user of the watched level may not be allowed to use FUSE.
   Stream<Arguments> kindsAndLimits() {
     return kinds()
         .flatMap(kind ->
             Stream.of(Limit.values())
                 .filter(limit -> limit != Limit.SHARED_MEMORY || level.hasNamespaces())
+                .filter(limit -> limit != Limit.SCRATCH_ON_DISK || level != SandboxLevel.WATCHED)
                 .filter(limit -> limit != Limit.OUTPUT || kind != RunKind.STEP)
                 .map(limit -> Arguments.of(kind, limit)));
   }
@@ -219,9 +221,7 @@ abstract class AbstractRunContractTest {
     try (var run = start(kind, "result.write(b'cut')\n" + limit.code(), limit.limits())) {
       Cli.Result end = run.await();
       if (kind == RunKind.STEP) {
-        assertThat(end.err())
-            .containsPattern(
-                "millrace: the step.*" + limit.label().replace("processes", "process"));
+        assertThat(end.err()).containsPattern("millrace: the step.*" + limit.label());
       } else {
         assertThat(end.status()).as(end.err()).isEqualTo(1);
         assertThat(end.err())
@@ -240,11 +240,11 @@ abstract class AbstractRunContractTest {
     String code =
         """
         path = os.environ["TMPDIR"] + "/.a"
-        subprocess.run("head -c 12M /dev/zero > " + path, shell=True)
+        with open(path, "wb") as file: fill(file, 12)
         result.write(b"%d" % os.path.getsize(path))
         os.remove(path)
         """;
-    try (var run = start(kind, code, Limit.SMALL)) {
+    try (var run = start(kind, Limit.FILL + code, Limit.SMALL)) {
       assertThat(run.awaitSuccess()).doesNotContain("the result may be incomplete");
       assertThat(run.output()).contains(Long.toString(12 << 20));
     }

@@ -6,25 +6,31 @@ import dev.millrace.model.TaskLimits;
 /// The limits of a run, each with Python code that goes far beyond it and ignores the refusal, as
 /// careless programs do. The code then waits, so that polling can't miss it.
 enum Limit {
-  SCRATCH("scratch", "subprocess.run('head -c 20M /dev/zero > $TMPDIR/.a', shell=True)"),
+  SCRATCH("scratch", "fill(open(os.environ['TMPDIR'] + '/.a', 'wb'), 20)"),
   /// The scratch limit exceeds the memory, so `/tmp` is on disk. This is also one large file.
   SCRATCH_ON_DISK(
       "scratch",
-      "subprocess.run(['python3', '-c', 'import os, tempfile; os.ftruncate(os.open(tempfile.gettempdir() + \"/.a\", 0o102), 1 << 40)'], stderr=subprocess.DEVNULL)"),
-  DELETED_FILE(
-      "scratch",
-      "import tempfile\nfile = tempfile.TemporaryFile()\nsubprocess.run('head -c 20M /dev/zero', shell=True, stdout=file)"),
-  SHARED_MEMORY("memory", "subprocess.run('head -c 300M /dev/zero > /dev/shm/a', shell=True)"),
+      "with suppress(OSError): open(os.environ['TMPDIR'] + '/.a', 'wb').truncate(1 << 40)"),
+  DELETED_FILE("scratch", "import tempfile; file = tempfile.TemporaryFile(); fill(file, 20)"),
+  SHARED_MEMORY("memory", "fill(open('/dev/shm/a', 'wb'), 300)"),
   MEMORY_OF_A_CHILD(
       "memory",
       "subprocess.run(['python3', '-c', 'import time; a = b\"a\" * (300 << 20); time.sleep(9)'])"),
   PROCESSES(
-      "processes",
-      "import contextlib\nfor _ in range(60):\n  with contextlib.suppress(OSError): subprocess.Popen(['sleep', '2'])"),
+      "process", "for _ in range(60):\n  with suppress(OSError): subprocess.Popen(['sleep', '2'])"),
   OUTPUT("output", "result.write(bytes(3 << 20))"),
   TIME(
       "time",
       "import signal\nsignal.signal(signal.SIGTERM, lambda *_: os._exit(0))\nsignal.pause()");
+
+  /// Defines `fill(file, mib)`, which writes until it is refused.
+  static final String FILL =
+      """
+      from contextlib import suppress
+      def fill(file, mib):
+          with suppress(OSError):
+              for _ in range(mib): os.write(file.fileno(), bytes(1 << 20))
+      """;
 
   /// Enough for the code that comes close to every limit.
   static final TaskLimits SMALL =
@@ -44,7 +50,7 @@ enum Limit {
   }
 
   String code() {
-    return code + "\nimport time; time.sleep(1.5)";
+    return FILL + code + "\nimport time; time.sleep(1.5)";
   }
 
   TaskLimits limits() {
