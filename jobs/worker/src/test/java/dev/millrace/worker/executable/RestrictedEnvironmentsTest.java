@@ -149,7 +149,7 @@ final class RestrictedEnvironmentsTest {
         "cat $TOOL_DATA/data | data",
         "cat $(tr -d '\\0' < $CONDA_PREFIX/share/padded) | data",
         "stat -c %Y $CONDA_PREFIX/share/data | 1000000000",
-        "echo ${JAVA_TOOL_OPTIONS/$TMPDIR/own} | -Djava.io.tmpdir=own"
+        "echo ${JAVA_TOOL_OPTIONS/$TMPDIR/own} | -Djava.io.tmpdir=own -XX:MaxRAM=1073741824 -XX:ActiveProcessorCount=1"
       })
   void theEnvironmentWorksInItsNewFolder(String command, String output) {
     assertThat(run(lab, command)).isEqualTo(output + "\n");

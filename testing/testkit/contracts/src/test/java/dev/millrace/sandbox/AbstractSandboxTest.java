@@ -116,7 +116,9 @@ abstract class AbstractSandboxTest {
         level() == SandboxLevel.RESTRICTED
             ? Set.of(
                 "PWD", "OLDPWD", "SHLVL", "_", "TZ", "GIT_CONFIG_NOSYSTEM", "JAVA_TOOL_OPTIONS")
-            : Set.of("PWD", "OLDPWD", "SHLVL", "_", level().hasNamespaces() ? "" : "TZ");
+            : level().hasNamespaces()
+                ? Set.of("PWD", "OLDPWD", "SHLVL", "_")
+                : Set.of("PWD", "OLDPWD", "SHLVL", "_", "TZ", "JAVA_TOOL_OPTIONS");
     SandboxRequest request =
         request(Map.of("MINE", "1"), List.of(), "sh", "-c", "env | cut -d = -f 1");
     assertThat(run(request).out().lines().filter(name -> !ofShells.contains(name)))
