@@ -56,6 +56,7 @@
     <module>services/analyses</module>
     <module>services/files</module>
     <module>services/rules</module>
+    <module>services/runs</module>
     <module>services/monitoring</module>
     <module>services/erase</module>
     <module>services/facade</module>
@@ -200,6 +201,7 @@
       <dependency><groupId>dev.millrace</groupId><artifactId>millrace-analyses</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.millrace</groupId><artifactId>millrace-files</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.millrace</groupId><artifactId>millrace-rules</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.millrace</groupId><artifactId>millrace-runs</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.millrace</groupId><artifactId>millrace-monitoring</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.millrace</groupId><artifactId>millrace-erase</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.millrace</groupId><artifactId>millrace-facade</artifactId><version>${project.version}</version></dependency>

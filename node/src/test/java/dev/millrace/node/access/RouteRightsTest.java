@@ -21,9 +21,14 @@ import dev.millrace.client.operation.RuleOperations;
 import dev.millrace.client.operation.RuleOperations.RuleDefinition;
 import dev.millrace.client.operation.RuleOperations.RuleFilter;
 import dev.millrace.client.operation.UploadOperations;
+import dev.millrace.client.operation.WorkflowOperations;
+import dev.millrace.client.operation.WorkflowOperations.RunFilter;
+import dev.millrace.client.operation.WorkflowReportOperations;
+import dev.millrace.client.operation.WorkflowReportOperations.Start;
 import dev.millrace.model.Bucket;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.JobInfo;
+import dev.millrace.model.KeyScope;
 import dev.millrace.model.ListRequest;
 import dev.millrace.model.ObjectInfo;
 import dev.millrace.model.Program;
@@ -112,6 +117,7 @@ final class RouteRightsTest {
           "GET /templates",
           "GET /rules",
           "GET /watchers",
+          "GET /workflow-runs",
           "GET /uploads");
 
   private static final String REF = "{'bucket':'{bucket}','key':'{key}'}";
@@ -265,6 +271,19 @@ final class RouteRightsTest {
           "DELETE /watchers/{id}",
           "POST /watchers/checkpoint {'bucket':'{bucket}','prefix':'{key}/','history':'h','expected':0,'next':1}",
           "POST /watchers/erased {'bucket':'{bucket}','uploads':[{'key':'{key}','storedMillis':0}]}",
+          "POST /workflow-runs {'id':'new','name':'x','engine':'x','host':'x','mountPoint':'/x','folder':{'bucket':'{bucket}','path':'{key}/'}}",
+          "GET /workflow-runs/{id}",
+          "DELETE /workflow-runs/{id}",
+          "GET /workflow-runs/{id}/steps",
+          "GET /workflow-runs/{id}/log",
+          "GET /workflow-runs/{id}/results",
+          "GET /workflow-runs/{id}/cleanup",
+          "POST /workflow-runs/{id}/cleanup {'token':''}",
+          "POST /workflow-runs/{id}/cancel {}",
+          "POST /workflow-runs/{id}/reports {'number':1,'log':'x'}",
+          "POST /workflow-runs/{id}/replace-links {}",
+          "POST /workflow-runs/{id}/finish {'state':'failed'}",
+          "GET /origins/{bucket}?key={key}",
           "POST /uploads",
           "GET /uploads/{upload}",
           "PATCH /uploads/{upload} text",
@@ -298,6 +317,18 @@ final class RouteRightsTest {
             Optional.of("vitals"),
             Optional.empty()));
     var credentials = anna.call(AccountOperations.LIST_CREDENTIALS, new OfUser(Optional.empty()));
+    // The run has the ID of the credential, so that `{id}` stands for both.
+    anna.call(
+        WorkflowReportOperations.START,
+        new Start(
+            credentials.credentials().getFirst().id(),
+            "diagnosis",
+            new KeyScope(file.bucket(), ""),
+            "sh",
+            List.of("sh"),
+            List.of(),
+            "pc",
+            "/mount"));
     var accessKey =
         anna.call(
             AccessKeyOperations.CREATE, new AccessKeyOperations.CreateKey(Optional.empty(), ""));
@@ -360,6 +391,9 @@ final class RouteRightsTest {
         .map(bucket -> new ListRequest(bucket, "", "", true, Optional.empty(), 1000))
         .forEach(request -> state.add(node.files().list(request)));
     node.jobs().list().forEach(job -> state.add(job.job()));
+    node.call(WorkflowOperations.LIST, RunFilter.RECORDED)
+        .runs()
+        .forEach(run -> state.add(List.of(run.id(), run.cancelRequested(), run.details())));
     state.add(node.call(RuleOperations.LIST_RULES, new RuleFilter(Optional.empty())));
     state.add(node.call(AccountOperations.LIST_USERS, Operation.NONE));
     state.add(node.call(AccountOperations.LIST_GROUPS, Operation.NONE));

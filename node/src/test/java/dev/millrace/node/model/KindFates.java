@@ -71,6 +71,9 @@ record KindFates(Fate move, Fate delete, Fate restore, Fate erasure, Fate depart
       analysis analysis-of-file:            follow stay   stay   pruned -
       template seen-items:                  -      -      -      -      stop
 
+      # Workflow runs
+      workflow-run:                         follow stay   stay   go     stay
+      workflow-run-journal:                 -      -      -      -      -
       # Logs
       audit audit-block:                    stay   stay   stay   stay   stay
       backup-task backup-ended:             expire expire expire expire -

@@ -14,6 +14,7 @@ import dev.millrace.model.catalog.RecordChange;
 import dev.millrace.records.Records;
 import dev.millrace.records.Row;
 import dev.millrace.records.UncheckedVersionLookup;
+import dev.millrace.runs.RunRecords;
 import dev.millrace.wire.FeatureFormat;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -228,6 +229,7 @@ final class Eraser {
     Set<KeyScope> names = new HashSet<>(Set.of(order.target()));
     records.stream(TracedVersion.KIND, keyPrefix).forEach(row -> names.add(row.value().name()));
     new NameRemoval(parts.catalog(), parts.ids()).run(names);
+    new RunRecords(parts.catalog(), parts.clock()).forgetErased(names);
     change(
         records.stream(TracedVersion.KIND, keyPrefix)
             .filter(row -> versions.find(row.value().ref()).isEmpty())

@@ -88,6 +88,8 @@ import dev.millrace.rules.RuleMoves;
 import dev.millrace.rules.RuleParts;
 import dev.millrace.rules.RuleRecords;
 import dev.millrace.rules.RuleRunner;
+import dev.millrace.runs.RunRecords;
+import dev.millrace.runs.RunService;
 import dev.millrace.sharing.AccountShares;
 import dev.millrace.sharing.LinkGuard;
 import dev.millrace.sharing.LinkMoves;
@@ -290,6 +292,7 @@ public final class FrontendService implements Access, AutoCloseable {
             new LinkMoves(links),
             new RetentionMoves(catalog, parts.clock()),
             new FolderDeletions(catalog),
+            new RunRecords(catalog, parts.clock()),
             new RuleMoves(ruleParts(parts, records, analyses), audit),
             analysisMoves);
     var all =
@@ -376,6 +379,10 @@ public final class FrontendService implements Access, AutoCloseable {
     new NameHistories(parts.catalog(), guard, parts.clock()).addTo(handlers);
     new VersionAuthors(parts.catalog(), guard, audit).addTo(handlers);
     new BackupHealth(parts.catalog(), parts.clock()).addTo(handlers);
+    new RunService(
+            new RunService.Parts(
+                parts.catalog(), parts.engine(), guard, audit, parts.ids(), parts.clock()))
+        .addTo(handlers);
     new CopyOriginRecorder(parts.catalog(), parts.content(), guard).addTo(handlers);
     new UploadEvidence(parts.catalog(), guard, parts.clock()).addTo(handlers);
     new WatcherRegistry(new Records(parts.catalog()), guard, accounts, audit, parts.clock())

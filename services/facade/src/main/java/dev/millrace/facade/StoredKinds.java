@@ -22,6 +22,7 @@ import dev.millrace.rights.s3.AccessRules;
 import dev.millrace.rights.s3.ImportedSettings;
 import dev.millrace.rights.volunteers.VolunteerRecords;
 import dev.millrace.rules.RuleRecords;
+import dev.millrace.runs.RunRecords;
 import dev.millrace.sharing.Links;
 import java.util.List;
 import java.util.Set;
@@ -50,6 +51,7 @@ public final class StoredKinds {
             KeepRules.kinds(),
             Moves.kinds(),
             RuleRecords.kinds(),
+            RunRecords.kinds(),
             StoredBucketRules.kinds(),
             AccessRules.kinds(),
             ImportedSettings.kinds(),

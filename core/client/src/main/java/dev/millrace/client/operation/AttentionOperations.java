@@ -28,6 +28,7 @@ public final class AttentionOperations {
     NOT_JUDGED,
     /// A blocked rule. A rule runs a program for each new file in a folder.
     STOPPED_RULE,
+    /// A failed job, or a workflow run that failed or was interrupted (see [Item#isRun]).
     FAILED_JOB,
     /// A file or folder that another account has shared with the caller.
     SHARE,
@@ -64,6 +65,11 @@ public final class AttentionOperations {
         Optional<Long> timeMillis,
         String text) {
       this(id, topic, reference, name, folder, timeMillis, text, Optional.empty());
+    }
+
+    /// Whether `reference` is the id of a workflow run.
+    public boolean isRun() {
+      return id.startsWith("run-");
     }
   }
 

@@ -47,6 +47,8 @@ public final class Operations {
     all.addAll(UseOperations.ALL);
     all.addAll(VolunteerOperations.ALL);
     all.addAll(WatcherOperations.ALL);
+    all.addAll(WorkflowOperations.ALL);
+    all.addAll(WorkflowReportOperations.ALL);
     return all;
   }
 }

@@ -19,6 +19,7 @@ import dev.millrace.console.frame.Routes;
 import dev.millrace.console.frame.Url;
 import dev.millrace.console.jobs.FailedJob;
 import dev.millrace.console.jobs.JobSummary;
+import dev.millrace.console.jobs.WorkflowRun;
 import dev.millrace.console.live.InputNames;
 import dev.millrace.model.JobId;
 import dev.millrace.model.KeyScope;
@@ -65,7 +66,7 @@ public record AttentionPanel(Optional<Items> items, Map<String, Explanation> job
       Items items = request.call(AttentionOperations.LIST);
       Map<String, Explanation> jobs = new HashMap<>();
       items.items().stream()
-          .filter(item -> item.topic() == Topic.FAILED_JOB)
+          .filter(item -> item.topic() == Topic.FAILED_JOB && !item.isRun())
           .limit(MAX_ITEMS_PER_TOPIC)
           .map(Item::reference)
           .forEach(id ->
@@ -153,7 +154,7 @@ public record AttentionPanel(Optional<Items> items, Map<String, Explanation> job
       case QUESTION -> new Badge("Needs input", "unknown", "question");
       case FAILED_ANALYSIS -> new Badge("Analysis failed", "bad", "error");
       case STOPPED_RULE -> new Badge("Rule stopped", "bad", "pause");
-      case FAILED_JOB -> new Badge("Job failed", "bad", "error");
+      case FAILED_JOB -> new Badge(item.isRun() ? "Run failed" : "Job failed", "bad", "error");
       case SHARE -> new Badge("Shared with you", "live", "people");
       case UPLOAD -> new Badge("New files", "live", "upload");
       case FULL_LINK -> new Badge("Link is full", "warn", "upload");
@@ -167,7 +168,8 @@ public record AttentionPanel(Optional<Items> items, Map<String, Explanation> job
           item.folder()
               .map(folder -> new Folder(folder.bucket(), folder.path()).url())
               .orElse("/rules/" + Url.encode(item.reference()));
-      case FAILED_JOB -> "/jobs/" + item.reference();
+      case FAILED_JOB ->
+          item.isRun() ? WorkflowRun.url(item.reference()) : "/jobs/" + item.reference();
       case SHARE, UPLOAD, FULL_LINK ->
           item.folder()
               .map(folder -> new Folder(folder.bucket(), folder.path()).url())

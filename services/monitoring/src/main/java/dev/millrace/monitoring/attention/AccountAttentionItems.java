@@ -11,20 +11,28 @@ import dev.millrace.client.operation.LinkOperations.Link;
 import dev.millrace.client.operation.Operation;
 import dev.millrace.client.operation.RuleOperations;
 import dev.millrace.client.operation.RuleOperations.RuleStatus;
+import dev.millrace.client.operation.WorkflowOperations;
+import dev.millrace.client.operation.WorkflowOperations.Run;
+import dev.millrace.client.operation.WorkflowOperations.RunFilter;
+import dev.millrace.client.operation.WorkflowOperations.RunState;
 import dev.millrace.model.JobFilter;
 import dev.millrace.model.JobProgress;
 import dev.millrace.model.JobState;
 import dev.millrace.model.KeyPaths;
 import dev.millrace.model.KeyScope;
+import dev.millrace.model.Step;
 import dev.millrace.records.Handlers;
 import dev.millrace.rights.guard.Guard;
 import dev.millrace.rules.RuleRecords;
 import dev.millrace.sharing.Links;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Builds the items of a user's [AttentionList] (the things that need the user's attention) that
@@ -54,9 +62,14 @@ public record AccountAttentionItems(
   /// @param seenIds the ids of the items that the caller has marked as seen. They are used only to
   ///   count an upload link's new files
   List<Item> of(Caller caller, Set<String> seenIds) {
+    List<Run> runs =
+        handlers.call(caller, WorkflowOperations.LIST, RunFilter.RECORDED).runs().stream()
+            .filter(run -> run.owner().equals(caller.name()) && run.mayControl())
+            .toList();
     return Stream.of(
             rules(caller),
-            jobs(caller),
+            runs(runs),
+            jobs(caller, runs.stream().map(Run::id).collect(Collectors.toSet())),
             shares(caller),
             uploads(caller, seenIds),
             fullUploadLinks(caller))
@@ -74,7 +87,7 @@ public record AccountAttentionItems(
   static String subject(Item item) {
     return switch (item.topic()) {
       case STOPPED_RULE -> "rule " + item.reference();
-      case FAILED_JOB -> "job " + item.reference();
+      case FAILED_JOB -> (item.isRun() ? "workflow run " : "job ") + item.reference();
       default -> "link " + item.reference();
     };
   }
@@ -146,9 +159,33 @@ public record AccountAttentionItems(
         (rule.problem() + " " + rule.done() + " " + rule.failed()).hashCode());
   }
 
+  /// Lists the workflow runs that recently failed or were interrupted, unless the same pipeline has
+  /// been started again in the same folder.
+  ///
+  /// @param own the caller's runs, newest first
+  private Stream<Item> runs(List<Run> own) {
+    Map<List<?>, Run> newest = new LinkedHashMap<>();
+    own.forEach(run -> newest.putIfAbsent(List.of(run.name(), run.folder()), run));
+    return newest.values().stream()
+        .filter(run -> run.state() == RunState.FAILED || run.state() == RunState.INTERRUPTED)
+        .filter(run -> isRecent(run.endedMillis().orElseThrow()))
+        .map(run ->
+            new Item(
+                "run-" + run.id() + "." + run.endedMillis().orElseThrow(),
+                Topic.FAILED_JOB,
+                run.id(),
+                run.name(),
+                run.folder(),
+                run.endedMillis(),
+                run.state() == RunState.FAILED
+                    ? "open the run to see why it failed"
+                    : "it was interrupted, and can be resumed"));
+  }
+
   /// Lists the caller's recently failed jobs. Analyses are left out, because the attention list has
-  /// separate items for the recordings that they analyse.
-  private Stream<Item> jobs(Caller caller) {
+  /// separate items for the recordings that they analyse. So are the steps of `runs`, whose engines
+  /// decide whether a failed step matters.
+  private Stream<Item> jobs(Caller caller, Set<String> runs) {
     return guard
         .jobs(caller)
         .list(JobFilter.ofOwner(Optional.of(caller.id())), Optional.empty(), SEARCHED_JOBS)
@@ -158,6 +195,7 @@ public record AccountAttentionItems(
         .filter(job ->
             job.state() == JobState.FAILED
                 && !job.spec().program().isAnalysis()
+                && job.step().map(Step::run).filter(runs::contains).isEmpty()
                 && isRecent(job.endedMillis()))
         .map(job ->
             new Item(

@@ -1,0 +1,301 @@
+package dev.millrace.node.runs;
+
+import static dev.millrace.node.fixture.Lab.LAB;
+import static dev.millrace.node.runs.FakeEngine.OTHER_TASK;
+import static dev.millrace.node.runs.FakeEngine.TASK;
+import static dev.millrace.node.runs.RunRecordTest.assertFails;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Waits;
+import dev.millrace.client.Millrace;
+import dev.millrace.client.access.Right;
+import dev.millrace.client.operation.AccountOperations;
+import dev.millrace.client.operation.LinkOperations;
+import dev.millrace.client.operation.QuotaOperations;
+import dev.millrace.client.operation.WorkflowOperations;
+import dev.millrace.client.operation.WorkflowOperations.Cleaned;
+import dev.millrace.client.operation.WorkflowOperations.Cleanup;
+import dev.millrace.client.operation.WorkflowOperations.CleanupPlan;
+import dev.millrace.client.operation.WorkflowOperations.CleanupScope;
+import dev.millrace.client.operation.WorkflowOperations.FileTotal;
+import dev.millrace.client.operation.WorkflowOperations.ResultFilter;
+import dev.millrace.client.operation.WorkflowOperations.RunState;
+import dev.millrace.client.operation.WorkflowReportOperations.Change;
+import dev.millrace.client.operation.WorkflowReportOperations.ReplacedLinks;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.BucketSettings;
+import dev.millrace.model.ListRequest;
+import dev.millrace.model.ObjectInfo;
+import dev.millrace.node.fixture.Lab;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/// How published links become files, and what a cleanup deletes. The issue numbers refer to the
+/// same failures in other tools.
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@SuppressWarnings("NullAway.Init") // JUnit calls open first
+final class RunFilesTest {
+  private Lab lab;
+  private Millrace anna;
+
+  @BeforeAll
+  void open(@TempDir Path home) {
+    lab = new Lab(home);
+    anna = lab.user("anna");
+    lab.grant("anna", "", Right.values());
+  }
+
+  @AfterAll
+  void close() {
+    lab.close();
+  }
+
+  /// Each version in the run's folder as `path=content` or `path->target`, and each delete marker
+  /// as `path deleted`.
+  private List<String> files(FakeEngine run, boolean allVersions) {
+    BucketName bucket = run.folder.bucket();
+    var request =
+        new ListRequest(bucket, run.folder.path(), "", allVersions, Optional.empty(), 1000);
+    return lab.node().files().list(request).entries().stream()
+        .map(it ->
+            it.key().value().substring(run.folder.path().length())
+                + (it.deleteMarker()
+                    ? " deleted"
+                    : (it.file().link() ? "->" : "=") + Lab.get(lab.node(), it.in(bucket))))
+        .toList();
+  }
+
+  private CleanupPlan plan(FakeEngine run, boolean allRuns) {
+    return anna.call(WorkflowOperations.PLAN_CLEANUP, new CleanupScope(run.id, allRuns));
+  }
+
+  private Cleaned clean(FakeEngine run, boolean allRuns) {
+    return anna.call(
+        WorkflowOperations.CLEAN, new Cleanup(run.id, allRuns, plan(run, allRuns).token()));
+  }
+
+  private FakeEngine runInNewBucket(String name, BucketSettings settings) {
+    var bucket = new BucketName(name);
+    lab.node().files().createBucket(bucket, Optional.empty());
+    lab.node().files().objects().configure(bucket, _ -> settings);
+    lab.node()
+        .call(
+            AccountOperations.GRANT,
+            new AccountOperations.Rights("anna", bucket, "", Set.of(Right.values())));
+    return new FakeEngine(anna, name);
+  }
+
+  /// A cleanup left only dead links in ccdmb/predector#84.
+  @ParameterizedTest
+  @EnumSource(BucketSettings.Versioning.class)
+  void publishedLinksBecomeFilesThatOutlastTheCleanup(BucketSettings.Versioning versioning) {
+    String bucket = "results-" + versioning.name().toLowerCase(Locale.ROOT);
+    FakeEngine run = runInNewBucket(bucket, BucketSettings.VERSIONED.with(versioning));
+    Lab.put(anna, bucket + "/input", "in");
+    run.write(TASK + "a b.txt", "a");
+    run.write(TASK + "dir/sub/b", "b");
+    run.link(TASK + "dir/staged", "/mount/input");
+    run.link(OTHER_TASK + "passed", "/mount/" + TASK + "dir");
+    run.link("out/absolute", "/mount/" + TASK + "a b.txt");
+    run.link("out/relative", "../" + OTHER_TASK + "passed/sub/b");
+    run.link("out/folder", "/mount/" + OTHER_TASK + "passed");
+    run.link("out/to-input", "../input");
+
+    assertThat(run.replaceLinks()).isEqualTo(new ReplacedLinks(3, 0, List.of(), Optional.empty()));
+    run.exit(0);
+    assertThat(clean(run, false).files()).isEqualTo(4);
+
+    assertThat(files(run, false))
+        .containsExactly(
+            "input=in",
+            "out/absolute=a",
+            "out/folder/staged=in",
+            "out/folder/sub/b=b",
+            "out/relative=b",
+            "out/to-input->../input");
+    assertThat(files(run, true)).noneMatch(it -> it.startsWith("work/"));
+    assertThat(anna.call(WorkflowOperations.LIST_RESULTS, new ResultFilter(run.id, 0, 0)).total())
+        .isEqualTo(5);
+  }
+
+  @Test
+  void aLinkThatAQuotaKeepsStaysWholeAndKeepsItsTarget() {
+    FakeEngine run = runInNewBucket("quota", BucketSettings.VERSIONED);
+    run.write(TASK + "dir/a", "a".repeat(1000));
+    run.write(TASK + "dir/b", "b".repeat(1000));
+    run.write(TASK + "scratch", "s");
+    run.link("out", TASK + "dir");
+    limit(run, 3500);
+
+    assertThat(run.replaceLinks().notes())
+        .containsExactly("out is still a link into the work folder: a copy would exceed the quota");
+    run.exit(0);
+    assertThat(plan(run, false).linkedFiles().sizeBytes()).isEqualTo(2000);
+    assertThat(clean(run, false).files()).isEqualTo(1);
+    assertThat(files(run, true)).hasSize(3).contains("out->" + TASK + "dir");
+
+    limit(run, -1);
+    assertThat(new FakeEngine(anna, "quota").replaceLinks().replaced()).isEqualTo(1);
+  }
+
+  private void limit(FakeEngine run, long bytes) {
+    lab.node()
+        .call(
+            QuotaOperations.SET_BUCKET,
+            new QuotaOperations.SetBucketQuota(
+                run.folder.bucket(), Optional.of(bytes), Optional.empty()));
+  }
+
+  @Test
+  void theNextRunRepairsAnInterruptedOneAndLeavesOtherLinksAlone() {
+    var killed = new FakeEngine(anna, "lab/repair");
+    killed.write(TASK + "a", "a");
+    killed.write(TASK + "loop/file", "f");
+    killed.link(TASK + "loop/again", ".");
+    killed.link("dangling", TASK + "missing");
+    killed.link("loop", TASK + "loop");
+    FakeEngine.putLink(anna, "lab/repair/unreported", "/mount/" + TASK + "a");
+    killed.end(RunState.INTERRUPTED, Optional.empty());
+    FakeEngine.putLink(anna, "lab/repair/users", TASK + "a");
+
+    var next = new FakeEngine(anna, "lab/repair");
+    assertThat(next.replaceLinks().kept()).isEqualTo(2);
+    assertThat(files(next, false))
+        .contains(
+            "unreported=a",
+            "users->" + TASK + "a",
+            "loop->" + TASK + "loop",
+            "dangling->" + TASK + "missing");
+  }
+
+  @Test
+  void linksAreReplacedOnlyWithTheOwnersPermissions() {
+    Millrace bert = lab.user("bert");
+    lab.grant("bert", "revoked/", Right.READ, Right.WRITE);
+    Lab.put(anna, "lab/secret", "secret");
+    var run = new FakeEngine(bert, "lab/revoked");
+    run.write(TASK + "a", "a");
+    run.link(TASK + "escape", "../../../../secret");
+    run.link("stolen", TASK + "escape");
+    assertThat(run.replaceLinks().kept()).isEqualTo(1);
+    run.link("out", TASK + "a");
+    lab.revoke("bert", "revoked/", Right.WRITE);
+    assertThat(run.replaceLinks().kept()).isEqualTo(2);
+
+    run.exit(0);
+    CleanupPlan plan = bert.call(WorkflowOperations.PLAN_CLEANUP, new CleanupScope(run.id, false));
+    assertThat(plan.refusal()).isPresent();
+    assertFails(
+        ErrorCode.ACCESS_DENIED,
+        () -> bert.call(WorkflowOperations.CLEAN, new Cleanup(run.id, false, plan.token())));
+  }
+
+  /// Nextflow's cleanup followed links, and deleted inputs (nextflow-io/nextflow#1336).
+  @Test
+  void aCleanupDeletesOnlyWhatTheRunCreated() {
+    ObjectInfo older = Lab.put(anna, "lab/own/" + TASK + "claimed", "older");
+    Lab.put(anna, "lab/own/data/input", "in");
+    Lab.put(anna, "lab/own/raw", "raw");
+    Waits.pause("test", Duration.ofMillis(2));
+    var run = new FakeEngine(anna, "lab/own");
+    run.report("", new Change(older.id(), Optional.empty()));
+    run.link(TASK + "staged", "/mount/data");
+    run.write(TASK + "big", "1234567890");
+    run.write(TASK + "edited", "run");
+    run.rename("raw", TASK + "moved-in");
+    run.write("work/results/published", "p");
+    Lab.put(anna, "lab/own/" + TASK + "edited", "user");
+    Lab.put(anna, "lab/own/" + TASK + "notes", "n");
+    run.exit(0);
+
+    CleanupPlan plan = plan(run, true);
+    assertThat(plan.workFiles())
+        .isEqualTo(new FileTotal(2, 21, List.of(TASK + "staged", TASK + "big")));
+    assertThat(plan.otherFiles().files()).isEqualTo(4);
+    List<String> expected = new ArrayList<>(files(run, true));
+    expected.removeAll(List.of(TASK + "big=1234567890", TASK + "staged->/mount/data"));
+    assertThat(clean(run, true)).isEqualTo(new Cleaned(2, 21, Optional.empty()));
+    assertThat(files(run, true)).isEqualTo(expected);
+  }
+
+  @Test
+  void aDeletedFileGoesOnlyIfOneRunBothCreatedAndDeletedIt() {
+    Lab.put(anna, "lab/temp/input", "in");
+    var first = new FakeEngine(anna, "lab/temp");
+    first.write("temp", "a");
+    first.delete("temp");
+    first.write("temp", "b");
+    first.write("result", "r");
+    first.delete("input");
+    first.exit(0);
+    anna.files().delete(LAB, first.key("result"));
+    var second = new FakeEngine(anna, "lab/temp");
+    second.delete("temp");
+    second.write("temp", "c");
+    second.exit(0);
+
+    assertThat(plan(second, false).files()).isZero();
+    assertThat(plan(second, false).otherRunsFiles().files()).isEqualTo(1);
+    assertThat(clean(second, true).sizeBytes()).isEqualTo(1);
+    assertThat(files(second, true))
+        .containsExactly(
+            "input deleted",
+            "input=in",
+            "result deleted",
+            "result=r",
+            "temp=c",
+            "temp deleted",
+            "temp=b");
+  }
+
+  @Test
+  void aCleanupKeepsWhatAnyLinkNeeds() {
+    var run = new FakeEngine(anna, "lab/linked");
+    for (String name : List.of("near", "far", "foreign", "shared", "free")) {
+      run.write(TASK + name, name);
+    }
+    run.link(OTHER_TASK + "hop", "/mount/" + TASK + "near");
+    run.exit(0);
+    FakeEngine.putLink(anna, "lab/linked/mine", OTHER_TASK + "hop");
+    FakeEngine.putLink(anna, "lab/elsewhere/far", "../linked/" + TASK + "far");
+    FakeEngine.putLink(anna, "lab/linked/foreign", "/home/anna/lab/linked/" + TASK + "foreign");
+    for (String path : List.of("linked/", "linked/" + TASK + "shared")) {
+      anna.call(
+          LinkOperations.CREATE_LINK,
+          new LinkOperations.CreateLink(
+              LAB, path, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty()));
+    }
+
+    assertThat(plan(run, false).workFiles().examples()).containsExactly(TASK + "free");
+    assertThat(plan(run, false).linkedFiles().files()).isEqualTo(5);
+  }
+
+  @Test
+  void aCleanupRefusesWhileARunIsActiveOrAfterAChange() {
+    var run = new FakeEngine(anna, "lab/busy/qc");
+    run.write(TASK + "a", "a");
+    run.write(TASK + "b", "b");
+    run.exit(0);
+    var request = new Cleanup(run.id, false, plan(run, false).token());
+    var above = new FakeEngine(anna, "lab/busy");
+    assertThat(plan(run, false).refusal().orElseThrow()).contains(above.id);
+    assertFails(ErrorCode.PRECONDITION_FAILED, () -> anna.call(WorkflowOperations.CLEAN, request));
+    above.exit(0);
+    Lab.put(anna, "lab/busy/qc/" + TASK + "a", "changed");
+    assertFails(ErrorCode.INPUT_CHANGED, () -> anna.call(WorkflowOperations.CLEAN, request));
+    assertThat(files(run, true)).hasSize(3);
+  }
+}

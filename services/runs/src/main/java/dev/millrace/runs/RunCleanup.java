@@ -1,0 +1,117 @@
+package dev.millrace.runs;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.client.access.Caller;
+import dev.millrace.client.access.Right;
+import dev.millrace.client.operation.WorkflowOperations.Cleaned;
+import dev.millrace.client.operation.WorkflowOperations.Cleanup;
+import dev.millrace.client.operation.WorkflowOperations.CleanupPlan;
+import dev.millrace.client.operation.WorkflowOperations.CleanupScope;
+import dev.millrace.client.operation.WorkflowOperations.FileTotal;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.KeyScope;
+import dev.millrace.model.Listed;
+import dev.millrace.model.VersionId;
+import dev.millrace.model.catalog.CatalogCommand;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.records.UncheckedVersionLookup;
+import dev.millrace.runs.CleanupPlanner.Removal;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Gatherers;
+
+/// Permanently deletes the intermediate files of runs, as a [CleanupPlanner] has listed them. Each
+/// call plans anew, and refuses unless the plan is the one that the caller has seen. Thread-safe.
+record RunCleanup(RunService.Parts parts, RunDirectory directory) {
+  private static final int BATCH_KEYS = 5000;
+
+  CleanupPlan plan(Caller caller, CleanupScope request) {
+    StoredRun run = directory.require(caller, request.id());
+    KeyScope folder = run.folder();
+    parts.guard().require(caller, Right.READ, folder.bucket(), folder.path());
+    Optional<String> refusal =
+        parts.guard().may(caller, Right.DELETE, folder.bucket(), folder.path())
+            ? usedBy(caller, folder)
+            : Optional.of("you don't have permission to delete files there: ask an administrator");
+    return planner(run, request.allRuns()).plan(refusal);
+  }
+
+  Cleaned clean(Caller caller, Cleanup request) {
+    StoredRun run = directory.require(caller, request.id());
+    KeyScope folder = run.folder();
+    parts.guard().require(caller, Right.READ, folder.bucket(), folder.path());
+    parts.guard().requireDestroy(caller, folder.bucket(), folder.path());
+    CleanupPlanner planner = planner(run, request.allRuns());
+    String name = Text.printable(folder.toString());
+    usedBy(caller, folder)
+        .ifPresent(why -> {
+          throw new MillraceException(ErrorCode.PRECONDITION_FAILED, name + ": " + why);
+        });
+    List<Removal> all = planner.removals();
+    if (!CleanupPlanner.token(all).equals(request.token())) {
+      throw new MillraceException(
+          ErrorCode.INPUT_CHANGED,
+          name + ": its files have changed since the preview: preview the cleanup again");
+    }
+    List<Removal> batch = all.subList(0, Math.min(BATCH_KEYS, all.size()));
+    batch.forEach(it -> parts.guard().require(caller, Right.DELETE, folder.bucket(), it.key()));
+    if (!batch.isEmpty()) {
+      parts.audit().record(caller, "clean-workflow", run.subject());
+    }
+    FileTotal total =
+        planner.total(
+            batch.stream()
+                .gather(
+                    Gatherers.mapConcurrent(
+                        RunService.CONCURRENT_CHANGES,
+                        it ->
+                            UncheckedVersionLookup.unlessMissing(
+                                () -> destroy(caller, folder.bucket(), it))))
+                .flatMap(Optional::stream)
+                .toList());
+    List<Removal> rest = all.subList(batch.size(), all.size());
+    return new Cleaned(
+        total.files(),
+        total.sizeBytes(),
+        rest.isEmpty() ? Optional.empty() : Optional.of(CleanupPlanner.token(rest)));
+  }
+
+  private CleanupPlanner planner(StoredRun run, boolean allRuns) {
+    return new CleanupPlanner(
+        parts, RunFolder.read(directory, run.folder()), it -> allRuns || it.id().equals(run.id()));
+  }
+
+  /// Says what is still using a folder. A step counts too, because its run may have no record.
+  private Optional<String> usedBy(Caller caller, KeyScope folder) {
+    return directory
+        .runs()
+        .overlapping(folder)
+        .filter(directory.runs()::isRunning)
+        .findFirst()
+        .map(run -> directory.maySee(caller, run) ? "the run " + run.id() : "another run")
+        .or(() ->
+            CatalogQuery.FindJobs.unfinished(parts.catalog()::query)
+                .flatMap(job -> job.spec().program().settings().step().stream())
+                .flatMap(step -> step.binds().stream())
+                .map(bind -> new KeyScope(bind.bucket(), bind.key()))
+                .filter(bound -> bound.covers(folder) || folder.covers(bound))
+                .findFirst()
+                .map(_ -> "a workflow step"))
+        .map(user -> user + " is using this folder: wait for it to end, or cancel it");
+  }
+
+  /// Destroys versions oldest first, so that none reappears. It fails with INPUT_CHANGED if someone
+  /// writes or restores the file meanwhile.
+  private Removal destroy(Caller caller, BucketName bucket, Removal removal) {
+    Optional<VersionId> current = Optional.of(removal.current().version());
+    for (Listed entry : removal.entries().reversed()) {
+      var destroy = new CatalogCommand.DestroyVersion(bucket, entry.key(), entry.version());
+      RunService.execute(
+          parts, caller, new CatalogCommand.IfCurrent<>(bucket, entry.key(), current, destroy));
+      parts.audit().record(caller, "destroy", entry.in(bucket).toString());
+    }
+    return removal;
+  }
+}

@@ -1,0 +1,139 @@
+package dev.millrace.runs;
+
+import dev.millrace.base.Clock;
+import dev.millrace.base.Text;
+import dev.millrace.client.operation.MoveOperations;
+import dev.millrace.client.operation.MoveOperations.Effect;
+import dev.millrace.client.operation.WorkflowOperations.RunState;
+import dev.millrace.client.operation.WorkflowReportOperations.Change;
+import dev.millrace.model.KeyScope;
+import dev.millrace.model.catalog.RecordChange;
+import dev.millrace.net.Catalog;
+import dev.millrace.records.Kind;
+import dev.millrace.records.Records;
+import dev.millrace.records.Row;
+import dev.millrace.records.move.Move;
+import dev.millrace.records.move.MoveParticipant;
+import dev.millrace.wire.FeatureFormat;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import java.util.stream.Gatherers;
+import java.util.stream.Stream;
+
+/// Reads and changes the stored runs without checking permissions, and keeps them consistent with
+/// moves and erasures of their folders. Thread-safe.
+public final class RunRecords implements MoveParticipant {
+  /// The versions that one report listed. The key is the run's id, `/` and the report's number.
+  record JournalPage(List<Change> changes) {}
+
+  static final Kind<JournalPage> JOURNAL =
+      new Kind<>("workflow-run-journal", JournalPage.class, Kind.Access.NONE)
+          .sinceFormat(FeatureFormat.RELEASE_08);
+
+  private final Catalog catalog;
+  private final Records records;
+  private final Clock clock;
+
+  public RunRecords(Catalog catalog, Clock clock) {
+    this.catalog = catalog;
+    this.records = new Records(catalog);
+    this.clock = clock;
+  }
+
+  public static List<Kind<?>> kinds() {
+    return List.of(StoredRun.KIND, JOURNAL);
+  }
+
+  Records records() {
+    return records;
+  }
+
+  Optional<StoredRun> find(String id) {
+    return records.get(StoredRun.KIND, id).map(Row::value);
+  }
+
+  /// All runs, newest first.
+  Stream<StoredRun> all() {
+    return records.stream(StoredRun.KIND, "")
+        .map(Row::value)
+        .sorted(Comparator.comparingLong(StoredRun::startedMillis).reversed());
+  }
+
+  /// The runs whose folder contains a file or folder, or lies inside it.
+  Stream<StoredRun> overlapping(KeyScope scope) {
+    return all().filter(run -> run.folder().covers(scope) || scope.covers(run.folder()));
+  }
+
+  Stream<Change> journal(StoredRun run) {
+    return records.stream(JOURNAL, run.id() + "/").flatMap(row -> row.value().changes().stream());
+  }
+
+  /// Changes a run if it still exists, atomically with some other changes.
+  void update(String id, UnaryOperator<StoredRun> change, RecordChange... others) {
+    Records.retry(() ->
+        records
+            .get(StoredRun.KIND, id)
+            .ifPresent(row -> {
+              StoredRun changed = change.apply(row.value());
+              if (!changed.equals(row.value())) {
+                List<RecordChange> changes = new ArrayList<>(List.of(others));
+                changes.add(StoredRun.KIND.replace(row, changed));
+                records.change(changes);
+              }
+            }));
+  }
+
+  /// Deletes a run. Its record goes last, so that an interrupted removal can be repeated.
+  void remove(StoredRun run) {
+    RunLog.destroy(catalog, run, Long.MAX_VALUE);
+    records.stream(JOURNAL, run.id() + "/")
+        .map(row -> JOURNAL.delete(row.key()))
+        .gather(Gatherers.windowFixed(RecordChange.COMMAND_CHANGES))
+        .forEach(records::change);
+    records.change(StoredRun.KIND.delete(run.id()));
+  }
+
+  /// Removes the traces of erased files and folders. A run whose whole folder is gone is removed.
+  /// Another run in an affected folder loses its log, command and notes, which may quote the files.
+  public void forgetErased(Set<KeyScope> erased) {
+    for (StoredRun run : all().toList()) {
+      boolean whole = run.folder().withAncestors().stream().anyMatch(erased::contains);
+      if (whole && records.versions().isVacant(run.folder())) {
+        remove(run);
+      } else if (whole || erased.stream().anyMatch(run.folder()::covers)) {
+        RunLog.destroy(catalog, run, Long.MAX_VALUE);
+        update(run.id(), StoredRun::redacted);
+      }
+    }
+  }
+
+  @Override
+  public List<Effect> plan(Move move) {
+    return all()
+        .filter(run -> isRunning(run) && move.newNameOf(run.folder()).isPresent())
+        .map(run ->
+            new Effect(
+                "workflow run",
+                MoveOperations.Outcome.STAYS,
+                "The workflow run %s is still working in %s, and will lose its files"
+                    .formatted(run.id(), Text.printable(run.folder().toString()))))
+        .toList();
+  }
+
+  /// Moves the runs that have ended with their folders. A running engine goes on using the old
+  /// name.
+  @Override
+  public void finish(Move move) {
+    for (StoredRun run : all().filter(it -> !isRunning(it)).toList()) {
+      move.newNameOf(run.folder()).ifPresent(folder -> update(run.id(), it -> it.movedTo(folder)));
+    }
+  }
+
+  boolean isRunning(StoredRun run) {
+    return run.state(clock.currentMillis()) == RunState.RUNNING;
+  }
+}
