@@ -9,6 +9,7 @@ from ._jobs import Job
 from ._logs import LogLine
 from ._names import StoredPath
 from ._sql import Result
+from ._workflows import WorkflowRun
 
 __version__ = "0.8.0"
 __all__ = [
@@ -23,5 +24,6 @@ __all__ = [
     "MillraceWarning",
     "Result",
     "StoredPath",
+    "WorkflowRun",
     "connect",
 ]

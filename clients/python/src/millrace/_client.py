@@ -23,6 +23,7 @@ from . import (
     _progress,
     _sql,
     _upload,
+    _workflows,
 )
 from ._errors import MillraceError
 from ._executor import Executor
@@ -378,6 +379,14 @@ class Client:
     def maps(self) -> list[_executor.Map]:
         """Your maps that still run or whose results wait, oldest first. A restarted notebook finds its map here."""
         return _executor.maps(self._http, self._stores.get())
+
+    def workflow_runs(self, folder: str | None = None) -> list[_workflows.WorkflowRun]:
+        """Lists the pipeline runs that you can see, or those in or below a folder, newest first."""
+        return _workflows.find(self._http, folder)
+
+    def workflow_run(self, run_id: str) -> _workflows.WorkflowRun:
+        """Returns a pipeline run by its ID."""
+        return _workflows.get(self._http, run_id)
 
     def request(self, method: str, path: str, query: Query | None = None, *, json: object = None) -> Any:
         """Calls any other route under /api/v1, and returns the JSON of its answer."""

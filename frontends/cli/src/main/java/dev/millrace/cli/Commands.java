@@ -65,6 +65,7 @@ import dev.millrace.cli.jobs.LogsCommand;
 import dev.millrace.cli.jobs.RetryCommand;
 import dev.millrace.cli.jobs.RulesCommand;
 import dev.millrace.cli.jobs.RunCommand;
+import dev.millrace.cli.jobs.RunsCommand;
 import dev.millrace.cli.jobs.SqlCommand;
 import dev.millrace.cli.jobs.VerifyCommand;
 import dev.millrace.cli.process.DoctorCommand;
@@ -144,6 +145,10 @@ final class Commands {
                       "workflow",
                       "FOLDER -- ENGINE…",
                       "Run a Nextflow, Snakemake, CWL or WDL pipeline"),
+                  new Summary(
+                      "runs",
+                      "[show|clean … RUN]",
+                      "Show pipeline runs and their results, or clean up"),
                   new Summary("sql", "QUERY", "Query stored tables with SQL"),
                   new Summary("events", "[add|rm …]", "Manage webhooks for bucket events"),
                   new Summary("jobs", "", "List jobs, newest first"),
@@ -298,6 +303,7 @@ final class Commands {
       case "run" -> new RunCommand(() -> HelpCommand.page("run"));
       case "rules" -> new RulesCommand(AnalyseCommand::templateArgument);
       case "workflow" -> new WorkflowCommand();
+      case "runs" -> new RunsCommand();
       case "sql" -> new SqlCommand();
       case "environments" -> new EnvironmentsCommand();
       case "inputs" -> new InputsCommand();

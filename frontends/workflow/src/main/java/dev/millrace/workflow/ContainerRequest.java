@@ -1,5 +1,6 @@
 package dev.millrace.workflow;
 
+import dev.millrace.client.operation.WorkflowReportOperations;
 import dev.millrace.model.JobInfo;
 import dev.millrace.model.Step;
 import java.nio.file.Path;
@@ -83,9 +84,18 @@ final class ContainerRequest {
     this.arguments = List.copyOf(arguments);
   }
 
-  /// Sets the name under which the step appears in `millrace jobs`, usually that of its task.
-  void nameStep(String taskName) {
-    stepName = Optional.of(taskName);
+  /// Sets the name under which the step appears to its owner. It may be part of a command.
+  void nameStep(String text) {
+    stepName = Optional.of(text);
+  }
+
+  /// Names the step after its task, such as `align (sample1)`, of a process or rule, such as
+  /// `align`. Everyone who can see the run sees this name.
+  void nameTask(String taskName) {
+    nameStep(taskName);
+    variables.put(
+        WorkflowReportOperations.PROCESS_VARIABLE,
+        oneLine(taskName.replaceFirst("(?s) \\(.*", "")));
   }
 
   /// Returns the task's name if that is known, and otherwise the container's name or the start of

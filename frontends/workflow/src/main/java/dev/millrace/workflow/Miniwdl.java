@@ -43,6 +43,6 @@ record Miniwdl(RunContext run) implements Engine {
         .filter(volume -> volume.target().equals(WORK_FOLDER))
         .map(volume -> String.valueOf(volume.source().resolveSibling("").getFileName()))
         .findFirst()
-        .ifPresent(name -> request.nameStep(name.replaceFirst("^(call-|\\d{8}_\\d{6}_)", "")));
+        .ifPresent(name -> request.nameTask(name.replaceFirst("^(call-|\\d{8}_\\d{6}_)", "")));
   }
 }

@@ -157,7 +157,7 @@ final class Nextflow implements Engine {
     Path taskFolder = Path.of(path);
     Optional<Task> task = taskIn(taskFolder);
     task.ifPresent(found -> {
-      request.nameStep(found.name());
+      request.nameTask(found.name());
       request.likelyInputs.addAll(found.inputs());
     });
     if (folder.contains(taskFolder)) {

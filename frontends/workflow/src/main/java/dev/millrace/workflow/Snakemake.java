@@ -137,7 +137,7 @@ final class Snakemake implements Engine {
         .keySet()
         .removeIf(name -> name.matches("MILLRACE_(STEP|SNAKEMAKE)_.*|BASH_ENV"));
     request.defaultVariables.put("TMPDIR", "/tmp");
-    Optional.ofNullable(variables.get(SnakemakeJobs.NAME_VARIABLE)).ifPresent(request::nameStep);
+    Optional.ofNullable(variables.get(SnakemakeJobs.NAME_VARIABLE)).ifPresent(request::nameTask);
     String memory = variables.getOrDefault(SnakemakeJobs.MEMORY_VARIABLE, "");
     if (request.memoryBytes.isEmpty() && memory.matches("\\d{1,18}")) {
       request.memoryBytes = Optional.of(Long.valueOf(memory));

@@ -92,7 +92,7 @@ final class SnakemakeSteps {
     var request =
         new ContainerRequest(
             image, List.of("/bin/sh", "-c", SCRIPT, "snakemake", job.python(), path));
-    request.nameStep(job.name());
+    request.nameTask(job.name());
     request.entrypoint = Optional.of(List.of());
     request.workingDirectory = folder.root().toString();
     request.readsInput = true;

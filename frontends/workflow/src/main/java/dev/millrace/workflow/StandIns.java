@@ -162,6 +162,18 @@ public final class StandIns implements AutoCloseable {
     delete("engine");
   }
 
+  /// Tells the guard to record the run as interrupted after a crash. The names in `jobs` become the
+  /// arguments of `millrace cancel`.
+  void runStarted(String id) {
+    write("jobs/--interrupted", "");
+    write("jobs/" + id, "");
+  }
+
+  void runEnded(String id) {
+    delete("jobs/" + id);
+    delete("jobs/--interrupted");
+  }
+
   /// Tells the guard which job to cancel after a crash.
   void jobStarted(JobId id) {
     write("jobs/" + id, "");

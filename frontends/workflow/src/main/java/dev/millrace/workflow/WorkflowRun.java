@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.millrace.base.Clock;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Waits;
+import dev.millrace.client.operation.WorkflowOperations.RunState;
 import dev.millrace.workflow.Containers.Container;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -14,7 +15,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.function.ToIntFunction;
+import java.util.stream.Stream;
 
 /// Runs a workflow engine in a mounted folder until it exits. Meanwhile it serves the calls of the
 /// *stand-ins*, the scripts that replace `docker` and similar tools on the engine's `PATH`, by
@@ -26,13 +29,18 @@ public final class WorkflowRun {
   /// The exit status after Ctrl-C.
   private static final int INTERRUPTED = 130;
 
-  /// The shell command that changes into the mount (`$1`), and then runs the remaining arguments as
-  /// the engine. `millrace` is only the shell's name (`$0`).
+  /// The shell command that changes into the mount (`$1`), sends its output and errors to pipes
+  /// (`$2` and `$3`), and then runs the remaining arguments as the engine. `millrace` is only the
+  /// shell's name (`$0`).
   ///
   /// A shell is needed because this process serves the mount, and so must not access the mount
   /// itself. If it were killed during such an access, it could not exit.
   private static final List<String> LAUNCHER =
-      List.of("/bin/sh", "-c", "cd \"$1\" && shift && exec \"$@\"", "millrace");
+      List.of(
+          "/bin/sh",
+          "-c",
+          "exec >\"$2\" 2>\"$3\" && cd \"$1\" && shift 3 && exec \"$@\"",
+          "millrace");
 
   private final WorkflowHost host;
   private final RunSettings run;
@@ -80,17 +88,21 @@ public final class WorkflowRun {
   }
 
   /// Starts the engine.
-  public RunningEngine start(List<String> engineCommand) throws IOException {
+  ///
+  /// @param log receives the text that the engine prints
+  public RunningEngine start(List<String> engineCommand, Consumer<String> log) throws IOException {
+    var output = new EngineOutput(standIns.folder(), log);
     standIns.serve(this::handle);
     List<String> command = new ArrayList<>(LAUNCHER);
-    command.add(mount.toString());
+    Stream.of(mount, output.outputPipe(), output.errorPipe())
+        .forEach(path -> command.add(path.toString()));
     command.addAll(engines.command(engineCommand));
     var builder = new ProcessBuilder(command).inheritIO();
     builder.environment().clear();
     builder.environment().putAll(variables);
     Process engine = builder.start();
     standIns.engineStarted(engine.pid());
-    return new RunningEngine(engine);
+    return new RunningEngine(engine, output);
   }
 
   /// An engine that has been started. Thread-safe.
@@ -98,7 +110,10 @@ public final class WorkflowRun {
     private final Process engine;
     private final EngineProcesses processes;
 
-    private RunningEngine(Process engine) {
+    private final EngineOutput output;
+
+    private RunningEngine(Process engine, EngineOutput output) {
+      this.output = output;
       this.engine = engine;
       this.processes = new EngineProcesses(engine, run.id());
     }
@@ -111,7 +126,25 @@ public final class WorkflowRun {
         processes.stopRemaining();
       }
       standIns.engineEnded();
+      output.drain();
       return interruptedStatus == 0 ? engine.exitValue() : interruptedStatus;
+    }
+
+    boolean isAlive() {
+      return engine.isAlive();
+    }
+
+    /// The engine's own exit status, after [#await].
+    public int exitStatus() {
+      return engine.exitValue();
+    }
+
+    /// How the run has ended, after [#await].
+    public RunState outcome() {
+      if (interruptedStatus != 0) {
+        return interruptedStatus == INTERRUPTED ? RunState.CANCELLED : RunState.INTERRUPTED;
+      }
+      return engine.exitValue() == 0 ? RunState.SUCCEEDED : RunState.FAILED;
     }
 
     /// Handles Ctrl-C.

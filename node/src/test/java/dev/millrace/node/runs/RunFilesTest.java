@@ -89,8 +89,7 @@ final class RunFilesTest {
 
   private FakeEngine runInNewBucket(String name, BucketSettings settings) {
     var bucket = new BucketName(name);
-    lab.node().files().createBucket(bucket, Optional.empty());
-    lab.node().files().objects().configure(bucket, _ -> settings);
+    lab.node().files().objects().createBucket(bucket, settings);
     lab.node()
         .call(
             AccountOperations.GRANT,

@@ -124,8 +124,8 @@ final class RunRecordTest {
     anna.call(WorkflowReportOperations.REPORT, run.reportOf(1, "größe\n"));
     Log first = log(anna, run, Optional.of(0L));
     assertThat(first).isEqualTo(new Log("größe\n", 0, 8, false));
-    String lines = "ünïcödé line\n".repeat(4000);
-    for (int i = 0; i < 6; i++) {
+    String lines = "ünïcödé line\n".repeat(400);
+    for (int i = 0; i < 50; i++) {
       run.report(lines);
     }
     run.exit(0);
@@ -134,7 +134,7 @@ final class RunRecordTest {
     for (Log part = first; !part.complete(); text.append(part.text())) {
       part = log(anna, run, Optional.of(part.next()));
     }
-    assertThat(text.toString()).isEqualTo(lines.repeat(6));
+    assertThat(text.toString()).isEqualTo(lines.repeat(50));
     assertThat(log(anna, run, Optional.empty()).text().lines().distinct())
         .containsExactly("ünïcödé line");
   }

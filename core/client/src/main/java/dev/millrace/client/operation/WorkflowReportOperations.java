@@ -18,8 +18,9 @@ public final class WorkflowReportOperations {
   /// after the same time.
   public static final Duration MAX_SILENCE = Duration.ofMinutes(2);
 
-  public static final int MAX_LOG_CHARS = 64 * 1024;
-  public static final int MAX_CHANGES = 2000;
+  // These limits keep a report within the 64 KiB that the API allows for a request.
+  public static final int MAX_LOG_CHARS = 6000;
+  public static final int MAX_CHANGES = 200;
   public static final int MAX_WORK_FOLDERS = 32;
 
   /// The step variable that holds the name of the step's process or rule. It also says that the

@@ -16,13 +16,22 @@ import dev.millrace.cli.command.Syntax;
 import dev.millrace.cli.command.UsageException;
 import dev.millrace.cli.command.ValueParser;
 import dev.millrace.cli.files.MountCommand;
+import dev.millrace.cli.setup.ThisMachine;
 import dev.millrace.cli.show.Printable;
 import dev.millrace.client.operation.MoveOperations;
+import dev.millrace.client.operation.WorkflowOperations.Layout;
+import dev.millrace.client.operation.WorkflowOperations.WorkFolder;
+import dev.millrace.client.operation.WorkflowReportOperations.Start;
+import dev.millrace.model.KeyPaths;
+import dev.millrace.model.KeyScope;
 import dev.millrace.model.task.Resources;
 import dev.millrace.mount.BucketTree;
 import dev.millrace.mount.Mount;
 import dev.millrace.mount.MountPoint;
 import dev.millrace.workflow.ClusterSize;
+import dev.millrace.workflow.EngineCommand;
+import dev.millrace.workflow.JournalingFiles;
+import dev.millrace.workflow.RunRecorder;
 import dev.millrace.workflow.RunSettings;
 import dev.millrace.workflow.StandIns;
 import dev.millrace.workflow.WorkflowFolder;
@@ -35,6 +44,7 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -50,6 +60,12 @@ public final class WorkflowCommand implements Command {
   private static final String DEFAULT_IMAGE = "--default-image";
   private static final String LOCAL_RULES = "--local-rules";
   private static final String MOUNT_POINT = "--mount-point";
+  private static final String NAME = "--name";
+  private static final String WORK_DIR = "--work-dir";
+
+  /// The options that the command for resuming a run repeats as they were typed.
+  private static final List<String> REPEATED_OPTIONS =
+      List.of(NAME, DEFAULT_IMAGE, "--memory", "--time", "--env", LOCAL_RULES, WORK_DIR);
 
   /// How long the mount waits for the store. It is long enough for the masters to elect a leader,
   /// or for a node to restart.
@@ -73,6 +89,11 @@ public final class WorkflowCommand implements Command {
             "SIZE",
             "The memory of a step that doesn't declare any (default: the workers' memory per core, for each of the step's cores)",
             "--memory")
+        .value("NAME", "The run's name (default: the pipeline's, or else the folder's)", NAME)
+        .values(
+            "PATH",
+            "A subfolder for intermediate files, which 'millrace runs clean' may delete. Those of Nextflow, Snakemake, cwltool and miniwdl are found automatically",
+            WORK_DIR)
         .value("TIME", "The time limit for each step (default: 7d)", "--time")
         .values(
             "NAME[=VALUE]",
@@ -101,12 +122,13 @@ public final class WorkflowCommand implements Command {
     }
     RunSettings run = settings(arguments, command.getFirst(), session);
     Path state = stateFolder(stored, session);
+    var journal = new JournalingFiles(session.files(), stored.path(), workFolders(arguments));
     try {
       Files.createDirectories(state);
       MountPoint point = mountPoint(arguments, state, session);
       BucketTree tree =
           new BucketTree(
-              session.files(),
+              journal,
               stored.bucket(),
               stored.path(),
               MOUNT_TIMEOUT,
@@ -131,7 +153,10 @@ public final class WorkflowCommand implements Command {
                 new SessionFeedback(session),
                 session.terminal().context().environment(),
                 session::addMachineNames);
-        runMounted(new WorkflowRun(host, run, folder, standIns), command, folder, run, session);
+        var recorder =
+            new RunRecorder(host, standIns, journal, describe(run, command, folder, arguments));
+        runMounted(
+            new WorkflowRun(host, run, folder, standIns), recorder, command, folder, run, session);
       }
     } catch (IOException e) {
       throw new MillraceException(
@@ -145,6 +170,7 @@ public final class WorkflowCommand implements Command {
   /// Mounts the folder, runs the engine in it, and reports any files whose changes weren't saved.
   private static void runMounted(
       WorkflowRun workflow,
+      RunRecorder recorder,
       List<String> command,
       WorkflowFolder folder,
       RunSettings run,
@@ -163,7 +189,10 @@ public final class WorkflowCommand implements Command {
                   new ObjectName(folder.bucket(), folder.prefix()),
                   folder.root(),
                   Printable.count(run.cluster().cores(), "core")));
-      session.status(await(workflow.start(command), session));
+      recorder.start();
+      WorkflowRun.RunningEngine engine = workflow.start(command, recorder::log);
+      recorder.watch(engine);
+      session.status(await(engine, session));
       // The kernel reports the engine's last `close` a moment after the engine has exited. Wait up
       // to 200 ms for that, and then store all the files that are still open.
       for (int i = 0; i < 20 && mount.hasOpenFiles(); i++) {
@@ -173,8 +202,47 @@ public final class WorkflowCommand implements Command {
       for (String lost : tree.unsavedFileNames()) {
         session.report(ErrorCode.IO_ERROR, lost + ": its changes were not saved: write it again");
       }
+      recorder.finish(engine.outcome(), Optional.of(engine.exitStatus()), tree.unsavedFileNames());
     }
     session.printNotice(summary(workflow, run));
+    if (recorder.isRecording()) {
+      session.hint("for the run's outcome and results, use 'millrace runs show " + run.id() + "'");
+    }
+  }
+
+  /// Describes the run for its record.
+  private static Start describe(
+      RunSettings run, List<String> words, WorkflowFolder folder, Arguments arguments) {
+    var command = new EngineCommand(words);
+    var scope = new KeyScope(folder.bucket(), folder.prefix());
+    List<String> resume = new ArrayList<>();
+    for (String option : REPEATED_OPTIONS) {
+      arguments.values(option).forEach(value -> resume.add(option + "=" + value));
+    }
+    arguments.value(MOUNT_POINT).ifPresent(_ -> resume.add(MOUNT_POINT + "=" + folder.root()));
+    resume.add("--");
+    resume.addAll(command.resuming());
+    return new Start(
+        run.id(),
+        arguments.value(NAME).or(command::pipeline).orElse(KeyPaths.name(scope.toString())),
+        scope,
+        command.engine(),
+        EngineCommand.ifShort(words).orElse(List.of(words.getFirst(), "…")),
+        EngineCommand.ifShort(resume).orElse(List.of()),
+        ThisMachine.name().orElse("unknown"),
+        folder.root().toString());
+  }
+
+  private static List<WorkFolder> workFolders(Arguments arguments) {
+    List<WorkFolder> folders = new ArrayList<>();
+    for (String typed : arguments.values(WORK_DIR)) {
+      String path = typed.replaceFirst("^\\./", "").replaceFirst("/$", "");
+      if (!Stream.of(path.split("/", -1)).allMatch(BucketTree::isFileName)) {
+        throw ValueParser.invalidValue(WORK_DIR, typed, "use the relative path of a subfolder");
+      }
+      folders.add(new WorkFolder(path + "/", Layout.WHOLE));
+    }
+    return folders;
   }
 
   /// Waits for the engine, and passes signals on to it. A repeated signal kills the engine.

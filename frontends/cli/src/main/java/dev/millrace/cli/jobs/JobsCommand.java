@@ -7,11 +7,13 @@ import dev.millrace.cli.command.Syntax;
 import dev.millrace.cli.show.JsonViews;
 import dev.millrace.cli.show.Table;
 import dev.millrace.client.Jobs;
+import dev.millrace.client.operation.WorkflowOperations.Run;
 import dev.millrace.model.JobFilter;
 import dev.millrace.model.JobId;
 import dev.millrace.model.JobProgress;
 import dev.millrace.model.catalog.Page;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -64,12 +66,17 @@ public final class JobsCommand implements Command {
   private static void printGrouped(Stream<JobProgress> jobs, Session session) {
     Table table = table();
     Optional<String> newestRun = Optional.empty();
-    for (List<JobProgress> group : WorkflowRuns.group(jobs.toList())) {
+    List<JobProgress> all = jobs.toList();
+    Map<String, Run> records =
+        all.stream().anyMatch(job -> WorkflowRuns.runOf(job).isPresent())
+            ? WorkflowRuns.records(session)
+            : Map.of();
+    for (List<JobProgress> group : WorkflowRuns.group(all)) {
       Optional<String> run = WorkflowRuns.runOf(group.getFirst());
       newestRun = newestRun.isPresent() ? newestRun : run;
       table.row(
           (run.isPresent()
-                  ? WorkflowRuns.row(run.get(), group, session)
+                  ? WorkflowRuns.row(run.get(), group, records, session)
                   : row(group.getFirst(), session))
               .toArray());
     }

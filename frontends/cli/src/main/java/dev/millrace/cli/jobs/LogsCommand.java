@@ -25,6 +25,7 @@ import dev.millrace.sync.StoredListing;
 import java.io.ByteArrayOutputStream;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -41,11 +42,16 @@ public final class LogsCommand implements Command {
             "Keep printing new lines, each prefixed with its input, until the job has ended",
             "-f",
             "--follow")
-        .words("ID", 1, 1, "The job to show");
+        .words("ID", 1, 1, "The job to show, or a workflow run for its engine's output");
   }
 
   @Override
   public void run(Arguments arguments, Session session) {
+    if (WorkflowRuns.isRunId(arguments.word(0))) {
+      arguments.rejectIfPresent(List.of("--task"), "can't be used with a workflow run");
+      WorkflowRuns.printLog(arguments.word(0), arguments.flag("--follow"), session);
+      return;
+    }
     JobId id = JobText.parse(arguments.word(0));
     session.jobs().progress(id); // throws when there is no such job
     Optional<TaskId> task =

@@ -2,12 +2,20 @@ package dev.millrace.cli.jobs;
 
 import dev.millrace.base.ByteUnits;
 import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Failures;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
+import dev.millrace.base.Waits;
 import dev.millrace.cli.command.Session;
 import dev.millrace.cli.show.JsonViews;
 import dev.millrace.cli.show.Printable;
 import dev.millrace.cli.show.Table;
+import dev.millrace.client.operation.WorkflowOperations;
+import dev.millrace.client.operation.WorkflowOperations.Log;
+import dev.millrace.client.operation.WorkflowOperations.LogPosition;
+import dev.millrace.client.operation.WorkflowOperations.Run;
+import dev.millrace.client.operation.WorkflowOperations.RunFilter;
+import dev.millrace.client.operation.WorkflowOperations.RunState;
 import dev.millrace.model.JobFilter;
 import dev.millrace.model.JobInfo;
 import dev.millrace.model.JobProgress;
@@ -17,11 +25,13 @@ import dev.millrace.model.task.JobHistory;
 import dev.millrace.model.task.LogRequest;
 import dev.millrace.model.task.RunningTask;
 import dev.millrace.model.task.TaskAttempt;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /// Shows workflow runs in `millrace jobs`. A run is one execution of a workflow. Each of its steps
 /// is a separate job that carries the run's name.
@@ -46,33 +56,74 @@ final class WorkflowRuns {
   /// The row that stands for a whole run in the list of jobs.
   ///
   /// @param steps newest first
-  static List<?> row(String run, List<JobProgress> steps, Session session) {
+  /// @param records from [#records]. The steps alone don't tell how a run ended
+  static List<?> row(
+      String run, List<JobProgress> steps, Map<String, Run> records, Session session) {
     List<JobInfo> jobs = steps.stream().map(JobProgress::job).toList();
     long ended = jobs.stream().filter(job -> job.state().ended()).count();
-    long failed = jobs.stream().filter(WorkflowRuns::hasFailed).count();
-    JobState state = JobState.SUCCEEDED;
-    if (ended < jobs.size()) {
-      state = JobState.RUNNING;
-    } else if (failed > 0) {
-      state = JobState.FAILED;
-    } else if (jobs.stream().anyMatch(job -> job.state() == JobState.CANCELLED)) {
-      state = JobState.CANCELLED;
-    }
+    Optional<Run> record = Optional.ofNullable(records.get(run));
     return List.of(
         run,
-        Printable.word(state),
+        record.map(WorkflowRuns::state).orElse(ended < jobs.size() ? "running" : "unknown"),
         ended + "/" + jobs.size(),
         "-",
         "-",
-        session.time(jobs.getLast().createdMillis()),
+        session.time(record.map(Run::startedMillis).orElse(jobs.getLast().createdMillis())),
         "workflow: "
             + Printable.count(jobs.size(), "step")
-            + (failed == 0 ? "" : ", " + failed + " failed"));
+            + record.map(it -> " of " + it.name()).orElse(""));
   }
 
-  private static boolean hasFailed(JobInfo job) {
-    return job.state() == JobState.FAILED
-        || job.stepResult().filter(result -> result.exitStatus() != 0).isPresent();
+  /// The recorded runs by their ids. A server of release 0.7.0 has none.
+  static Map<String, Run> records(Session session) {
+    return Failures.emptyOn(
+            ErrorCode.UNSUPPORTED, () -> session.call(WorkflowOperations.LIST, RunFilter.RECORDED))
+        .stream()
+        .flatMap(page -> page.runs().stream())
+        .collect(Collectors.toMap(Run::id, run -> run));
+  }
+
+  /// Whether a word has the form that `millrace workflow` gives the ids of runs.
+  static boolean isRunId(String word) {
+    return word.matches("[\\w.-]*-\\d{8}-\\d{6}-\\p{XDigit}{4}");
+  }
+
+  static String state(Run run) {
+    return run.state() == RunState.RUNNING && run.cancelRequested()
+        ? "cancelling"
+        : Printable.word(run.state());
+  }
+
+  /// Prints the output of a run's engine.
+  ///
+  /// @param follow whether to go on until the run has ended
+  static void printLog(String run, boolean follow, Session session) {
+    var all = new StringBuilder();
+    for (long from = 0; ; ) {
+      Log part = session.call(WorkflowOperations.READ_LOG, new LogPosition(run, Optional.of(from)));
+      if (part.offset() > from) {
+        session.printNotice("the older output has expired");
+      }
+      all.append(part.text());
+      boolean last = part.complete() || (!follow && part.next() == from);
+      // Hold back an unfinished line. Without `--follow`, JSON is one value at the end.
+      int end = last ? all.length() : session.json() && !follow ? 0 : all.lastIndexOf("\n") + 1;
+      if (!session.json()) {
+        all.substring(0, end).lines().forEach(line -> session.line(Printable.of(line)));
+      } else if (end > 0 || (last && !follow)) {
+        session.printJson(Map.of("run", run, "log", all.substring(0, end)));
+      }
+      all.delete(0, end);
+      session.flush();
+      if (last) {
+        return;
+      }
+      if (part.next() == from) {
+        Waits.pause("logs", Duration.ofSeconds(1));
+      }
+      session.stop().check();
+      from = part.next();
+    }
   }
 
   /// Lists the steps of one run, oldest first.
@@ -81,7 +132,7 @@ final class WorkflowRuns {
     if (steps.isEmpty()) {
       throw new MillraceException(
           ErrorCode.NO_SUCH_JOB,
-          "run '%s': it has no steps: copy the name of a run from 'millrace jobs'"
+          "run '%s': it has no steps among your jobs: see 'millrace runs'"
               .formatted(Text.printable(run)));
     }
     session.list(

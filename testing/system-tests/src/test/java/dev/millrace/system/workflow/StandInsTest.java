@@ -275,7 +275,7 @@ final class StandInsTest {
         """;
     List<String> lines = ok(run("stop", script)).lines().toList();
     assertThat(lines).startsWith("137", "stopped", "143");
-    assertThat(ok(pc.run("jobs"))).containsPattern(lines.getLast() + " +cancelled +2/2 .*2 steps");
+    assertThat(ok(pc.run("jobs"))).containsPattern(lines.getLast() + " +succeeded +2/2 .*2 steps");
     assertThat(ok(pc.run("jobs", "--run", lines.getLast())))
         .containsPattern("cancelled .* killed\n.* cancelled .* stopped\n");
   }
@@ -362,7 +362,46 @@ final class StandInsTest {
           "the unmount",
           () -> Files.readString(Path.of("/proc/self/mountinfo")),
           table -> !table.contains(work + "/state"));
+      Await.until(
+          "the record", () -> ok(pc.run("runs", "show", run)), it -> it.contains("interrupted"));
       assertThat(ok(run("crash", "step 'echo again' < /dev/null"))).isEqualTo("again\n");
+    } finally {
+      workflow.destroyForcibly();
+    }
+  }
+
+  /// The script lays out its files as Nextflow does, and deletes a temporary output as Snakemake
+  /// does.
+  @Test
+  void aRunIsRecordedAndItsResultsOutlastTheCleanup() throws Exception {
+    String script =
+        """
+        task=scratch/ab/$(printf %030d 0); mkdir -p "$task" results; : > "$task/.command.run"
+        step "seq 1000 > $task/table; seq 9 > temp; exit 1" < /dev/null || touch temp
+        ln -s "$PWD/$task/table" results/table; rm temp
+        echo "$MILLRACE_WORKFLOW_RUN"; printf '\\033[31mmissing output\\033[0m\\n' >&2; exit 3
+        """;
+    Cli.Result result = run("recorded", script);
+    String run = result.out().strip();
+    assertThat(result.status()).as(result.err()).isEqualTo(3);
+    assertThat(ok(pc.run("runs", "show", run)))
+        .contains("failed, exit status 3", "  missing output\n", "in mr://anna/recorded/results/");
+
+    assertThat(pc.run("runs", "clean", run).err()).contains("--yes");
+    assertThat(ok(pc.run("runs", "clean", run, "--yes"))).contains("  temp\n", "deleted 3 files");
+    assertThat(ok(pc.run("cat", "anna/recorded/results/table")).lines()).hasSize(1000);
+  }
+
+  @Test
+  void cancellingARunStopsItsEngineBetweenSteps() throws Exception {
+    Process workflow = begin("cancel", "echo up $MILLRACE_WORKFLOW_RUN; exec sleep 600");
+    try (BufferedReader output = workflow.inputReader(UTF_8)) {
+      String run = awaitStep(output);
+      Await.until("the log", () -> ok(pc.run("logs", run)), it -> it.startsWith("up "));
+      ok(pc.run("cancel", run));
+      assertThat(workflow.waitFor()).isEqualTo(143);
+      assertThat(ok(pc.run("runs", "ls", "anna/cancel")))
+          .containsPattern(run + " +cancel +cancelled");
     } finally {
       workflow.destroyForcibly();
     }

@@ -1,0 +1,184 @@
+package dev.millrace.workflow;
+
+import dev.millrace.client.Files;
+import dev.millrace.client.OpenObject;
+import dev.millrace.client.operation.WorkflowOperations.Layout;
+import dev.millrace.client.operation.WorkflowOperations.WorkFolder;
+import dev.millrace.client.operation.WorkflowReportOperations;
+import dev.millrace.client.operation.WorkflowReportOperations.Change;
+import dev.millrace.model.Bucket;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.ByteRange;
+import dev.millrace.model.DeleteMarker;
+import dev.millrace.model.FileAttributes;
+import dev.millrace.model.ListPage;
+import dev.millrace.model.ListRequest;
+import dev.millrace.model.ObjectInfo;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.StoragePolicy;
+import dev.millrace.model.VersionId;
+import dev.millrace.model.VersionInfo;
+import java.io.InputStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CopyOnWriteArraySet;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// The store as the mount of one run uses it. It notes each version that the engine creates, which
+/// is the evidence by which the run's results and intermediate files are later told from other
+/// people's files. It also recognizes the engines' work folders, so that it doesn't matter how the
+/// user has configured them, or whether a script started the engine. Thread-safe.
+public final class JournalingFiles implements Files {
+  /// Beyond this number of unreported changes, further files count as someone else's.
+  private static final int MAX_CHANGES = 1_000_000;
+
+  /// A longer path of a work folder might not fit into a report.
+  private static final int MAX_FOLDER_CHARS = 200;
+
+  /// The files by which work folders are recognized. Group 1 is the work folder.
+  private static final Map<Pattern, Layout> SIGNS =
+      Map.of(
+          Pattern.compile("(?s)(.*/|)[0-9a-f]{2}/[0-9a-f]{30}/\\.command\\.run"), Layout.NEXTFLOW,
+          Pattern.compile("(?s)((?:.*/)?\\.snakemake/shadow/|\\.cwltool/).*"), Layout.WHOLE,
+          Pattern.compile("(?s)((?:.*/)?\\d{8}_\\d{6}_[^/]+/)call-[^/]+/task\\.log"),
+              Layout.MINIWDL);
+
+  private final Files files;
+  private final String prefix;
+  private final BlockingQueue<Change> changes = new LinkedBlockingQueue<>(MAX_CHANGES);
+  private final Set<WorkFolder> workFolders = new CopyOnWriteArraySet<>();
+
+  /// @param prefix the mounted folder
+  /// @param declared the work folders that the user has named
+  public JournalingFiles(Files files, String prefix, List<WorkFolder> declared) {
+    this.files = files;
+    this.prefix = prefix;
+    workFolders.addAll(declared);
+  }
+
+  /// Removes and returns the changes for one report.
+  List<Change> takeChanges() {
+    List<Change> taken = new ArrayList<>();
+    changes.drainTo(taken, WorkflowReportOperations.MAX_CHANGES);
+    return taken;
+  }
+
+  List<WorkFolder> workFolders() {
+    return workFolders.stream()
+        .filter(it -> it.path().length() <= MAX_FOLDER_CHARS)
+        .limit(WorkflowReportOperations.MAX_WORK_FOLDERS)
+        .toList();
+  }
+
+  /// Notes a new version.
+  ///
+  /// @param source the version that it replaces, if only the name or the attributes have changed
+  private <V extends VersionInfo> V note(V version, Optional<VersionId> source) {
+    changes.offer(new Change(version.id(), source));
+    String path = version.key().value().substring(prefix.length());
+    SIGNS.forEach((sign, layout) -> {
+      Matcher match = sign.matcher(path);
+      if (match.matches()) {
+        workFolders.add(new WorkFolder(match.group(1), layout));
+      }
+    });
+    return version;
+  }
+
+  @Override
+  public ObjectInfo put(PutRequest request, InputStream body) {
+    return note(files.put(request, body), Optional.empty());
+  }
+
+  @Override
+  public ObjectInfo copy(
+      ObjectRef source, BucketName bucket, ObjectKey key, Optional<FileAttributes> file) {
+    return note(files.copy(source, bucket, key, file), Optional.empty());
+  }
+
+  @Override
+  public DeleteMarker delete(BucketName bucket, ObjectKey key, Optional<VersionId> current) {
+    return note(files.delete(bucket, key, current), Optional.empty());
+  }
+
+  @Override
+  public ObjectInfo setAttributes(ObjectRef current, FileAttributes file) {
+    return note(files.setAttributes(current, file), Optional.of(current.version().orElseThrow()));
+  }
+
+  @Override
+  public ObjectInfo move(ObjectRef current, BucketName bucket, ObjectKey key) {
+    return note(files.move(current, bucket, key), Optional.of(current.version().orElseThrow()));
+  }
+
+  /// The new versions come in the order of their keys, so a listing gives their sources.
+  @Override
+  public List<VersionId> moveFolder(BucketName bucket, String from, String to) {
+    List<VersionId> sources = new ArrayList<>();
+    ListRequest first = ListRequest.all(bucket, from);
+    for (Optional<ListRequest> next = Optional.of(first); next.isPresent(); ) {
+      ListPage page = files.list(next.get());
+      page.entries().forEach(entry -> sources.add(entry.version()));
+      next = page.next().map(first::from);
+    }
+    List<VersionId> moved = files.moveFolder(bucket, from, to);
+    if (moved.size() == sources.size()) {
+      for (int i = 0; i < moved.size(); i++) {
+        changes.offer(new Change(moved.get(i), Optional.of(sources.get(i))));
+      }
+    }
+    return moved;
+  }
+
+  @Override
+  public ListPage list(ListRequest request) {
+    return files.list(request);
+  }
+
+  @Override
+  public ObjectInfo stat(ObjectRef ref) {
+    return files.stat(ref);
+  }
+
+  @Override
+  public OpenObject open(ObjectRef ref, ByteRange range) {
+    return files.open(ref, range);
+  }
+
+  @Override
+  public OpenObject openPart(ObjectRef version, ByteRange range) {
+    return files.openPart(version, range);
+  }
+
+  @Override
+  public List<VersionInfo> versions(BucketName bucket, ObjectKey key) {
+    return files.versions(bucket, key);
+  }
+
+  @Override
+  public void destroy(ObjectRef ref) {
+    files.destroy(ref);
+  }
+
+  @Override
+  public List<Bucket> buckets() {
+    return files.buckets();
+  }
+
+  @Override
+  public Bucket createBucket(BucketName name, Optional<StoragePolicy> policy) {
+    return files.createBucket(name, policy);
+  }
+
+  @Override
+  public void deleteBucket(BucketName name) {
+    files.deleteBucket(name);
+  }
+}
