@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -107,7 +108,9 @@ public final class KnownDrives {
         if (pair.local().isEmpty()) {
           absent.add(pair.path());
         } else if (looksUnchanged(pair.local().get(), pair.stored().get())) {
-          familiar = true;
+          // A copy of the file on another drive usually has a later change time.
+          long changeMillis = TimeUnit.NANOSECONDS.toMillis(pair.local().get().readChangeNanos());
+          familiar |= changeMillis <= pair.stored().get().storedMillis();
           returned |= swapped.contains(pair.path());
         }
       }

@@ -63,6 +63,6 @@ record CurrentVersions(Map<String, Listed> byPath, Set<String> lost) {
   }
 
   Optional<Listed> readable(String path) {
-    return get(path).filter(_ -> !lost.contains(path));
+    return lost.contains(path) ? Optional.empty() : get(path);
   }
 }

@@ -227,7 +227,7 @@ public final class FolderWatch {
 
   private void work(Scan scan) {
     try (Connection store = host.connect()) {
-      var evidence = new StoreEvidence(store, options.target(), history);
+      var evidence = new StoreEvidence(store, options.target(), history, clock);
       if (evidence.reconcile(files)) {
         host.printNotice(
             options.target()

@@ -1,7 +1,9 @@
 package dev.millrace.sync.watch;
 
+import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Failures;
+import dev.millrace.base.IdSource;
 import dev.millrace.base.Limits;
 import dev.millrace.client.operation.HistoryOperations;
 import dev.millrace.client.operation.WatcherOperations;
@@ -13,6 +15,7 @@ import dev.millrace.model.ObjectKey;
 import dev.millrace.sync.Destination;
 import dev.millrace.sync.LocalFileComparison;
 import dev.millrace.sync.watch.UploadRecord.Copy;
+import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -21,7 +24,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.UUID;
 import java.util.function.Predicate;
 
 /// Finds out whether an upload that is no longer stored was removed by someone, or lost because the
@@ -61,12 +63,12 @@ final class StoreEvidence {
   private final Set<PastUpload> unanswered = new HashSet<>();
   private volatile boolean batchUsed;
 
-  StoreEvidence(Connection store, Destination target, UploadHistory history) {
+  StoreEvidence(Connection store, Destination target, UploadHistory history, Clock clock) {
     this.store = store;
     this.target = target;
     this.history = history;
     if (history.property(NAME).isEmpty()) {
-      history.setProperty(NAME, UUID.randomUUID().toString());
+      history.setProperty(NAME, new IdSource(clock, new SecureRandom()).timeOrdered().toString());
     }
     this.checkpoint = exchange(0, Optional.empty());
     this.batch = Math.max(history.highestCheckpoint(), checkpoint.orElse(0L)) + 1;
@@ -87,6 +89,8 @@ final class StoreEvidence {
             && history.property(BUCKET).filter(it -> !it.equals(created.get())).isPresent();
     boolean wentBack = newBucket || checkpoint.filter(it -> it < number(CHECKPOINT)).isPresent();
     if (wentBack || checkpoint.filter(it -> it < history.highestCheckpoint()).isPresent()) {
+      // A new checkpoint ends the doubt, even if no file needs to be uploaded.
+      batchUsed = checkpoint.isPresent();
       long covered = newBucket ? 0 : checkpoint.orElseThrow();
       new HashMap<>(history.records())
           .forEach((path, upload) -> {

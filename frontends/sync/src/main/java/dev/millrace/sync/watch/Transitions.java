@@ -105,7 +105,10 @@ record Transitions(long settleNanos) {
       // The record of an outdated journal stays, because a recovery could bring its copy back.
       case Plain.DELETED ->
           FileState.untracked(
-              state.upload().filter(_ -> state.isOutdatedJournal()).map(it -> it.with(Stage.GONE)));
+              state
+                  .upload()
+                  .filter(it -> it.outdatedDatabase().isPresent())
+                  .map(it -> it.with(Stage.GONE)));
     };
   }
 
@@ -164,11 +167,9 @@ record Transitions(long settleNanos) {
 
   private FileState uploaded(FileState state, FileEvent.Uploaded event, long now) {
     long intervalNanos =
-        state
-            .growth()
-            .filter(_ -> event.appended())
-            .map(last -> Math.max(4 * settleNanos, 2 * last.intervalNanos()))
-            .orElse(0L);
+        event.appended()
+            ? Math.max(4 * settleNanos, 2 * state.growth().orElseThrow().intervalNanos())
+            : 0;
     var growth =
         new Growth(
             state.file().sizeBytes(),

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// a swap is simulated by changing the id that was recorded for it.
 final class KnownDrivesTest {
   @TempDir Path home;
-  private final MemoryStore store = new MemoryStore(/* versioned= */ true);
+  private MemoryStore store = new MemoryStore(/* versioned= */ true);
   private Path drive;
 
   @BeforeEach
@@ -74,5 +74,12 @@ final class KnownDrivesTest {
     assertThat(sync("", "a1", "a2")).isEmpty();
     assertThat(sync("", "a1")).isEmpty();
     assertThat(sync("", "b")).containsExactly("a1", "a2");
+  }
+
+  @Test
+  void aLaterCopyOfAStoredFileDoesNotIdentifyTheDrive() throws IOException {
+    store = new MemoryStore(/* versioned= */ true, /* startMillis= */ 1000);
+    assertThat(sync("", "a", "readme")).isEmpty();
+    assertThat(sync("", "b", "readme")).containsExactly("a");
   }
 }

@@ -53,7 +53,7 @@ final class MemoryStore {
   /// The state of the store at one moment.
   record Backup(List<Change> changes, Map<String, Long> checkpoints) {}
 
-  final SettableClock clock = new SettableClock(4_000_000_000_000L);
+  final SettableClock clock;
   final AtomicInteger requests = new AtomicInteger();
 
   /// Whether the server is of release 0.7.0, which has no checkpoints and conceals erasures.
@@ -69,9 +69,16 @@ final class MemoryStore {
   private final Map<String, Long> checkpoints = new HashMap<>();
   private final Map<ObjectKey, Long> erasures = new HashMap<>();
   private final Files files;
-  private MemoryCatalog state = new MemoryCatalog(clock);
+  private MemoryCatalog state;
 
+  /// Creates a store whose clock is ahead of the change times of all local files.
   MemoryStore(boolean versioned) {
+    this(versioned, 4_000_000_000_000L);
+  }
+
+  MemoryStore(boolean versioned, long startMillis) {
+    clock = new SettableClock(startMillis);
+    state = new MemoryCatalog(clock);
     var catalog = new RecordingCatalog();
     var nodes = new MemoryNodes(1);
     var ids = new IdSource(clock, new SecureRandom());
