@@ -2,6 +2,10 @@ package dev.millrace.system.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.net.httpserver.SimpleFileServer;
+import com.sun.net.httpserver.HttpServer;
+import java.net.InetSocketAddress;
+import java.net.InetAddress;
 import dev.millrace.client.operation.NetworkOperations;
 import dev.millrace.client.operation.Operation;
 import dev.millrace.model.JobFilter;
@@ -244,6 +248,51 @@ final class CondaPipelineTest {
             "has different inputs here",
             "and 3 on this PC");
     assertThat(inFolder("mixed", "cat tool joined")).isEqualTo("own\neach/a each/b\n");
+  }
+
+  /// On other clusters, jobs fail to download a module (snakemake/snakemake#1946), and miss the
+  /// configuration if the Snakefile changes its folder (#2572).
+  @Test
+  void aRemoteModuleRunsInAnotherFolderAndIsRetried() throws Exception {
+    Path served = Files.createDirectory(work.resolve("served"));
+    Files.writeString(
+        served.resolve("Snakefile"),
+        """
+        rule remote:
+            output: "made"
+            retries: 1
+            resources: attempt=lambda wildcards, attempt: attempt
+            script: "make.py"
+        """);
+    Files.writeString(
+        served.resolve("make.py"),
+        """
+        import platform
+        assert snakemake.resources.attempt == 2
+        print(platform.node(), snakemake.config["word"], file=open(snakemake.output[0], "w"))
+        """);
+    var address = new InetSocketAddress(InetAddress.getByName("127.0.0.1"), 0);
+    HttpServer web = SimpleFileServer.createFileServer(address, served, SimpleFileServer.OutputLevel.NONE);
+    web.start();
+    try {
+      store(
+          "remote",
+          """
+          configfile: "config.yaml"
+          workdir: "inner"
+          module other:
+              snakefile: "http://127.0.0.1:%d/Snakefile"
+              config: config
+          use rule * from other
+          """
+              .formatted(web.getAddress().getPort()));
+      sh("echo 'word: configured' | $MILLRACE put - anna/remote/config.yaml");
+
+      assertThat(sh("$MILLRACE workflow anna/remote -- snakemake made 2>&1")).contains("2 steps ran on the cluster:", "make.py");
+    } finally {
+      web.stop(0);
+    }
+    assertThat(inFolder("remote", "cat inner/made")).isEqualTo("sandbox configured\n");
   }
 
   /// The rule only prints what curl would.

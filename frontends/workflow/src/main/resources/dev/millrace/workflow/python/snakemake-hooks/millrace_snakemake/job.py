@@ -179,13 +179,13 @@ def pipeline_files(workflow: Any, jobs: list[Any], provided: list[str]) -> list[
         # A command may use the pipeline's own scripts, through `workflow.basedir`.
         with contextlib.suppress(Exception):
             mentioned = re.findall(re.escape(f"{project}/") + r"[^\s'\",;:|)]+", f"{job.shellcmd} {job.params}")
-            used.update(path for path in map(os.path.normpath, mentioned) if Path(path) not in (base, project))
+            used.update(path for path in absolute(mentioned) if Path(path) not in (base, project))
     # A library that the Snakefile imports may have read its credentials, which are in hidden files.
     files = {path for path in used if not re.search(r"/(\.|__pycache__)", path.replace(f"{project}/", "/", 1))}
     files.update(filter(None, dict(sources.cached).values()), absolute(workflow.overwrite_configfiles or ()))
     needed = set()
     for file in map(Path, files):
-        if not any(software.is_inside(file, folder) for folder in [*provided, HOOKS]):
+        if not any(software.is_inside(file, folder) for folder in [*provided, str(HOOKS)]):
             # Scripts find other files next to themselves, so a file in `scripts` brings that whole folder.
             in_subfolder = project in file.parent.parents and file.parent.name in ("scripts", "bin", "lib", "src")
             needed.add(str(file.parent if in_subfolder else file))

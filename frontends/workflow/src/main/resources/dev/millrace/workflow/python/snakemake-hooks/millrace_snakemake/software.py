@@ -46,7 +46,7 @@ def engine() -> Engine:
     for name, location in imported_packages().items():
         # This finds PYTHONPATH, `pip install --user` and editable installations.
         is_installed = name.startswith("snakemake") or str(location.parent) in sources.initial_path[1:]
-        if is_installed and not any(is_inside(location, folder) for folder in [*folders, hooks]):
+        if is_installed and not any(is_inside(location, folder) for folder in [*folders, str(hooks)]):
             folders.add(str(location.parent))
     mount = os.environ["MILLRACE_SNAKEMAKE_MOUNT"]
     stored = sorted(folder for folder in folders if not is_system(folder) and not is_inside(folder, mount))
@@ -77,7 +77,7 @@ def folder_of(address: str) -> str:
     if address == "base":
         return str(info["root_prefix"])
     candidates = [os.path.join(parent, address) for parent in info["envs_dirs"]]
-    return str(next(filter(os.path.isdir, candidates), candidates[0]))
+    return str(next((folder for folder in candidates if os.path.isdir(folder)), candidates[0]))
 
 
 def activation(environments: dict[str, str]) -> str:
