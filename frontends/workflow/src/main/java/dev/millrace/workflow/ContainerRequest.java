@@ -1,6 +1,7 @@
 package dev.millrace.workflow;
 
 import dev.millrace.client.operation.WorkflowReportOperations;
+import java.util.function.Consumer;
 import dev.millrace.model.JobInfo;
 import dev.millrace.model.Step;
 import java.nio.file.Path;
@@ -73,6 +74,9 @@ final class ContainerRequest {
   boolean mayPull = true;
 
   boolean removeAfterExit;
+
+  /// Receives the step's job when it has ended, before the engine learns of that.
+  Consumer<JobInfo> onEnd = _ -> {};
 
   /// The step's job, which [StepRunner] sets when it has ended.
   Optional<JobInfo> endedJob = Optional.empty();

@@ -1,5 +1,7 @@
 package dev.millrace.workflow;
 
+import dev.millrace.model.task.ResourceUsage;
+import dev.millrace.model.JobInfo;
 import dev.millrace.base.ShellWords;
 import dev.millrace.local.LocalErrors;
 import dev.millrace.workflow.ContainerRequest.Volume;
@@ -138,11 +140,21 @@ final class Snakemake implements Engine {
         .removeIf(name -> name.matches("MILLRACE_(STEP|SNAKEMAKE)_.*|BASH_ENV"));
     request.defaultVariables.put("TMPDIR", "/tmp");
     Optional.ofNullable(variables.get(SnakemakeJobs.NAME_VARIABLE)).ifPresent(request::nameTask);
+    Optional.ofNullable(variables.get(SnakemakeJobs.USAGE_VARIABLE))
+        .ifPresent(file -> request.onEnd = job -> addUsage(job, Path.of(file)));
     String memory = variables.getOrDefault(SnakemakeJobs.MEMORY_VARIABLE, "");
     if (request.memoryBytes.isEmpty() && memory.matches("\\d{1,18}")) {
       request.memoryBytes = Optional.of(Long.valueOf(memory));
       request.memoryIsMinimum = true;
     }
+  }
+
+  /// Appends a step's CPU seconds and peak memory to the file from which `submit.py` corrects the
+  /// rule's benchmark.
+  private void addUsage(JobInfo job, Path file) {
+    ResourceUsage usage = run.host().millrace().jobs().pieces(job.id(), 0).usage();
+    String line = usage.cpuMicros() / 1e6 + " " + usage.peakMemoryBytes() + "\n";
+    run.folder().writeText(file, run.folder().readText(file).orElse("") + line);
   }
 
   /// Replaces the volumes that Snakemake adds for its own files, which are all read-only.

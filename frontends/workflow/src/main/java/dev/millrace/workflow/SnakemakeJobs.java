@@ -51,6 +51,7 @@ final class SnakemakeJobs {
   // The variables with which a script on this PC passes a job's details to its container's step.
   static final String NAME_VARIABLE = "MILLRACE_STEP_NAME";
   static final String MEMORY_VARIABLE = "MILLRACE_STEP_MEMORY";
+  static final String USAGE_VARIABLE = "MILLRACE_STEP_USAGE";
 
   /// How much of a failed step's standard error is searched for the cause.
   private static final long EXAMINED_BYTES = 64 * ByteUnits.KIB;
@@ -251,9 +252,8 @@ final class SnakemakeJobs {
           "Snakemake stays on this PC, and sends only the commands of some rules to their containers, because "
               + reason);
       if (job.hasBenchmark()) {
-        notice(
-            "the benchmark of %s is therefore right only in its elapsed time: 'millrace jobs --run %s' has the other figures"
-                .formatted(subject(job), run.settings().id()));
+        folder.writeText(Path.of(script + ".usage"), "");
+        variables += "export %s=%s\n".formatted(USAGE_VARIABLE, ShellWords.quoted(script + ".usage"));
       }
     }
     folder.writeText(Path.of(script + ".sh"), variables);

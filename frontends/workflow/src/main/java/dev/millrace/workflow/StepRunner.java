@@ -277,6 +277,7 @@ final class StepRunner {
     }
     standIns.jobEnded(id);
     request.endedJob = Optional.of(job);
+    request.onEnd.accept(job);
     job.stepResult().ifPresent(result -> refresh(result.changed()));
     if (outputFile.isPresent() && job.stepResult().isPresent()) {
       deliver(id, job.stepResult().get(), outputFile.get(), call);

@@ -132,8 +132,7 @@ final class CondaPipelineTest {
     assertThat(inFolder("conda", RESULTS)).isEqualTo(expected);
     assertThat(inFolder("conda", "grep -rlx sandbox places").lines())
         .containsExactlyInAnyOrder("places/shout-liver", "places/shout-lung", "places/gather");
-    String maxRss = inFolder("conda", "awk 'END { print $3 }' benchmarks/allocate.tsv");
-    assertThat(Double.parseDouble(maxRss)).isBetween(200.0, 300.0);
+    assertThat(maxRssMegabytes("conda", "benchmarks/allocate.tsv")).isBetween(200.0, 300.0);
     assertThat(sh(RUN + " 2>&1")).contains("Nothing to be done");
 
     inFolder("conda", "rm -rf results work");
@@ -176,7 +175,7 @@ final class CondaPipelineTest {
             output: "out"
             container: "docker://tools:1"
             benchmark: "benchmark"
-            shell: "test ! -e /usr/bin/tar; touch $TMPDIR/file; uname -n > {output}"
+            shell: "test ! -e /usr/bin/tar; touch $TMPDIR/file; awk 'BEGIN {{ while (i++ < 2e6) a[i] = i; system(\\"sleep 2\\") }}'; uname -n > {output}"
         """);
 
     String printed =
@@ -186,6 +185,12 @@ final class CondaPipelineTest {
     assertThat(inFolder("image", "sh -c 'cat out; find . -name \"*.simg\"'"))
         .isEqualTo("sandbox\n");
     assertThat(work.resolve("images")).isEmptyDirectory();
+    assertThat(maxRssMegabytes("image", "benchmark")).isGreaterThan(40);
+
+    // With options for Apptainer, Snakemake runs on the PC, and sends only the command.
+    assertThat(sh("$MILLRACE workflow anna/image -- snakemake -F --singularity-args=--cleanenv 2>&1"))
+        .contains("1 step ran on the cluster:", "stays on this PC");
+    assertThat(maxRssMegabytes("image", "benchmark")).isGreaterThan(40);
   }
 
   @Test
@@ -229,7 +234,8 @@ final class CondaPipelineTest {
             output: "tool"
             shell: "own-tool > {output}"
         rule outside:
-            output: touch("%1$s/outside")
+            output: "%1$s/outside"
+            shell: "touch {output}"
         rule each:
             output: touch("each/{name}")
         rule join:
@@ -311,6 +317,10 @@ final class CondaPipelineTest {
 
     assertThat(printed).contains("needs the network", "--local-rules get_genome");
     assertThat(inFolder("offline", "ls")).isEqualTo("Snakefile\nget.log\n");
+  }
+
+  private double maxRssMegabytes(String folder, String benchmark) throws Exception {
+    return Double.parseDouble(inFolder(folder, "awk 'END { print $3 }' " + benchmark));
   }
 
   private void store(String folder, String snakefile) throws Exception {

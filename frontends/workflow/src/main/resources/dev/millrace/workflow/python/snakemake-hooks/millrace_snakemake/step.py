@@ -84,4 +84,5 @@ def require_same_inputs(dag: Any, expected: dict[str, int]) -> None:
     """A Snakefile that lists a folder of the PC finds fewer files here, and its job would miss some inputs."""
     for job in dag.jobs:
         if len(job.input) != expected.get(identity(job), len(job.input)):
-            sys.exit(f"millrace: the rule {job.rule.name} has different inputs here than on the PC")
+            message = f"the rule {job.rule.name} has different inputs here than on the PC"
+            raise module("exceptions").WorkflowError(message)

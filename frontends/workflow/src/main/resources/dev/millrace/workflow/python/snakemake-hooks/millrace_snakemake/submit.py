@@ -8,11 +8,15 @@ import re
 import sys
 import tempfile
 import time
+from pathlib import Path
 from typing import Any
 
 from . import Deployment, job, module, once, wrap
 
 COMMAND = "millrace-snakemake"
+
+# Set for a job on the PC whose commands run in containers. Each of their steps adds its CPU seconds and bytes there.
+USAGE_FILE = "MILLRACE_STEP_USAGE"
 
 # How often Snakemake looks for finished jobs. Its default is ten seconds.
 POLL_SECONDS = 0.1
@@ -26,6 +30,8 @@ def adapt(options: Any) -> None:
     if has_plugins or options.use_singularity:
         prefix = "apptainer_prefix" if has_plugins else "singularity_prefix"
         setattr(options, prefix, os.environ["MILLRACE_SNAKEMAKE_PLACEHOLDERS"])
+    if USAGE_FILE in os.environ:
+        correct_benchmarks()
     is_main = str(options.mode).lower() in ("0", "default", "execmode.default")
     if not is_main or wants_local_execution(options):
         return
@@ -56,6 +62,26 @@ def adapt(options: Any) -> None:
 def wants_local_execution(options: Any) -> bool:
     typed = re.search(r"(^| )(--executor[ =]|-e ?)local( |$)", " ".join(sys.argv[1:]))
     return bool(typed or options.debug or options.edit_notebook)
+
+
+@once
+def correct_benchmarks() -> None:
+    """Snakemake has measured only the stand-in for Apptainer, so replace its figures with those of the steps."""
+
+    @wrap(module("benchmark"), "write_benchmark_records")
+    def write(original: Any, records: list[Any], *arguments: Any, **options: Any) -> Any:
+        file = Path(os.environ[USAGE_FILE])
+        steps = [[float(figure) for figure in line.split()] for line in file.read_text().splitlines()]
+        file.write_text("")
+        # A benchmark may be repeated, and each repetition runs the same commands.
+        count = len(steps) // len(records)
+        for number, record in enumerate(records if count else ()):
+            seconds, sizes = zip(*steps[number * count : (number + 1) * count])  # noqa: B905 - Python 3.7
+            record.cpu_time, record.max_rss = sum(seconds), max(sizes) / 2**20
+            record.cpu_usage = record.cpu_usages = 100 * record.cpu_time
+            record.max_vms = record.max_uss = record.max_pss = record.io_in = record.io_out = None
+            record.data_collected = True
+        return original(records, *arguments, **options)
 
 
 def private_folder() -> str:
