@@ -1,7 +1,6 @@
 package dev.millrace.workflow;
 
 import dev.millrace.client.operation.WorkflowReportOperations;
-import java.util.function.Consumer;
 import dev.millrace.model.JobInfo;
 import dev.millrace.model.Step;
 import java.nio.file.Path;
@@ -10,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /// A container that a workflow engine, such as Nextflow, asked to run. It has the same form whether

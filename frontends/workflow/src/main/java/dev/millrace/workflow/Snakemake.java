@@ -1,9 +1,9 @@
 package dev.millrace.workflow;
 
-import dev.millrace.model.task.ResourceUsage;
-import dev.millrace.model.JobInfo;
 import dev.millrace.base.ShellWords;
 import dev.millrace.local.LocalErrors;
+import dev.millrace.model.JobInfo;
+import dev.millrace.model.task.ResourceUsage;
 import dev.millrace.workflow.ContainerRequest.Volume;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -171,7 +171,12 @@ final class SnakemakeJobs {
   /// server of release 0.7. Any other failure is thrown again.
   private static String refusal(MillraceException failure) {
     return switch (failure.code()) {
-      case INVALID_ARGUMENT, UNSUPPORTED, TOO_LARGE, NO_SUCH_BUCKET ->
+      case INVALID_ARGUMENT,
+          UNSUPPORTED,
+          TOO_LARGE,
+          NO_SUCH_BUCKET,
+          ACCESS_DENIED,
+          SANDBOX_INCOMPLETE ->
           "the cluster can't take it (" + failure.getMessage() + ")";
       default -> throw failure;
     };
@@ -253,7 +258,8 @@ final class SnakemakeJobs {
               + reason);
       if (job.hasBenchmark()) {
         folder.writeText(Path.of(script + ".usage"), "");
-        variables += "export %s=%s\n".formatted(USAGE_VARIABLE, ShellWords.quoted(script + ".usage"));
+        variables +=
+            "export %s=%s\n".formatted(USAGE_VARIABLE, ShellWords.quoted(script + ".usage"));
       }
     }
     folder.writeText(Path.of(script + ".sh"), variables);
@@ -273,7 +279,8 @@ final class SnakemakeJobs {
               + EachNames.listed(
                   added.stream()
                       .map(path ->
-                          path.replaceFirst(".*/source-cache/(.*runtime-cache/[^/]*/)?", ""))
+                          path.replaceFirst(
+                              ".*/source-cache/(.*runtime-cache/[^/]*/)?(hosted-git/[^/]*/)?", ""))
                       .toList()));
     }
   }

@@ -320,6 +320,9 @@ public final class JobAdmission {
     admitted
         .imageArchitecture()
         .ifPresent(image -> programs.requireImageWorker(image, spec.options()));
+    if (spec.program().settings().needsRelease08()) {
+      programs.requireStepWorker(spec.options());
+    }
     return admitted;
   }
 

@@ -182,11 +182,7 @@ public final class OfferedPrograms implements AutoCloseable {
           "environment: container images need bubblewrap, and the best available sandbox level is '%s': see 'millrace doctor' for how to enable it, or use a conda environment"
               .formatted(level.label()));
     }
-    if (!inCluster || mayRunImages(architecture)) {
-      return;
-    }
-    workers.awaitLiveWorkers();
-    if (!mayRunImages(architecture)) {
+    if (!mayHaveWorker(worker -> worker.runsImages(architecture))) {
       throw new MillraceException(
           ErrorCode.SANDBOX_INCOMPLETE,
           "environment: no worker can run %s images: add an image for the workers' architecture, or start a worker with that architecture, bubblewrap and release 0.7.0 or later"
@@ -194,13 +190,32 @@ public final class OfferedPrograms implements AutoCloseable {
     }
   }
 
-  /// Whether some worker can, or may turn out to be able to, run images of this architecture. An
-  /// empty `sandbox()` means that the worker's sandbox has not been tested yet.
-  private boolean mayRunImages(String architecture) {
+  /// Like [#requireImageWorker], for a step that has environments or no image.
+  void requireStepWorker(JobOptions options) {
+    if (!options.requiredSandbox().level().hasNamespaces()
+        || !mayHaveWorker(
+            worker -> worker.sandbox().getOrDefault(Equipment.STEP_ENVIRONMENTS, false))) {
+      throw new MillraceException(
+          ErrorCode.SANDBOX_INCOMPLETE,
+          "step: it has environments or no image, which needs a worker with bubblewrap and release 0.8.0 or later: see 'millrace doctor'");
+    }
+  }
+
+  private boolean mayHaveWorker(Predicate<Equipment> suitable) {
+    if (!inCluster || mayBeLive(suitable)) {
+      return true;
+    }
+    workers.awaitLiveWorkers();
+    return mayBeLive(suitable);
+  }
+
+  /// Whether some worker is, or may turn out to be, suitable. An empty `sandbox()` means that the
+  /// worker's sandbox has not been tested yet.
+  private boolean mayBeLive(Predicate<Equipment> suitable) {
     List<Equipment> all =
         offers().stream().filter(offer -> !offer.foreign()).map(WorkerOffer::equipment).toList();
     return all.isEmpty()
-        || all.stream().anyMatch(one -> one.sandbox().isEmpty() || one.runsImages(architecture));
+        || all.stream().anyMatch(one -> one.sandbox().isEmpty() || suitable.test(one));
   }
 
   /// Returns the resources whose limits can't be enforced by at least one worker that may run the

@@ -2,10 +2,8 @@ package dev.millrace.system.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.sun.net.httpserver.SimpleFileServer;
 import com.sun.net.httpserver.HttpServer;
-import java.net.InetSocketAddress;
-import java.net.InetAddress;
+import com.sun.net.httpserver.SimpleFileServer;
 import dev.millrace.client.operation.NetworkOperations;
 import dev.millrace.client.operation.Operation;
 import dev.millrace.model.JobFilter;
@@ -17,6 +15,8 @@ import dev.millrace.model.task.TaskAttempt;
 import dev.millrace.system.process.Cli;
 import dev.millrace.system.s3.OutsideTools;
 import dev.millrace.testkit.Await;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -188,7 +188,8 @@ final class CondaPipelineTest {
     assertThat(maxRssMegabytes("image", "benchmark")).isGreaterThan(40);
 
     // With options for Apptainer, Snakemake runs on the PC, and sends only the command.
-    assertThat(sh("$MILLRACE workflow anna/image -- snakemake -F --singularity-args=--cleanenv 2>&1"))
+    assertThat(
+            sh("$MILLRACE workflow anna/image -- snakemake -F --singularity-args=--cleanenv 2>&1"))
         .contains("1 step ran on the cluster:", "stays on this PC");
     assertThat(maxRssMegabytes("image", "benchmark")).isGreaterThan(40);
   }
@@ -201,10 +202,11 @@ final class CondaPipelineTest {
         """
         import os
         GREETING = os.environ.get("GREETING", "unset") + os.environ.get("GITHUB_TOKEN", "")
+        CACHE = getattr(workflow.sourcecache, "cache_path", None) or workflow.sourcecache.cache
         rule look:
             input: workflow.source_path("scripts/tool")
             output: "seen"
-            shell: "sh {workflow.basedir}/scripts/tool > {output}; echo {GREETING} >> {output}; grep -rls 'SECRET[-]' ~ {workflow.basedir}/.. /millrace >> {output} || env | grep -c 'SECRET[-]' >> {output} || :"
+            shell: "sh {workflow.basedir}/scripts/tool > {output}; echo {GREETING} {CACHE} >> {output}; grep -rls 'SECRET[-]' ~ {workflow.basedir}/.. /millrace >> {output} || env | grep -c 'SECRET[-]' >> {output} || :"
         """);
     String printed =
         sh(
@@ -217,7 +219,9 @@ final class CondaPipelineTest {
             """);
 
     assertThat(printed).contains("sending " + work + "/code/workflow/scripts from this PC");
-    assertThat(inFolder("code", "cat seen")).isEqualTo("sandbox\nhello\n0\n");
+    // A step finds downloaded wrappers only if its source cache has the same path as on the PC.
+    assertThat(inFolder("code", "cat seen"))
+        .isEqualTo("sandbox\nhello " + work + "/user/cache/snakemake/snakemake/source-cache\n0\n");
   }
 
   @Test
@@ -277,8 +281,9 @@ final class CondaPipelineTest {
         assert snakemake.resources.attempt == 2
         print(platform.node(), snakemake.config["word"], file=open(snakemake.output[0], "w"))
         """);
-    var address = new InetSocketAddress(InetAddress.getByName("127.0.0.1"), 0);
-    HttpServer web = SimpleFileServer.createFileServer(address, served, SimpleFileServer.OutputLevel.NONE);
+    var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+    HttpServer web =
+        SimpleFileServer.createFileServer(address, served, SimpleFileServer.OutputLevel.NONE);
     web.start();
     try {
       store(
@@ -294,7 +299,8 @@ final class CondaPipelineTest {
               .formatted(web.getAddress().getPort()));
       sh("echo 'word: configured' | $MILLRACE put - anna/remote/config.yaml");
 
-      assertThat(sh("$MILLRACE workflow anna/remote -- snakemake made 2>&1")).contains("2 steps ran on the cluster:", "make.py");
+      assertThat(sh("$MILLRACE workflow anna/remote -- snakemake made 2>&1"))
+          .contains("2 steps ran on the cluster:", "make.py");
     } finally {
       web.stop(0);
     }

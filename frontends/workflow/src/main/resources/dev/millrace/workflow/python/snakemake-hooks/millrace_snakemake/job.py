@@ -80,7 +80,7 @@ def write(executor: Any, job: Any, script: str) -> None:
     benchmarks = absolute(one.benchmark for one in jobs if one.benchmark)
     persistence = workflow.persistence
     folders = [executor.tmpdir, persistence.path, persistence.shadow_path, persistence.conda_env_path]
-    folders += [persistence.container_img_path, os.environ.get("SNAKEMAKE_OUTPUT_CACHE"), Path(cache).parents[1]]
+    folders += [persistence.container_img_path, os.environ.get("SNAKEMAKE_OUTPUT_CACHE"), cache_home(cache)]
     folders += [one.resources.get("tmpdir") for one in jobs]
     description = {
         "name": name_of(job, jobs),
@@ -162,10 +162,15 @@ def prologue(mentioned: list[str]) -> str:
     return "\n".join(lines) + "\n"
 
 
+def cache_home(source_cache: str) -> str:
+    """The source cache is `$XDG_CACHE_HOME/snakemake/snakemake/source-cache`."""
+    return str(Path(source_cache).parents[2])
+
+
 def variables(cache: str) -> dict[str, str]:
     passed = {name: value for name, value in os.environ.items() if PASSED_VARIABLES.fullmatch(name)}
     # The paths of cached sources are part of the job.
-    passed["XDG_CACHE_HOME"] = str(Path(cache).parents[1])
+    passed["XDG_CACHE_HOME"] = cache_home(cache)
     passed[STEP_FOLDER] = FOLDER
     return passed
 
