@@ -297,9 +297,15 @@ public final class BucketTree implements FileTree, AutoCloseable {
 
   @Override
   public void setMode(String path, int mode) {
+    // A file without a stored time shows that of its version, which the new version must keep.
+    Optional<Instant> shown = Optional.of(stat(path).modified());
     change(
         path,
-        old -> new FileAttributes(old.kind(), old.modified(), Optional.of(mode), old.sparse()));
+        old ->
+            old.mode().equals(Optional.of(mode))
+                ? old
+                : new FileAttributes(
+                    old.kind(), old.modified().or(() -> shown), Optional.of(mode), old.sparse()));
   }
 
   @Override

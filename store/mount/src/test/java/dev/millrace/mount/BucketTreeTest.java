@@ -249,6 +249,20 @@ final class BucketTreeTest {
         .containsExactly(now, now, past, past);
   }
 
+  @Test
+  void aFileThatWasStoredWithoutATimeKeepsTheOneThatItShows() {
+    store.objects().createBucket(LAB, BucketSettings.VERSIONED);
+    List.of("chmod", "renamed", "in/a").forEach(name -> put(name, name));
+    Instant stored = Instant.ofEpochMilli(clock.currentMillis());
+    clock.advanceMillis(5000);
+    try (BucketTree tree = mount()) {
+      tree.setMode("chmod", 0600);
+      tree.rename("renamed", "other");
+      tree.rename("in", "out");
+    }
+    assertThat(timesInNewMount("chmod", "other", "out/a")).containsOnly(stored);
+  }
+
   private List<Instant> timesInNewMount(String... paths) {
     try (BucketTree tree = mount()) {
       return Stream.of(paths).map(path -> tree.stat(path).modified()).toList();

@@ -3,8 +3,10 @@ package dev.millrace.worker.scratch;
 import dev.millrace.mount.Entry;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A file, link or folder in a command's temporary file system, a [ScratchTree]. The tree's lock
@@ -85,6 +87,11 @@ final class Inode {
   int heapBytes(String entryName) {
     int targetLength = origin == null ? target.length() : 0;
     return ENTRY_BYTES + Character.BYTES * (entryName.length() + targetLength);
+  }
+
+  /// Splits an absolute path into its names.
+  static List<String> names(String path) {
+    return Stream.of(path.split("/")).filter(name -> !name.isEmpty()).toList();
   }
 
   /// One of the inode's absolute paths. It may be out of date if the file had hard links.

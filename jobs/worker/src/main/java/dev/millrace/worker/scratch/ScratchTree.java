@@ -25,7 +25,6 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The writable file system that one command sees through FUSE. Names and attributes are kept in
@@ -130,7 +129,7 @@ public final class ScratchTree implements InodeTree, AutoCloseable {
 
   @GuardedBy("this")
   private void attach(String path, Inode inode) {
-    List<String> names = names(path);
+    List<String> names = Inode.names(path);
     Inode folder = inode(ROOT);
     for (String name : names.subList(0, names.size() - 1)) {
       Inode inner = children(folder).get(name);
@@ -149,7 +148,7 @@ public final class ScratchTree implements InodeTree, AutoCloseable {
   /// Creates the missing folders of an absolute path. It stops at a link or a file.
   public synchronized void makeFolders(String path) {
     Inode folder = inode(ROOT);
-    for (String name : names(path)) {
+    for (String name : Inode.names(path)) {
       Inode inner = children(folder).get(name);
       folder = inner == null ? addFolder(folder, name) : inner;
       if (folder.kind != Entry.Kind.FOLDER) {
@@ -165,10 +164,6 @@ public final class ScratchTree implements InodeTree, AutoCloseable {
     folder.published = parent.published;
     add(parent, name, folder);
     return folder;
-  }
-
-  private static List<String> names(String path) {
-    return Stream.of(path.split("/")).filter(name -> !name.isEmpty()).toList();
   }
 
   /// The root folder, for reading the tree without its mount.

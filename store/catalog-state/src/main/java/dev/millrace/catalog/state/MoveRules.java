@@ -6,6 +6,7 @@ import dev.millrace.model.Bucket;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.BucketSettings;
 import dev.millrace.model.DeleteMarker;
+import dev.millrace.model.FileAttributes;
 import dev.millrace.model.ImportOrigin;
 import dev.millrace.model.KeyScope;
 import dev.millrace.model.NotFoundErrors;
@@ -20,6 +21,8 @@ import dev.millrace.model.catalog.KeyMove;
 import dev.millrace.model.catalog.MoveRecord;
 import dev.millrace.model.catalog.ObjectChecks;
 import dev.millrace.model.catalog.ObjectCommand;
+import dev.millrace.wire.FeatureFormat;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -101,7 +104,7 @@ final class MoveRules {
                 target.name(),
                 key.to(),
                 key.copy(),
-                /* file= */ Optional.empty(),
+                keptTime(file, key.to()),
                 key.shortfall())
             .applyTo(file.stored());
     return () -> {
@@ -117,6 +120,19 @@ final class MoveRules {
               List.of(file.id()),
               Optional.of(key.copy())));
     };
+  }
+
+  /// Returns the attributes that keep a file's time through a rename, if it needs any. A file that
+  /// has no time of its own shows that of its version, and would otherwise appear to have changed.
+  private Optional<FileAttributes> keptTime(StoredVersion version, ObjectKey to) {
+    FileAttributes file = version.stored().file();
+    if (state.decider().format() < FeatureFormat.RELEASE_08
+        || file.modified().isPresent()
+        || to.value().endsWith("/")) {
+      return Optional.empty();
+    }
+    Optional<Instant> time = Optional.of(Instant.ofEpochMilli(version.createdMillis()));
+    return Optional.of(new FileAttributes(file.kind(), time, file.mode(), file.sparse()));
   }
 
   /// Prepares the move of a key with all its versions and delete markers.
