@@ -32,6 +32,11 @@ interface Engine {
     return false;
   }
 
+  /// Whether the engine runs a step on this PC if it has no container image.
+  default boolean needsImages() {
+    return true;
+  }
+
   /// The engine's own stand-ins by name. Each returns the exit status of a call.
   default Map<String, ToIntFunction<StandInCall>> standIns(StepRunner steps) {
     return Map.of();

@@ -115,6 +115,10 @@ final class Engines {
     return standIns;
   }
 
+  boolean needsImages() {
+    return started.map(Engine::needsImages).orElse(true);
+  }
+
   boolean hangsAfterSignal() {
     return started.filter(Engine::hangsAfterSignal).isPresent();
   }

@@ -84,6 +84,11 @@ final class Snakemake implements Engine {
   }
 
   @Override
+  public boolean needsImages() {
+    return false;
+  }
+
+  @Override
   public Map<String, ToIntFunction<StandInCall>> standIns(StepRunner steps) {
     return Map.of(SnakemakeJobs.STAND_IN, new SnakemakeJobs(run, steps, shellStartup)::run);
   }

@@ -227,6 +227,11 @@ public final class WorkflowRun {
     return 0;
   }
 
+  /// Whether a default image could move more steps to the cluster.
+  public boolean lacksDefaultImage() {
+    return run.defaultImage().isEmpty() && engines.needsImages();
+  }
+
   public int clusterStepCount() {
     return steps.submittedCount();
   }

@@ -264,7 +264,7 @@ public final class WorkflowCommand implements Command {
     }
     return "no step ran on the cluster"
         + local
-        + (run.defaultImage().isEmpty()
+        + (workflow.lacksDefaultImage()
             ? ": steps without a container image run on this PC unless you add " + DEFAULT_IMAGE
             : "");
   }
