@@ -7,8 +7,8 @@
 /// and [SingularityCommands] turn a call into a [ContainerRequest], [BindPlanner] maps its paths to
 /// stored files, and [StepRunner] runs it as a step.
 ///
-/// Everything that is specific to one engine is in its implementation of [Engine].
-/// Snakemake submits whole jobs instead of containers, which [SnakemakeJobs] receives.
+/// Everything that is specific to one engine is in its implementation of [Engine]. Snakemake
+/// submits whole jobs instead of containers, which [SnakemakeJobs] receives.
 ///
 /// This process serves the mount, so it must never open a path inside it: if the process were
 /// killed during such a call, it could not exit. All paths from the engine go through

@@ -51,6 +51,9 @@ def adapt(options: Any) -> None:
         for name in OTHER_SCHEDULERS:
             setattr(options, name, None)
         options.cluster_sync = COMMAND
+        # Without a space, a job would take a value such as `--cleanenv` for an option of its own.
+        if options.singularity_args:
+            options.singularity_args = options.singularity_args.rstrip() + " "
         adapt_version_7()
     job.Launch.options = options
     # Only a job that Millrace sends back to this PC needs `snakemake-shell.sh`.
