@@ -204,7 +204,7 @@ final class CondaPipelineTest {
         GREETING = os.environ.get("GREETING", "unset") + os.environ.get("GITHUB_TOKEN", "")
         CACHE = getattr(workflow.sourcecache, "cache_path", None) or workflow.sourcecache.cache
         rule look:
-            input: workflow.source_path("scripts/tool")
+            input: [workflow.source_path("scripts/tool")] * 21
             output: "seen"
             shell: "sh {workflow.basedir}/scripts/tool > {output}; echo {GREETING} {CACHE} >> {output}; grep -rls 'SECRET[-]' ~ {workflow.basedir}/.. /millrace >> {output} || env | grep -c 'SECRET[-]' >> {output} || :"
         """);

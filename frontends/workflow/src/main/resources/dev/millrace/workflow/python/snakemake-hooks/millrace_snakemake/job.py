@@ -72,6 +72,7 @@ def write(executor: Any, job: Any, script: str) -> None:
         f"{FOLDER}/plan.json": json.dumps(plan),
         f"{FOLDER}/bin/activate": software.activation(environments),
         **{f"{FOLDER}/{name}": content for name, content in step_files().items()},
+        # With more than 20 inputs, the script refers to a list next to it.
         **{name: sources.without_tokens(Path(name).read_text()) for name in glob.glob(glob.escape(script) + ".wait*")},
     }
     write_archive(script + ".tar.gz", files, entries)

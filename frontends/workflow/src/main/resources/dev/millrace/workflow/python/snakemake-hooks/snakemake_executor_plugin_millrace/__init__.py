@@ -2,7 +2,6 @@
 
 import asyncio
 import contextlib
-import os
 import shlex
 import subprocess
 from collections.abc import AsyncIterator
@@ -32,7 +31,7 @@ class Executor(RemoteExecutor):  # type: ignore[misc]  # Snakemake isn't install
         return f"cd {shlex.quote(str(self.workflow.workdir_init))}"
 
     def run_job(self, job: Any) -> None:
-        script = os.path.join(self.tmpdir, f"{job.jobid}.{job.attempt}.sh")
+        script = self.get_jobscript(job)
         description.write(self, job, script)
         # Mark the outputs as incomplete before the step can publish any.
         job.register()
