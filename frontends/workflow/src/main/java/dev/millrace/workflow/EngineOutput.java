@@ -27,10 +27,13 @@ import java.util.function.Consumer;
 /// The engine writes to named pipes. Java closes its own pipes when the process exits, which would
 /// cut off a real engine that outlives the script that started it.
 final class EngineOutput {
+  /// The name of the pipe for standard output if that leads to a terminal.
+  static final String TERMINAL_PIPE = "to-terminal";
+
   private static final int BUFFER_BYTES = 64 * 1024;
 
   /// After the engine has exited, a pipe that stays silent for this long is no longer waited for.
-  private static final Duration LINGER = Duration.ofMillis(300);
+  private static final Duration LINGER = Duration.ofSeconds(1);
 
   private final Consumer<String> log;
   private final List<Pump> pumps = new ArrayList<>();
@@ -41,7 +44,8 @@ final class EngineOutput {
   /// @param folder receives the pipes
   EngineOutput(Path folder, Consumer<String> log) throws IOException {
     this.log = log;
-    pumps.add(new Pump(folder.resolve("stdout"), FileDescriptor.out));
+    boolean terminal = destination(1).toString().matches("/dev/(pts/|tty).*");
+    pumps.add(new Pump(folder.resolve(terminal ? TERMINAL_PIPE : "stdout"), FileDescriptor.out));
     if (!destination(1).equals(destination(2))) {
       pumps.add(new Pump(folder.resolve("stderr"), FileDescriptor.err));
     }

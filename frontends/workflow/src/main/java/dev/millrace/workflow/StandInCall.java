@@ -27,7 +27,7 @@ interface StandInCall {
     }
 
     boolean isTerminal() {
-      return target.startsWith("/dev/pts/") || target.startsWith("/dev/tty");
+      return target.startsWith("/dev/pts/") || target.startsWith("/dev/tty") || target.endsWith("/" + EngineOutput.TERMINAL_PIPE);
     }
   }
 

@@ -150,7 +150,8 @@ final class RunStepsTest {
                 run.id,
                 "files/",
                 "mkdir -p %s; echo 1 > %<s/a; echo 22 > temp; echo > out".formatted(TASK)));
-    run(anna, step(run.id, "files/", "mv %sa %<sb; rm temp".formatted(TASK)));
+    run(anna, step(run.id, "files/", "mv %sa %<sb".formatted(TASK)));
+    run(anna, step(run.id, "files/", "mv input %s; rm temp".formatted(TASK)));
     run.exit(0);
 
     var out = new OfFile(LAB, run.key("out"), Optional.empty());
@@ -159,6 +160,7 @@ final class RunStepsTest {
         .isEqualTo(new Origin(Optional.empty(), Optional.of(run.seenBy(bert))));
     CleanupPlan plan = bert.call(WorkflowOperations.PLAN_CLEANUP, new CleanupScope(run.id, false));
     assertThat(plan.workFiles().examples()).containsExactly(TASK + "a", TASK + "b");
+    assertThat(plan.otherFiles().examples()).containsExactly(TASK + "input");
     assertThat(plan.deletedFiles()).isEqualTo(new FileTotal(1, 3, List.of("temp")));
   }
 

@@ -16,6 +16,7 @@ import dev.millrace.model.catalog.ObjectCommand;
 import dev.millrace.model.catalog.StoredRecord;
 import dev.millrace.net.Catalog;
 import dev.millrace.records.Records;
+import dev.millrace.runs.RunRecords;
 import dev.millrace.wire.crypto.MasterKeys;
 import java.util.List;
 import java.util.Map;
@@ -123,7 +124,9 @@ public final class RestoredErasures {
     var executor = new ErasePlanExecutor(restored, ids);
     long destroyed = 0;
     for (Supplier<ErasePlan> plan : plans(restored, missed, keys, clock).toList()) {
-      destroyed += destroy(restored, plan.get(), executor);
+      ErasePlan next = plan.get();
+      destroyed += destroy(restored, next, executor);
+      new RunRecords(restored, clock).forgetErased(next.versions().stream().map(TracedVersion::name).collect(Collectors.toSet()));
     }
     list.plus(alreadyApplied).addTo(restored);
     return destroyed;

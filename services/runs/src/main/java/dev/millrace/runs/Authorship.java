@@ -33,9 +33,16 @@ final class Authorship {
   private record JournalEntry(StoredRun run, Optional<VersionId> source) {}
 
   private record Commit(StoredRun run, BucketName bucket, List<String> changed) {
+    /// A copy in a work folder doesn't count if the step also changed something outside, because it
+    /// may have moved someone's file there.
     boolean includes(Listed version) {
       var key = KeyScope.of(run.folder().bucket(), version.key());
-      return changed.stream().anyMatch(path -> new KeyScope(bucket, path).covers(key));
+      return changed.stream().anyMatch(path -> new KeyScope(bucket, path).covers(key))
+          && (!isIntermediate(key.path()) || changed.stream().allMatch(this::isIntermediate));
+    }
+
+    private boolean isIntermediate(String key) {
+      return RunFolder.isIntermediate(run.folder(), run.progress().workFolders(), key);
     }
   }
 

@@ -177,6 +177,12 @@ final class PublishedLinks {
       copy(file, link.key(), id, Optional.of(link.version()));
       return;
     }
+    replaceWithFolder(link, sources, ids);
+  }
+
+  /// An earlier attempt may have made some of the copies, or may still be making them after its
+  /// request has timed out.
+  private void replaceWithFolder(Listed link, Map<String, Listed> sources, Map<String, VersionId> ids) {
     parts.guard().require(caller, Right.DELETE, bucket, link.key().value());
     List<ObjectRef> made = new ArrayList<>();
     try {
@@ -184,16 +190,21 @@ final class PublishedLinks {
         var key = new ObjectKey(path);
         Optional<Listed> newest = versions.history(bucket, key).stream().findFirst();
         if (newest.stream().allMatch(Listed::deleteMarker)) {
-          made.add(
-              copy(
-                  source, key, Objects.requireNonNull(ids.get(path)), newest.map(Listed::version)));
+          VersionId id = Objects.requireNonNull(ids.get(path));
+          Failures.emptyOn(ErrorCode.INPUT_CHANGED, () -> copy(source, key, id, newest.map(Listed::version))).ifPresent(made::add);
         }
       });
       var _ = parts.guard().files(caller).delete(bucket, link.key(), Optional.of(link.version()));
     } catch (MillraceException e) {
-      // A mount shows a folder in place of a link of the same name, so a part would hide the whole.
-      made.forEach(this::undo);
-      throw e;
+      if (e.code().isOutage()) {
+        throw e;
+      }
+      // Unless the other attempt has completed the replacement, remove the copies. A mount shows a
+      // folder in place of a link of the same name, so they would hide it.
+      if (versions.find(ObjectRef.current(bucket, link.key())).isPresent()) {
+        made.forEach(this::undo);
+        throw e;
+      }
     }
   }
 

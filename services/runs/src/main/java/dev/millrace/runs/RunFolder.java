@@ -64,7 +64,7 @@ record RunFolder(
     return isIntermediate(scope, workFolders, key);
   }
 
-  private static boolean isIntermediate(KeyScope scope, List<WorkFolder> folders, String key) {
+  static boolean isIntermediate(KeyScope scope, List<WorkFolder> folders, String key) {
     return key.startsWith(scope.path())
         && folders.stream().anyMatch(it -> it.contains(key.substring(scope.path().length())));
   }

@@ -1,7 +1,6 @@
 package dev.millrace.cli.jobs;
 
 import dev.millrace.base.ByteUnits;
-import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Failures;
 import dev.millrace.cli.command.Arguments;
 import dev.millrace.cli.command.Command;
@@ -151,7 +150,8 @@ public final class RunsCommand implements Command {
                     + step.job().map(job -> ", see 'millrace logs " + job + "'").orElse("")));
     run.notes().forEach(note -> session.field("warning", Printable.of(note)));
     if (run.folder().isPresent()) {
-      showResults(run, session);
+      // The folder may be too large to list, or gone.
+      Failures.tolerating(Failures.USER_ERRORS, () -> showResults(run, session));
     }
     run.details().ifPresent(details -> showDetails(run, details, session));
   }
@@ -175,9 +175,7 @@ public final class RunsCommand implements Command {
                   session.field(
                       "report", Printable.of("mr://" + folder.bucket() + "/" + it.key())));
         });
-    Failures.emptyOn(
-            ErrorCode.ACCESS_DENIED,
-            () -> session.call(WorkflowOperations.PLAN_CLEANUP, new CleanupScope(run.id(), false)))
+    Optional.of(session.call(WorkflowOperations.PLAN_CLEANUP, new CleanupScope(run.id(), /* allRuns= */ false)))
         .filter(plan -> plan.files() > 0)
         .ifPresent(plan ->
             session.field(

@@ -77,7 +77,7 @@ final class WorkflowRuns {
   /// The recorded runs by their ids. A server of release 0.7.0 has none.
   static Map<String, Run> records(Session session) {
     return Failures.emptyOn(
-            ErrorCode.UNSUPPORTED, () -> session.call(WorkflowOperations.LIST, RunFilter.RECORDED))
+            Failures.USER_ERRORS, () -> session.call(WorkflowOperations.LIST, RunFilter.RECORDED))
         .stream()
         .flatMap(page -> page.runs().stream())
         .collect(Collectors.toMap(Run::id, run -> run));
