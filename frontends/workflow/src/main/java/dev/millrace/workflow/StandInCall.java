@@ -27,7 +27,9 @@ interface StandInCall {
     }
 
     boolean isTerminal() {
-      return target.startsWith("/dev/pts/") || target.startsWith("/dev/tty") || target.endsWith("/" + EngineOutput.TERMINAL_PIPE);
+      return target.startsWith("/dev/pts/")
+          || target.startsWith("/dev/tty")
+          || target.endsWith("/" + EngineOutput.TERMINAL_PIPE);
     }
   }
 

@@ -126,7 +126,9 @@ public final class RestoredErasures {
     for (Supplier<ErasePlan> plan : plans(restored, missed, keys, clock).toList()) {
       ErasePlan next = plan.get();
       destroyed += destroy(restored, next, executor);
-      new RunRecords(restored, clock).forgetErased(next.versions().stream().map(TracedVersion::name).collect(Collectors.toSet()));
+      new RunRecords(restored, clock)
+          .forgetErased(
+              next.versions().stream().map(TracedVersion::name).collect(Collectors.toSet()));
     }
     list.plus(alreadyApplied).addTo(restored);
     return destroyed;

@@ -182,7 +182,8 @@ final class PublishedLinks {
 
   /// An earlier attempt may have made some of the copies, or may still be making them after its
   /// request has timed out.
-  private void replaceWithFolder(Listed link, Map<String, Listed> sources, Map<String, VersionId> ids) {
+  private void replaceWithFolder(
+      Listed link, Map<String, Listed> sources, Map<String, VersionId> ids) {
     parts.guard().require(caller, Right.DELETE, bucket, link.key().value());
     List<ObjectRef> made = new ArrayList<>();
     try {
@@ -191,7 +192,9 @@ final class PublishedLinks {
         Optional<Listed> newest = versions.history(bucket, key).stream().findFirst();
         if (newest.stream().allMatch(Listed::deleteMarker)) {
           VersionId id = Objects.requireNonNull(ids.get(path));
-          Failures.emptyOn(ErrorCode.INPUT_CHANGED, () -> copy(source, key, id, newest.map(Listed::version))).ifPresent(made::add);
+          Failures.emptyOn(
+                  ErrorCode.INPUT_CHANGED, () -> copy(source, key, id, newest.map(Listed::version)))
+              .ifPresent(made::add);
         }
       });
       var _ = parts.guard().files(caller).delete(bucket, link.key(), Optional.of(link.version()));

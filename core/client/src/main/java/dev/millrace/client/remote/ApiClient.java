@@ -396,7 +396,10 @@ final class ApiClient implements NodeDispatcher {
     // a missing file, have their own error codes.
     return response.status() == HttpURLConnection.HTTP_NOT_FOUND
             && failure.code() == ErrorCode.INVALID_ARGUMENT
-        ? new MillraceException(failure.code(), failure.getMessage() + ", or upgrade the server if it is older than this client", new NoRoute())
+        ? new MillraceException(
+            failure.code(),
+            failure.getMessage() + ", or upgrade the server if it is older than this client",
+            new NoRoute())
         : failure;
   }
 

@@ -175,7 +175,9 @@ public final class RunsCommand implements Command {
                   session.field(
                       "report", Printable.of("mr://" + folder.bucket() + "/" + it.key())));
         });
-    Optional.of(session.call(WorkflowOperations.PLAN_CLEANUP, new CleanupScope(run.id(), /* allRuns= */ false)))
+    Optional.of(
+            session.call(
+                WorkflowOperations.PLAN_CLEANUP, new CleanupScope(run.id(), /* allRuns= */ false)))
         .filter(plan -> plan.files() > 0)
         .ifPresent(plan ->
             session.field(
