@@ -1,0 +1,481 @@
+package dev.millrace.node.contract;
+
+import static dev.millrace.node.contract.Trial.INPUT;
+import static dev.millrace.node.contract.Trial.OUTPUT_FOLDER;
+import static dev.millrace.node.contract.Trial.UPLOAD;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.client.access.Right;
+import dev.millrace.client.access.Role;
+import dev.millrace.client.operation.AuditOperations.AuditEntry;
+import dev.millrace.client.operation.EventOperations;
+import dev.millrace.client.operation.QuotaOperations;
+import dev.millrace.model.BucketSettings;
+import dev.millrace.model.FileAttributes;
+import dev.millrace.model.Listed;
+import dev.millrace.model.ObjectLock;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.node.NodeInternals;
+import dev.millrace.node.fixture.Lab;
+import dev.millrace.node.rules.AbstractRulesTest;
+import dev.millrace.testkit.FakeWebhook;
+import java.io.IOException;
+import java.net.URLDecoder;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+
+/// The checks of the promises, which work through any entry point. Each one tries whatever the
+/// entry point's [Driver] can do, in a [Trial] of its own.
+final class Checks {
+  private static final Set<String> READ_ACTIONS =
+      Set.of("download", "link-download", "run", "run-inputs");
+
+  private final ContractNode node;
+  private final EntryPoint entryPoint;
+  private final Driver driver;
+  private final BucketSettings settings;
+  private final List<Trial> trials = new ArrayList<>();
+  private final List<Consumer<ContractNode>> afterRestore = new ArrayList<>();
+
+  Checks(ContractNode node, EntryPoint entryPoint, BucketSettings settings) {
+    this.node = node;
+    this.entryPoint = entryPoint;
+    this.driver = entryPoint.driver;
+    this.settings = settings;
+  }
+
+  /// Checks a promise, and returns what must also hold in a store restored from a later backup.
+  List<Consumer<ContractNode>> run(Promise promise) throws IOException {
+    try {
+      switch (promise) {
+        case AUDITED -> audited();
+        case OTHER_RESULTS_KEPT -> otherResultsKept();
+        case LINKS_NOT_PASSED_OFF -> linksNotPassedOff();
+        case BYTES_COUNTED -> bytesCounted();
+        case CHARGED_ONCE -> chargedOnce();
+        case PERMISSIONS -> permissions();
+        case LOCKS -> locks();
+        case EVENTS -> events();
+        case RULES -> rules();
+        case EXPLAIN -> explain();
+        case ERASE -> erase();
+      }
+      assertThat(trials).as("the trials that this entry point allowed").isNotEmpty();
+      return afterRestore;
+    } finally {
+      trials.forEach(Trial::close);
+    }
+  }
+
+  private void audited() {
+    with(
+        Driver.Reads.class,
+        (reads, trial) -> {
+          assertThat(reads.read(trial)).contains(trial.secret());
+          always(trial, it -> assertThat(actions(it, INPUT)).containsAnyElementsOf(READ_ACTIONS));
+        });
+    with(
+        Driver.Writes.class,
+        (writes, trial) -> {
+          writes.write(trial);
+          String key = trial.keys(OUTPUT_FOLDER).getFirst();
+          always(
+              trial,
+              it ->
+                  assertThat(actions(it, key))
+                      .containsAnyOf("put", "link-upload", "run", "import"));
+        });
+    with(
+        Driver.Deletes.class,
+        (deletes, trial) -> {
+          deletes.delete(trial, INPUT);
+          assertThat(trial.keys("in/")).isEmpty();
+          always(trial, it -> assertThat(actions(it, INPUT)).containsAnyOf("delete", "destroy"));
+        });
+    with(
+        Driver.Renames.class,
+        (renames, trial) -> {
+          renames.rename(trial, INPUT, "b.csv");
+          assertThat(trial.keys("in/")).containsExactly("in/b.csv");
+          for (String key : List.of(INPUT, "in/b.csv")) {
+            always(trial, it -> assertThat(actions(it, key)).containsAnyOf("copy", "move"));
+          }
+        });
+  }
+
+  /// What the trial's account, or a visitor of its link, did to a file.
+  private static List<String> actions(Trial trial, String key) {
+    return trial.audit(key).stream()
+        .filter(entry -> entry.user().equals(trial.user()) || entry.action().startsWith("link-"))
+        .map(AuditEntry::action)
+        .toList();
+  }
+
+  /// A colleague's job has collected a file from the same input into the same folder.
+  private void otherResultsKept() {
+    with(
+        Driver.Writes.class,
+        (writes, trial) -> {
+          Trial colleague = trial(Role.ADMINISTRATOR, settings);
+          colleague.millrace(
+              "run",
+              "--each",
+              "--files",
+              "--exec",
+              "cat > aligned.bam",
+              trial.url("in/"),
+              "-o",
+              trial.url(OUTPUT_FOLDER));
+          String key = trial.keys(OUTPUT_FOLDER).getFirst();
+          ObjectRef result = trial.node().files().stat(trial.ref(key)).ref();
+          always(
+              trial,
+              it -> {
+                attempt(() -> writes.write(it));
+                assertThat(it.node().files().stat(it.ref(key)).ref()).isEqualTo(result);
+              });
+        });
+  }
+
+  /// An editor has planted a link to a file in a folder that the reader wasn't given.
+  private void linksNotPassedOff() {
+    with(
+        Driver.Reads.class,
+        (reads, trial) -> {
+          trial.put("private/a.csv", trial.table());
+          var link =
+              new FileAttributes(
+                  FileAttributes.Kind.LINK, Optional.empty(), Optional.empty(), false);
+          Lab.put(
+              trial.node(),
+              Lab.request(trial.bucket() + "/" + INPUT).with(link),
+              "../private/a.csv");
+
+          String received = readOrRefusal(reads, trial);
+
+          assertThat(received).doesNotContain(trial.secret());
+          if (entryPoint == EntryPoint.S3 || entryPoint == EntryPoint.HTTP_API) {
+            // Existing programs get the same bytes as ever, and tell a link by its attributes.
+            assertThat(received).isEqualTo("../private/a.csv");
+          } else {
+            assertThat(received).contains("symbolic link");
+          }
+        });
+  }
+
+  private void bytesCounted() {
+    with(
+        Driver.Writes.class,
+        (writes, trial) -> {
+          writes.write(trial);
+          long storedBytes = trial.files(trial.bucket(), "").mapToLong(Listed::sizeBytes).sum();
+          assertThat(storedBytes).isGreaterThan(trial.table().length());
+          always(trial, it -> assertThat(it.usage().currentBytes()).isEqualTo(storedBytes));
+        });
+    with(
+        Driver.Writes.class,
+        (writes, trial) -> {
+          writes.write(trial);
+          trial.millrace("rm", "-r", "--versions", trial.url(""));
+          assertThat(trial.usage().usedBytes()).isZero();
+        });
+    with(
+        Driver.Writes.class,
+        (writes, trial) -> {
+          long limitBytes = trial.usage().usedBytes() + 1;
+          trial
+              .node()
+              .call(
+                  QuotaOperations.SET_BUCKET,
+                  new QuotaOperations.SetBucketQuota(
+                      trial.bucket(), Optional.of(limitBytes), Optional.empty()));
+          assertThatThrownBy(() -> writes.write(trial))
+              .isInstanceOf(Driver.Refused.class)
+              .message()
+              .containsIgnoringCase("quota");
+          always(trial, it -> assertThat(it.usage().usedBytes()).isLessThan(limitBytes));
+        });
+  }
+
+  private void chargedOnce() {
+    with(Driver.Touches.class, (touches, trial) -> assertFree(trial, () -> touches.touch(trial)));
+    // These entry points skip what is already up to date. The others upload or compute it again.
+    if (Set.of(
+            EntryPoint.SYNC,
+            EntryPoint.IMPORT,
+            EntryPoint.COMMAND,
+            EntryPoint.RULE,
+            EntryPoint.QUERY,
+            EntryPoint.ANALYSIS)
+        .contains(entryPoint)) {
+      with(
+          Driver.Writes.class,
+          (writes, trial) -> {
+            writes.write(trial);
+            assertFree(trial, () -> writes.write(trial));
+          });
+    }
+    with(
+        Driver.Renames.class,
+        (renames, trial) -> assertFree(trial, () -> renames.rename(trial, INPUT, "b.csv")));
+  }
+
+  private static void assertFree(Trial trial, Runnable action) {
+    long usedBytes = trial.usage().usedBytes();
+    action.run();
+    assertThat(trial.usage().usedBytes()).isEqualTo(usedBytes);
+  }
+
+  private void permissions() {
+    if (driver instanceof Driver.Reads reads) {
+      Trial trial = trialWithout(Right.READ);
+      assertThatThrownBy(() -> reads.read(trial))
+          .isInstanceOf(Driver.Refused.class)
+          .hasMessageNotContaining(trial.secret());
+    }
+    if (driver instanceof Driver.Writes writes) {
+      assertRefused(trialWithout(Right.WRITE), writes::write);
+    }
+    if (driver instanceof Driver.Touches touches) {
+      assertRefused(trialWithout(Right.WRITE), touches::touch);
+    }
+    if (driver instanceof Driver.Deletes deletes) {
+      assertRefused(trialWithout(Right.DELETE), trial -> deletes.delete(trial, INPUT));
+    }
+    if (driver instanceof Driver.Renames renames) {
+      assertRefused(trialWithout(Right.WRITE), trial -> renames.rename(trial, INPUT, "b.csv"));
+    }
+  }
+
+  private static void assertRefused(Trial trial, Consumer<Trial> action) {
+    List<Listed> before = trial.files(trial.bucket(), "").toList();
+    assertThatThrownBy(() -> action.accept(trial)).isInstanceOf(Driver.Refused.class);
+    assertThat(trial.files(trial.bucket(), "")).isEqualTo(before);
+  }
+
+  private void locks() {
+    var retention = new BucketSettings.DefaultRetention(ObjectLock.Mode.COMPLIANCE, 10, true);
+    Trial trial = trial(role(), settings.locking(Optional.of(retention)), Right.values());
+    ObjectRef locked = trial.node().files().stat(trial.ref(INPUT)).ref();
+    if (driver instanceof Driver.Writes writes) {
+      writes.write(trial);
+      for (String key : trial.keys(OUTPUT_FOLDER)) {
+        ObjectRef written = trial.node().files().stat(trial.ref(key)).ref();
+        Lab.assertFails(ErrorCode.OBJECT_LOCKED, () -> trial.node().files().destroy(written));
+      }
+    }
+    if (driver instanceof Driver.Touches touches) {
+      attempt(() -> touches.touch(trial));
+    }
+    if (driver instanceof Driver.Renames renames) {
+      attempt(() -> renames.rename(trial, INPUT, "b.csv"));
+    }
+    if (driver instanceof Driver.Deletes deletes) {
+      trial.keys("in/").forEach(key -> attempt(() -> deletes.delete(trial, key)));
+    }
+    assertThat(Lab.get(trial.node(), locked)).isEqualTo(trial.table());
+  }
+
+  private void events() throws IOException {
+    try (var webhook = new FakeWebhook()) {
+      node.node()
+          .call(
+              EventOperations.SET_TARGET,
+              new EventOperations.SetEventTarget("lims", webhook.url(), Optional.empty()));
+      with(
+          Driver.Writes.class,
+          (writes, trial) ->
+              assertThat(notified(trial, webhook, () -> writes.write(trial)))
+                  .containsAll(
+                      trial.keys(OUTPUT_FOLDER).stream()
+                          .map(key -> "ObjectCreated " + key)
+                          .toList())
+                  .isNotEmpty());
+      with(
+          Driver.Deletes.class,
+          (deletes, trial) ->
+              assertThat(notified(trial, webhook, () -> deletes.delete(trial, INPUT)))
+                  .contains("ObjectRemoved " + INPUT));
+      with(
+          Driver.Renames.class,
+          (renames, trial) ->
+              assertThat(notified(trial, webhook, () -> renames.rename(trial, INPUT, "b.csv")))
+                  .contains("ObjectRemoved " + INPUT, "ObjectCreated in/b.csv"));
+    } finally {
+      node.node()
+          .call(EventOperations.REMOVE_TARGET, new EventOperations.RemoveEventTarget("lims", true));
+    }
+  }
+
+  /// Returns the kind and the key of each event that an action causes.
+  private static List<String> notified(Trial trial, FakeWebhook webhook, Runnable action) {
+    trial
+        .s3()
+        .ok(
+            "PUT /" + trial.bucket() + "?notification",
+            """
+            <NotificationConfiguration><QueueConfiguration><Queue>arn:minio:sqs::lims:webhook</Queue>
+            <Event>s3:ObjectCreated:*</Event><Event>s3:ObjectRemoved:*</Event>
+            </QueueConfiguration></NotificationConfiguration>
+            """);
+    int earlier = webhook.posts().size();
+    action.run();
+    NodeInternals.eventSender(trial.node()).step();
+    List<String> names = webhook.values("eventName");
+    List<String> keys = webhook.values("key");
+    return IntStream.range(earlier, names.size())
+        .mapToObj(i -> names.get(i).split(":", -1)[1] + " " + URLDecoder.decode(keys.get(i), UTF_8))
+        .toList();
+  }
+
+  private void rules() {
+    with(
+        Driver.Writes.class,
+        (writes, trial) -> {
+          String name = "after-" + trial.bucket();
+          trial.millrace(
+              "rules",
+              "add",
+              name,
+              trial.url(OUTPUT_FOLDER),
+              "checksum",
+              "sha256",
+              "-o",
+              trial.url("sums/"));
+          AbstractRulesTest.settle(trial.node(), name);
+
+          writes.write(trial);
+
+          AbstractRulesTest.settle(trial.node(), name);
+          assertThat(trial.keys("sums/")).isNotEmpty().hasSameSizeAs(trial.keys(OUTPUT_FOLDER));
+        });
+  }
+
+  private void explain() {
+    with(
+        Driver.Computes.class,
+        (computes, trial) -> {
+          computes.write(trial);
+          assertThat(trial.millrace("explain", trial.url(resultOf(trial)))).contains(INPUT);
+        });
+    with(
+        Driver.Renames.class,
+        (renames, trial) -> {
+          new JobDrivers.Command().write(trial);
+          renames.rename(trial, UPLOAD, "b.csv");
+          assertThat(trial.millrace("explain", trial.url("out/b.csv"))).contains(INPUT);
+        });
+    with(
+        Driver.Touches.class,
+        (touches, trial) -> {
+          trial.put("raw.csv", trial.table());
+          trial.millrace("run", "--exec", "cat", trial.url("raw.csv"), "-o", trial.url(INPUT));
+          touches.touch(trial);
+          assertThat(trial.millrace("explain", trial.url(INPUT))).contains("raw.csv");
+        });
+  }
+
+  /// An output that holds the data of the input. An analysis also writes summaries of its folder.
+  private static String resultOf(Trial trial) {
+    return trial.keys(OUTPUT_FOLDER).stream()
+        .filter(key -> key.equals(UPLOAD) || key.endsWith("/cleaned.csv"))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  private void erase() {
+    with(
+        Driver.Reads.class,
+        (reads, trial) -> {
+          assertThat(reads.read(trial)).contains(trial.secret());
+          erase(trial, INPUT);
+          assertThat(readOrRefusal(reads, trial)).doesNotContain(trial.secret());
+        });
+    with(
+        Driver.Writes.class,
+        (writes, trial) -> {
+          writes.write(trial);
+          erase(trial, writes instanceof Driver.Computes ? INPUT : UPLOAD);
+          assertThat(trial.contents(trial.bucket(), OUTPUT_FOLDER)).doesNotContain(trial.secret());
+        });
+    with(
+        Driver.Renames.class,
+        (renames, trial) -> {
+          renames.rename(trial, INPUT, "b.csv");
+          erase(trial, "in/b.csv");
+          assertThat(trial.usage().usedBytes()).isZero();
+        });
+    with(
+        Driver.Touches.class,
+        (touches, trial) -> {
+          touches.touch(trial);
+          erase(trial, INPUT);
+          assertThat(trial.usage().usedBytes()).isZero();
+        });
+  }
+
+  private void erase(Trial trial, String key) {
+    trial(Role.ADMINISTRATOR, settings).millrace("erase", "--yes", "--mixed", trial.url(key));
+  }
+
+  /// Runs `check` in a new trial with all permissions, if the driver has this ability.
+  private <D extends Driver> void with(Class<D> ability, BiConsumer<D, Trial> check) {
+    if (ability.isInstance(driver)) {
+      check.accept(ability.cast(driver), trial(role(), settings, Right.values()));
+    }
+  }
+
+  /// Runs `check` now, and again after a restore.
+  private void always(Trial trial, Consumer<Trial> check) {
+    check.accept(trial);
+    afterRestore.add(restored -> {
+      try (Trial continued = trial.in(restored)) {
+        check.accept(continued);
+      }
+    });
+  }
+
+  private Role role() {
+    return entryPoint == EntryPoint.IMPORT ? Role.ADMINISTRATOR : Role.USER;
+  }
+
+  private Trial trialWithout(Right right) {
+    return trial(
+        Role.USER, settings, EnumSet.complementOf(EnumSet.of(right)).toArray(Right[]::new));
+  }
+
+  private Trial trial(Role role, BucketSettings bucket, Right... rights) {
+    Trial trial = Trial.start(node, bucket, role);
+    trials.add(trial);
+    if (rights.length > 0) {
+      trial.grant(trial.bucket(), rights);
+    }
+    return trial;
+  }
+
+  private static String readOrRefusal(Driver.Reads reads, Trial trial) {
+    try {
+      return reads.read(trial);
+    } catch (Driver.Refused e) {
+      return e.toString();
+    }
+  }
+
+  /// Runs an action that may keep a promise either by refusing or by doing no harm.
+  private static void attempt(Runnable action) {
+    try {
+      action.run();
+    } catch (Driver.Refused _) {
+      // The caller checks the state afterwards.
+    }
+  }
+}
