@@ -31,6 +31,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -90,7 +91,17 @@ sealed interface AnalysisFolder {
     @Override
     public void put(String name, byte[] content) {
       var request = dev.millrace.client.Files.PutRequest.of(bucket, new ObjectKey(prefix + name));
-      millrace.files().put(request, new ByteArrayInputStream(content));
+      // Another version with the same content would only use up the quota.
+      if (find(name).filter(stored -> hasContent(stored, content)).isEmpty()) {
+        millrace.files().put(request, new ByteArrayInputStream(content));
+      }
+    }
+
+    private static boolean hasContent(Source file, byte[] content) {
+      byte[] stored = new byte[content.length];
+      return file.sizeBytes() == content.length
+          && file.read(0, stored, 0, stored.length) == stored.length
+          && Arrays.equals(stored, content);
     }
 
     @Override
