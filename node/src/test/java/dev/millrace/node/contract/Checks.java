@@ -221,6 +221,9 @@ final class Checks {
           Driver.Writes.class,
           (writes, trial) -> {
             writes.write(trial);
+            if (entryPoint == EntryPoint.ANALYSIS) {
+              writes.write(trial); // The report changes once, because it counts reused results.
+            }
             assertFree(trial, () -> writes.write(trial));
           });
     }

@@ -36,20 +36,37 @@ final class ContractTable {
     return switch (entryPoint) {
       case COMMAND_LINE, SYNC, MOUNT, CONSOLE, UPLOAD_LINK, IMPORT, RULE, QUERY -> checked();
       case S3, HTTP_API, SHARE_LINK -> checked("FileAuditTest#readsAndRefusalsAreFoundAtEveryDoor");
-      case COMMAND -> checked("FileAuditTest#aFileIsFollowedThroughJobsAndTheirResults", "JobAuditTest#theOutputsThatAFailedJobStoredHaveTheirAuthor");
+      case COMMAND ->
+          checked(
+              "FileAuditTest#aFileIsFollowedThroughJobsAndTheirResults",
+              "JobAuditTest#theOutputsThatAFailedJobStoredHaveTheirAuthor");
       case ANALYSIS -> checked("FileAuditTest#thoseWhoSawTheFiguresOfARecordingAreFound");
-      case STEP -> checked("StepAuditTest#readsAreFoundHoweverTheFileReachedTheStep", "StepAuditTest#aDeleteMarkerShowsWhoseStepLeftIt", "StepAuditTest#aCancelledStepLeavesATraceOfWhatItCouldRead");
+      case STEP ->
+          checked(
+              "StepAuditTest#readsAreFoundHoweverTheFileReachedTheStep",
+              "StepAuditTest#aDeleteMarkerShowsWhoseStepLeftIt",
+              "StepAuditTest#aCancelledStepLeavesATraceOfWhatItCouldRead");
     };
   }
 
   private static Cell otherResultsKept(EntryPoint entryPoint) {
     return switch (entryPoint) {
       case COMMAND_LINE, SYNC, MOUNT, S3, HTTP_API, UPLOAD_LINK, IMPORT, STEP -> checked();
-      case CONSOLE -> checked("ConsolePreviewsTest#everyActionIsClassified", "ConsoleReplaceTest#theReplaceDialogListsWhatTheJobDeletes", "ConsoleReplaceTest#resultsThatArriveAfterThePreviewAreKept");
+      case CONSOLE ->
+          checked(
+              "ConsolePreviewsTest#everyActionIsClassified",
+              "ConsoleReplaceTest#theReplaceDialogListsWhatTheJobDeletes",
+              "ConsoleReplaceTest#resultsThatArriveAfterThePreviewAreKept");
       case COMMAND -> checked("OutputSetsTest#aRunReportsTheEarlierResultsThatItDeleted");
-      case RULE -> checked("RuleOwnershipTest#aNewRuleKeepsTheResultsOfAnotherPersonOrProgram", "RuleOwnershipTest#aRestoredStoreKnowsWhoseResultsItHas");
+      case RULE ->
+          checked(
+              "RuleOwnershipTest#aNewRuleKeepsTheResultsOfAnotherPersonOrProgram",
+              "RuleOwnershipTest#aRestoredStoreKnowsWhoseResultsItHas");
       case QUERY -> checked("RuleOwnershipTest#aSummaryRuleKeepsAColleaguesSummary");
-      case ANALYSIS -> checked("RuleOwnershipTest#anAnalysisRuleKeepsAColleaguesResultAndCohortTable", "ConsoleReplaceTest#analysingAgainListsTheEarlierResult");
+      case ANALYSIS ->
+          checked(
+              "RuleOwnershipTest#anAnalysisRuleKeepsAColleaguesResultAndCohortTable",
+              "ConsoleReplaceTest#analysingAgainListsTheEarlierResult");
       case SHARE_LINK -> ONLY_READS;
     };
   }
@@ -59,13 +76,19 @@ final class ContractTable {
       case SYNC, MOUNT, RULE -> checked();
       case COMMAND_LINE -> checked("SymbolicLinksTest#listingsMarkALink");
       case S3 -> checked("S3SymbolicLinksTest#aLinkKeepsItsBytesAndIsNotFollowed");
-      case HTTP_API -> checked("SymbolicLinksTest#theApiDeliversTheBytesWithTheirKindAndRefusesAJob");
-      case CONSOLE -> checked("ConsoleSymbolicLinksTest#pagesMarkALink", "ConsoleSymbolicLinksTest#downloadsRefuseALinkAndAZipFileListsIt");
-      case SHARE_LINK -> checked("ConsoleSymbolicLinksTest#aSharedFolderMarksALinkAndDoesNotDeliverIt");
+      case HTTP_API ->
+          checked("SymbolicLinksTest#theApiDeliversTheBytesWithTheirKindAndRefusesAJob");
+      case CONSOLE ->
+          checked(
+              "ConsoleSymbolicLinksTest#pagesMarkALink",
+              "ConsoleSymbolicLinksTest#downloadsRefuseALinkAndAZipFileListsIt");
+      case SHARE_LINK ->
+          checked("ConsoleSymbolicLinksTest#aSharedFolderMarksALinkAndDoesNotDeliverIt");
       case COMMAND -> checked("SymbolicLinksTest#aJobLeavesOutTheLinksInAFolderAndItsRecordSaysSo");
       case QUERY -> checked("SymbolicLinksTest#aQueryRefusesANamedLinkAndReportsOneInAPattern");
       case ANALYSIS -> checked("SymbolicLinksTest#anAnalysisOfAFolderReportsALink");
-      case STEP -> checked("StepRunTest#itSeesLinksModesTimesAndEmptyFoldersAndChangesNothingByLooking");
+      case STEP ->
+          checked("StepRunTest#itSeesLinksModesTimesAndEmptyFoldersAndChangesNothingByLooking");
       case UPLOAD_LINK -> new NotApplicable("an upload link lists and delivers no file");
       case IMPORT -> new NotApplicable("an import delivers no stored file");
     };
@@ -74,10 +97,16 @@ final class ContractTable {
   private static Cell bytesCounted(EntryPoint entryPoint) {
     return switch (entryPoint) {
       case COMMAND_LINE, SYNC, MOUNT, UPLOAD_LINK, IMPORT -> checked();
-      case S3, HTTP_API -> checked("QuotasTest#anAdministratorFreesTheSpaceOfIdleUploadsOfBothKinds");
-      case CONSOLE -> checked("UnpublishedOutputTest#theConsoleShowsAndDiscardsWhatAFailedCommandKeeps");
-      case COMMAND, RULE, QUERY, ANALYSIS -> checked("UnpublishedOutputTest#aRefusedCommandKeepsNothing");
-      case STEP -> checked("UnpublishedOutputTest#aRefusedStepsOutputIsShownUntilItsOwnerCancelsIt", "UnpublishedOutputTest#aBackupLeavesTheOutputOutAndKeepsTheAuditTrail");
+      case S3, HTTP_API ->
+          checked("QuotasTest#anAdministratorFreesTheSpaceOfIdleUploadsOfBothKinds");
+      case CONSOLE ->
+          checked("UnpublishedOutputTest#theConsoleShowsAndDiscardsWhatAFailedCommandKeeps");
+      case COMMAND, RULE, QUERY, ANALYSIS ->
+          checked("UnpublishedOutputTest#aRefusedCommandKeepsNothing");
+      case STEP ->
+          checked(
+              "UnpublishedOutputTest#aRefusedStepsOutputIsShownUntilItsOwnerCancelsIt",
+              "UnpublishedOutputTest#aBackupLeavesTheOutputOutAndKeepsTheAuditTrail");
       case SHARE_LINK -> ONLY_READS;
     };
   }
@@ -154,7 +183,20 @@ final class ContractTable {
 
   private static Cell erase(EntryPoint entryPoint) {
     return switch (entryPoint) {
-      case COMMAND_LINE, SYNC, MOUNT, S3, HTTP_API, CONSOLE, SHARE_LINK, UPLOAD_LINK, IMPORT, COMMAND, RULE, QUERY, ANALYSIS -> checked();
+      case COMMAND_LINE,
+          SYNC,
+          MOUNT,
+          S3,
+          HTTP_API,
+          CONSOLE,
+          SHARE_LINK,
+          UPLOAD_LINK,
+          IMPORT,
+          COMMAND,
+          RULE,
+          QUERY,
+          ANALYSIS ->
+          checked();
       case STEP -> checked("StepAuditTest#eraseOffersTheLogOfAStepThatNeverCommitted");
     };
   }
