@@ -2,8 +2,8 @@ package dev.millrace.workflow;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.io.File;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,7 +52,7 @@ public record EngineCommand(List<String> words) {
         };
     return word.flatMap(it ->
             group(PIPELINE_FILE, it)
-                .or(() -> group(PROJECT, it).filter(_ -> engine().equals("nextflow"))))
+                .or(() -> engine().equals("nextflow") ? group(PROJECT, it) : Optional.empty()))
         .filter(name -> !name.matches("main|workflow"));
   }
 
@@ -102,8 +102,8 @@ public record EngineCommand(List<String> words) {
     }
     var builder =
         new ProcessBuilder("/usr/bin/env", words.getFirst(), "--version")
-            .directory(new File("/"))
-            .redirectInput(new File("/dev/null"))
+            .directory(Path.of("/").toFile())
+            .redirectInput(Path.of("/dev/null").toFile())
             .redirectError(ProcessBuilder.Redirect.DISCARD);
     builder.environment().clear();
     builder.environment().putAll(variables);

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.millrace.base.Waits;
 import java.io.FileDescriptor;
-import java.io.FileInputStream;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -45,9 +44,12 @@ final class EngineOutput {
   EngineOutput(Path folder, Consumer<String> log) throws IOException {
     this.log = log;
     boolean terminal = destination(1).toString().matches("/dev/(pts/|tty).*");
-    pumps.add(new Pump(folder.resolve(terminal ? TERMINAL_PIPE : "stdout"), FileDescriptor.out));
+    pumps.add(
+        new Pump(
+            folder.resolve(terminal ? TERMINAL_PIPE : "stdout"),
+            new FileOutputStream(FileDescriptor.out)));
     if (!destination(1).equals(destination(2))) {
-      pumps.add(new Pump(folder.resolve("stderr"), FileDescriptor.err));
+      pumps.add(new Pump(folder.resolve("stderr"), new FileOutputStream(FileDescriptor.err)));
     }
     for (Pump pump : pumps) {
       Waits.uninterrupted(new ProcessBuilder("mkfifo", pump.pipe.toString()).start()::waitFor);
@@ -92,13 +94,9 @@ final class EngineOutput {
     /// Increases at the start and the end of each write, so it is even while the pump awaits input.
     final AtomicLong stage = new AtomicLong();
 
-    Pump(Path pipe, FileDescriptor destination) {
+    Pump(Path pipe, OutputStream sink) {
       this.pipe = pipe;
-      this.thread =
-          Thread.ofPlatform()
-              .daemon()
-              .name("engine-output")
-              .unstarted(() -> copy(new FileOutputStream(destination)));
+      this.thread = Thread.ofPlatform().daemon().name("engine-output").unstarted(() -> copy(sink));
     }
 
     private void copy(OutputStream sink) {
@@ -106,7 +104,7 @@ final class EngineOutput {
       // `bytes` starts with the incomplete character, if any, at the end of the previous read.
       var bytes = ByteBuffer.allocate(BUFFER_BYTES);
       var text = CharBuffer.allocate(BUFFER_BYTES);
-      try (InputStream in = new FileInputStream(pipe.toFile())) {
+      try (InputStream in = Files.newInputStream(pipe)) {
         for (int count;
             (count = in.read(bytes.array(), bytes.position(), bytes.remaining())) >= 0; ) {
           stage.incrementAndGet();

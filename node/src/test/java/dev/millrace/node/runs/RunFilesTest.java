@@ -270,7 +270,7 @@ final class RunFilesTest {
     run.exit(0);
     FakeEngine.putLink(anna, "lab/linked/mine", OTHER_TASK + "hop");
     FakeEngine.putLink(anna, "lab/elsewhere/far", "../linked/" + TASK + "far");
-    FakeEngine.putLink(anna, "lab/linked/foreign", "/home/anna/lab/linked/" + TASK + "foreign");
+    FakeEngine.putLink(anna, "lab/linked/foreign", "/other-mount/linked/" + TASK + "foreign");
     for (String path : List.of("linked/", "linked/" + TASK + "shared")) {
       anna.call(
           LinkOperations.CREATE_LINK,

@@ -150,7 +150,7 @@ final class StepTable {
     boolean showsName = !step.name().isEmpty() && (trusted || process(step).isPresent());
     return new RunStep(
         number,
-        Optional.of(job.id()).filter(_ -> trusted),
+        trusted ? Optional.of(job.id()) : Optional.empty(),
         showsName ? step.name() : "Step " + number,
         process(step).orElse(UNNAMED_PROCESS),
         state == StepState.RUNNING && usage.startedMillis().isEmpty() ? StepState.WAITING : state,
@@ -163,7 +163,7 @@ final class StepTable {
         limits.memoryBytes(),
         usage.cpuMillis(),
         usage.memoryBytes(),
-        job.failure().filter(_ -> trusted && job.state() == JobState.FAILED));
+        trusted && job.state() == JobState.FAILED ? job.failure() : Optional.empty());
   }
 
   private Usage usage(Job job) {
@@ -209,10 +209,9 @@ final class StepTable {
         steps.getFirst().process(),
         counts,
         steps.getFirst().submittedMillis(),
-        steps.stream()
-            .flatMap(step -> step.endedMillis().stream())
-            .max(Long::compare)
-            .filter(_ -> counts.active() == 0),
+        counts.active() > 0
+            ? Optional.empty()
+            : steps.stream().flatMap(step -> step.endedMillis().stream()).max(Long::compare),
         steps.stream().mapToLong(this::requestedCpuMillis).sum(),
         steps.stream().mapToLong(RunStep::cpuMillis).sum(),
         steps.stream().mapToLong(RunStep::requestedMemoryBytes).max().orElse(0),
