@@ -39,7 +39,7 @@ final class ContractTableTest {
       Map.of(
           "ls find stat du versions jobs job logs templates",
           "they transfer no stored file",
-          "erase explain events cancel inputs",
+          "erase explain events cancel inputs runs",
           "they carry out one of the promises",
           "environments",
           "it stores its archives through the HTTP API",
