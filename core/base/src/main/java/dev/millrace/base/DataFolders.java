@@ -46,11 +46,20 @@ public final class DataFolders {
 
   /// Checks whether this folder itself is a data folder, ignoring its ancestors.
   public static Optional<Found> at(Path folder) {
+    return ofNodeAt(folder).or(() -> loginAt(folder));
+  }
+
+  /// Like [#at], but ignores a home that holds only a login, and therefore no stored data.
+  public static Optional<Found> ofNodeAt(Path folder) {
     for (Marker marker : MARKERS) {
       if (isMarked(folder, marker)) {
         return Optional.of(new Found(folder, marker.kind()));
       }
     }
+    return Optional.empty();
+  }
+
+  private static Optional<Found> loginAt(Path folder) {
     // A machine that only uses the command line and runs no node has a home with just a login:
     // `token` and `gateways`.
     return Files.isRegularFile(folder.resolve("token"))

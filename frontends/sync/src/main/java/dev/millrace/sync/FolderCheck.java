@@ -2,6 +2,7 @@ package dev.millrace.sync;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.millrace.base.DataFolders;
 import dev.millrace.base.Digests;
 import dev.millrace.base.Limits;
 import dev.millrace.base.MillraceException;
@@ -15,6 +16,7 @@ import dev.millrace.local.LocalTree;
 import dev.millrace.local.PathNames;
 import dev.millrace.local.StopSignal;
 import dev.millrace.model.ByteRange;
+import dev.millrace.model.KeyFilter;
 import dev.millrace.model.ListRequest;
 import dev.millrace.model.Listed;
 import java.io.IOException;
@@ -26,7 +28,6 @@ import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -48,9 +49,11 @@ public final class FolderCheck {
   ///
   /// @param unreadable the number of local files and folders that could not be read
   /// @param obsolete the stored journals that their local databases no longer have
-  /// @param changed the files that arrived or changed during the check. Each of them is also in
-  ///   `missing` or `different`
+  /// @param changed the files that arrived or changed during the check, or disappeared without
+  ///   being stored. Each of them is also in `missing` or `different`
   /// @param emptyFolders the empty local folders that don't exist in the store
+  /// @param dataFolders the homes and disks of Millrace nodes inside the folder. Deleting them
+  ///   would destroy stored files, perhaps the very copies that were checked
   public record Result(
       long matching,
       List<String> missing,
@@ -58,14 +61,18 @@ public final class FolderCheck {
       long unreadable,
       List<String> obsolete,
       List<String> changed,
-      List<String> emptyFolders) {
+      List<String> emptyFolders,
+      List<String> dataFolders) {
     public long total() {
       return matching + missing.size() + different.size() + unreadable;
     }
 
     /// Whether the local files may be deleted.
     public boolean passed() {
-      return matching > 0 && matching == total() && obsolete.stream().allMatch(Result::isHarmless);
+      return matching > 0
+          && matching == total()
+          && dataFolders.isEmpty()
+          && obsolete.stream().allMatch(Result::isHarmless);
     }
 
     /// Whether an obsolete file is SQLite's shared-memory index, which holds no data.
@@ -88,7 +95,7 @@ public final class FolderCheck {
   private final SourceFolder source;
   private final Destination target;
   private final StopSignal stop;
-  private final Map<String, Verdict> verdicts = new HashMap<>();
+  private final Map<String, Verdict> verdicts = new LinkedHashMap<>();
   private final Set<String> unreadableFiles = new HashSet<>();
   private final Map<String, MillraceException> errors = new LinkedHashMap<>();
   private final List<String> missing = new ArrayList<>();
@@ -96,6 +103,7 @@ public final class FolderCheck {
   private final List<String> obsolete = new ArrayList<>();
   private final List<String> changed = new ArrayList<>();
   private final List<String> emptyFolders = new ArrayList<>();
+  private final List<String> dataFolders = new ArrayList<>();
   private long matching;
 
   public FolderCheck(
@@ -119,17 +127,21 @@ public final class FolderCheck {
             checkEmptyFolder(path);
           } else {
             notices.accept(PathNames.shown(path) + ": " + why + ": skipped");
+            checkDataFolder(path);
           }
         });
+    verdicts.forEach(this::judgeVanished);
     errors.values().forEach(failures);
-    return new Result(matching, missing, different, errors.size(), obsolete, changed, emptyFolders);
+    return new Result(
+        matching, missing, different, errors.size(), obsolete, changed, emptyFolders, dataFolders);
   }
 
   private void walk(Consumer<FolderDiff.Step.Pair> pairs, BiConsumer<Path, String> skipped) {
     LocalTree tree = source.walk();
     // This listing leaves out files whose data the store has lost, so they count as missing.
     StoredListing listing = StoredListing.readable(files, target.bucket(), target.prefix());
-    FolderDiff diff = new FolderDiff(tree, listing, target.prefix(), source.filter());
+    // The tree applies the filter to local files. A stored journal matters even if it is excluded.
+    FolderDiff diff = new FolderDiff(tree, listing, target.prefix(), KeyFilter.ALL);
     while (diff.hasNext()) {
       stop.check();
       switch (diff.next()) {
@@ -165,7 +177,7 @@ public final class FolderCheck {
     if (unreadableFiles.contains(pair.path())) {
       return;
     }
-    Verdict verdict = verdicts.get(pair.path());
+    Verdict verdict = verdicts.remove(pair.path());
     if (verdict == null || !verdict.compared().equals(new Compared(file, pair.stored()))) {
       changed.add(pair.path());
     } else if (verdict.matches()) {
@@ -173,6 +185,15 @@ public final class FolderCheck {
       return;
     }
     (pair.stored().isEmpty() ? missing : different).add(pair.path());
+  }
+
+  /// Handles a file that only the first pass found. If it wasn't stored, it still fails the check,
+  /// because it may have been renamed during the second pass, or its drive may return.
+  private void judgeVanished(String path, Verdict verdict) {
+    if (!verdict.matches()) {
+      changed.add(path);
+      (verdict.compared().etag().isEmpty() ? missing : different).add(path);
+    }
   }
 
   /// Looks at a file that exists only in the store. A write-ahead log that is newer than its
@@ -183,10 +204,13 @@ public final class FolderCheck {
     Optional<Path> database =
         SpecialFileNames.databaseOf(pair.path())
             .filter(KeyFolder::isValidRelativePath)
+            .filter(source.filter()::accepts)
             .filter(name -> LocalNames.forbiddenReason(source.root(), name).isEmpty())
             .map(source::resolve)
             .filter(DatabaseFiles::isDatabase);
-    if (database.isEmpty() || stored.sizeBytes() == 0) {
+    if (database.isEmpty()
+        || stored.sizeBytes() == 0
+        || Files.exists(source.resolve(pair.path()))) {
       return;
     }
     Instant written = stored.file().modified().orElse(Instant.ofEpochMilli(stored.storedMillis()));
@@ -204,12 +228,29 @@ public final class FolderCheck {
     if (folder.equals(source.root())) {
       return;
     }
-    String path = PathNames.slashed(source.root().relativize(folder)) + "/";
+    String path = relativePath(folder);
     String prefix = target.prefix() + path;
     if (prefix.getBytes(UTF_8).length > Limits.KEY_BYTES
         || files.list(ListRequest.all(target.bucket(), prefix).limitedTo(1)).entries().isEmpty()) {
       emptyFolders.add(path);
     }
+  }
+
+  /// Notes a skipped entry if it holds a node's data. One that is only reached through a link
+  /// doesn't count, because deleting the checked folder removes just the link.
+  private void checkDataFolder(Path entry) {
+    try {
+      if (DataFolders.ofNodeAt(entry).isPresent()
+          && entry.toRealPath().startsWith(source.root().toRealPath())) {
+        dataFolders.add(relativePath(entry));
+      }
+    } catch (IOException e) {
+      noteError(LocalErrors.reading(entry, e));
+    }
+  }
+
+  private String relativePath(Path folder) {
+    return PathNames.slashed(source.root().relativize(folder)) + "/";
   }
 
   /// Downloads a stored file to compute its MD5. This is needed when the ETag doesn't match,

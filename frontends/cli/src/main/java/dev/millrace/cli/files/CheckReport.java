@@ -42,7 +42,7 @@ record CheckReport(Session session, SourceFolder source, Destination target) {
     }
     if (!result.changed().isEmpty()) {
       session.printNotice(
-          "%s: %s arrived or changed during the check, including %s: check again when nothing is writing to the folder"
+          "%s: %s arrived, changed or disappeared during the check, including %s: check again when nothing is writing to the folder"
               .formatted(
                   folder,
                   Printable.count(result.changed().size(), "file"),
@@ -52,6 +52,11 @@ record CheckReport(Session session, SourceFolder source, Destination target) {
       session.printNotice(
           "%s: %s not stored, because sync stores only files: put a file into each one that you need"
               .formatted(folder, Printable.count(result.emptyFolders().size(), "empty folder")));
+    }
+    for (String path : result.dataFolders()) {
+      session.printNotice(
+          "%s: don't delete this folder, because Millrace keeps stored files in %s: check and delete the other subfolders one by one"
+              .formatted(folder, path));
     }
     for (String path : result.obsolete()) {
       session.printNotice(

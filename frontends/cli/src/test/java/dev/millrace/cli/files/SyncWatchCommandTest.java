@@ -100,6 +100,13 @@ final class SyncWatchCommandTest {
     assertThat(outcome.err())
         .hasLineCount(1)
         .contains("mr://lab/in/r.db-journal", "millrace rm", "crashed");
+    String[] excluding = {"sync", "--check", "--exclude", "*-journal", "dir", "mr://lab/in"};
+    assertThat(shell.run(excluding).status()).isOne();
+    assertThat(shell.run("sync", "--check", "--exclude", "r.db*", "dir", "mr://lab/in").status())
+        .isZero();
+    shell.write("dir/r.db-journal", "rows");
+    assertThat(shell.run(excluding).status()).isZero();
+    Files.delete(folder.resolve("dir/r.db-journal"));
     shell.run("rm", "mr://lab/in/r.db-journal");
     assertThat(shell.run(CHECK).status()).isZero();
   }

@@ -298,9 +298,13 @@ public final class FolderWatch {
     if (blocker.isPresent()
         && scan.startNanos() - waiting.sinceNanos()
             >= Markers.OVERDUE_SETTLES * options.settle().toNanos()) {
-      progress.warn(
-          "%s: this marker is waiting for %s: fix that file, or skip it with --exclude"
-              .formatted(path, blocker.get()));
+      // Excluding an obsolete journal would release the marker, but leave the journal stored.
+      String remedy =
+          files.get(blocker.get()).phase() instanceof Phase.Leftover
+              ? "delete that obsolete journal with 'millrace rm \"%s%s\"'"
+                  .formatted(options.target(), blocker.get())
+              : "fix that file, or skip it with --exclude";
+      progress.warn("%s: this marker is waiting for %s: %s".formatted(path, blocker.get(), remedy));
     }
     return blocker.isEmpty();
   }

@@ -58,6 +58,9 @@ record Transitions(long settleNanos) {
   private static final long MAX_RETRY_NANOS = Duration.ofMinutes(5).toNanos();
   private static final long WITHHELD_RETRY_NANOS = Duration.ofMinutes(10).toNanos();
 
+  /// How soon the watcher notices that someone has deleted a journal that holds back a marker.
+  private static final long JOURNAL_RETRY_NANOS = Duration.ofMinutes(1).toNanos();
+
   /// The longest time for which a growing file must stay unchanged before it is uploaded.
   private static final long MAX_QUIET_NANOS = Duration.ofMinutes(10).toNanos();
 
@@ -200,7 +203,8 @@ record Transitions(long settleNanos) {
 
   private FileState failed(FileState state, String why, long now) {
     if (state.phase() instanceof Leftover leftover) {
-      return state.with(new Leftover(now + MAX_RETRY_NANOS, Optional.of(why), leftover.ifKept()));
+      long retryNanos = state.isOutdatedJournal() ? JOURNAL_RETRY_NANOS : MAX_RETRY_NANOS;
+      return state.with(new Leftover(now + retryNanos, Optional.of(why), leftover.ifKept()));
     }
     Waiting waiting = waiting(state, now);
     long delayNanos =

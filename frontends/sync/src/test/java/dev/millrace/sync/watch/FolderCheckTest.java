@@ -2,6 +2,7 @@ package dev.millrace.sync.watch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.millrace.base.FolderTree;
 import dev.millrace.sync.FolderCheck;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -35,9 +36,7 @@ final class FolderCheckTest {
     var queries = new AtomicInteger();
     watch.store.beforeQuery =
         () -> {
-          if (StackWalker.getInstance()
-                  .walk(frames -> frames.anyMatch(it -> it.getMethodName().equals("downloadedMd5")))
-              && queries.incrementAndGet() == 1) {
+          if (isDownloading() && queries.incrementAndGet() == 1) {
             changeBothSides();
           }
         };
@@ -56,6 +55,51 @@ final class FolderCheckTest {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  @Test
+  void anUnstoredFileThatDisappearsDuringTheCheckFailsIt() throws IOException {
+    watch.writeAll("kept", "share/stored", "share/unstored", "z");
+    watch.store.put("kept", "kept");
+    watch.store.put("share/stored", "share/stored");
+    watch.store.put("z", "y");
+    watch.store.beforeQuery =
+        () -> {
+          if (isDownloading()) {
+            FolderTree.remove(watch.dir.resolve("share"));
+            FolderTree.remove(watch.dir.resolve("z"));
+          }
+        };
+    FolderCheck.Result result = watch.check();
+    assertThat(result.changed()).containsExactly("share/unstored", "z");
+    assertThat(result.missing()).containsExactly("share/unstored");
+    assertThat(result.different()).containsExactly("z");
+    assertThat(result.passed()).isFalse();
+  }
+
+  private static boolean isDownloading() {
+    return StackWalker.getInstance()
+        .walk(frames -> frames.anyMatch(it -> it.getMethodName().equals("downloadedMd5")));
+  }
+
+  @Test
+  void aFolderThatContainsANodesDataMustNotBeDeleted() throws IOException {
+    watch.writeAll("a");
+    watch.store.put("a", "a");
+    watch.writeAll("login/token");
+    watch.write("login/gateways", "https://example.org");
+    Path disk = Files.createDirectory(folder.resolve("disk"));
+    Files.writeString(disk.resolve("disk"), "millrace disk\n");
+    Files.createSymbolicLink(watch.dir.resolve("link"), disk);
+    Files.createSymbolicLink(watch.dir.resolve("parent"), folder);
+    assertThat(watch.check().dataFolders()).isEmpty();
+    watch.remove("parent");
+    assertThat(watch.check().passed()).isTrue();
+
+    watch.write("deep/store/disk", "millrace disk\n");
+    FolderCheck.Result result = watch.check();
+    assertThat(result.dataFolders()).containsExactly("deep/store/");
+    assertThat(result.passed()).isFalse();
   }
 
   @Test

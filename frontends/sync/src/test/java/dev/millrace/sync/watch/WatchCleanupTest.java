@@ -127,13 +127,16 @@ final class WatchCleanupTest {
     watch.write("done", "");
     watch.steps(70);
     assertThat(watch.err()).containsOnlyOnce("can corrupt its database");
+    assertThat(watch.err())
+        .contains("done: this marker is waiting", "'millrace rm \"mr://lab/in/r.db-wal\"'")
+        .doesNotContain("--exclude");
     watch.restart();
     watch.steps(20);
     assertThat(watch.stored()).containsExactly("r.db", "r.db-wal");
 
     watch.store.accept();
     watch.store.delete("r.db-wal");
-    watch.steps(61);
+    watch.steps(13);
     assertThat(watch.stored()).containsExactly("done", "r.db");
     assertThat(watch.problems()).isEmpty();
   }
