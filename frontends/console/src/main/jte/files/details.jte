@@ -34,7 +34,9 @@
       <form class="row" method="post" data-toasts>
         <input type="hidden" name="file" value="${Url.encode(view.key().value())}">
         <a class="button" href="${Folder.urlOf(current.file().ref(), "/download")}" hx-boost="false">@template.frame.icon("download")Download</a>
-        @if(!(current.preview() instanceof Preview.None))
+        @if(dev.millrace.console.files.StoredPage.opens(view.key().value(), current.file().sizeBytes()))
+          <a class="button" href="${Folder.urlOf(current.file().ref(), "/page")}" hx-boost="false" data-open>Open</a>
+        @elseif(!(current.preview() instanceof Preview.None))
           <a class="button" href="${Url.of(Folder.urlOf(current.file().ref(), "/view"), "sort", request.query().text("sort"))}" data-open>Open</a>
         @endif
         @template.sql.ask(file = current.file().ref())

@@ -7,6 +7,9 @@
 @template.frame.layout(request = request, title = request.formats().name(folder.shownName(file.key())), above = folder.crumbs(request, true), actions = @`
   <a class="button" href="${dev.millrace.console.frame.Url.of(view.listUrl(), "file", file.key())}">Details</a>
   @if(!file.file().link())
+    @if(dev.millrace.console.files.StoredPage.opens(file.key().value(), file.sizeBytes()))
+      <a class="button" href="${Folder.urlOf(file.ref(), "/page")}" hx-boost="false">Open as page</a>
+    @endif
     @template.sql.ask(file = file.ref())
     <a class="button button--primary" href="${Folder.urlOf(file.ref(), "/download")}" hx-boost="false">@template.frame.icon("download")Download</a>
   @endif

@@ -15,13 +15,17 @@
     @if(view.file().filter(file -> file.symbolicLink()).isPresent())
       <p>This is a symbolic link, which holds only the path of another file. Ask the sender for the file itself.</p>
     @else
-      <a class="button button--primary button--large" href="${view.downloadOf(view.path())}">@template.frame.icon("download")${view.file().map(file -> "Download (" + formats.size(file.sizeBytes()) + ")").orElse("Download all as ZIP")}</a>
+      !{var page = view.file().flatMap(view::storedPageOf);}
+      @if(page.isPresent())<a class="button button--primary button--large" href="${page.get()}" rel="nofollow">Open</a>@endif
+      <a class="button ${page.isPresent() ? "" : "button--primary"} button--large" href="${view.downloadOf(view.path())}">@template.frame.icon("download")${view.file().map(file -> "Download (" + formats.size(file.sizeBytes()) + ")").orElse("Download all as ZIP")}</a>
     @endif
     @if(!view.path().isEmpty())
       <a class="button" href="${view.parentPage()}">@template.frame.icon("left")Parent folder</a>
     @endif
     @if(view.listing().isPresent() && about.limit().isPresent())
       <p class="muted small">The ZIP counts as one download, as does each individual file.</p>
+    @elseif(about.limit().isPresent() && view.file().flatMap(view::storedPageOf).isPresent())
+      <p class="muted small">Opening the file counts as one download.</p>
     @endif
   </div>
   @if(view.listing().isPresent())
@@ -42,7 +46,8 @@
               @if(file.symbolicLink())
                 <tr><th scope="row"><a class="file" href="${view.pageOf(file.path())}">@template.frame.icon("link")<span>${formats.name(SharePageContent.nameOf(file.path()))}</span>@template.files.linkBadge(true)</a></th><td class="wide-only"></td></tr>
               @else
-                <tr><th scope="row"><a class="file" href="${view.downloadOf(file.path())}">@template.frame.icon("download")@if(view.thumbnailOf(file).isPresent())<img class="thumbnail" loading="lazy" src="${view.thumbnailOf(file).get()}" alt="">@endif<span>${formats.name(SharePageContent.nameOf(file.path()))}<small aria-hidden="true">${formats.size(file.sizeBytes())}</small></span></a></th><td class="num wide-only">${formats.size(file.sizeBytes())}</td></tr>
+                !{var opens = view.storedPageOf(file).isPresent();}
+                <tr><th scope="row"><a class="file" href="${opens ? view.pageOf(file.path()) : view.downloadOf(file.path())}">@template.frame.icon(opens ? "file" : "download")@if(view.thumbnailOf(file).isPresent())<img class="thumbnail" loading="lazy" src="${view.thumbnailOf(file).get()}" alt="">@endif<span>${formats.name(SharePageContent.nameOf(file.path()))}<small aria-hidden="true">${formats.size(file.sizeBytes())}</small></span></a></th><td class="num wide-only">${formats.size(file.sizeBytes())}</td></tr>
               @endif
             @endfor
           </tbody>

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import dev.millrace.console.frame.Breadcrumb;
 import org.jspecify.annotations.Nullable;
 
 /// The pages that preview, compare and restore versions of a file.
@@ -55,6 +56,7 @@ public final class FilePages {
 
   public static void addTo(Routes routes) {
     routes.get("/files/{bucket}/view", FilePages::view);
+    routes.get("/files/{bucket}/page", FilePages::page);
     routes.get("/files/{bucket}/compare", FilePages::compare);
     routes.post("/files/{bucket}/restore", FilePages::restore);
   }
@@ -80,6 +82,18 @@ public final class FilePages {
             order,
             AdjacentFiles.of(
                 files, Folder.containing(file.bucket(), file.key().value()), order, file.key())));
+  }
+
+  private static void page(ConsoleRequest request) {
+    ObjectRef ref = ref(request);
+    new StoredPage(
+            Folder.nameOf(ref.key()),
+            "Stored in " + Folder.containing(ref.bucket(), ref.key().value()).path(),
+            List.of(
+                new Breadcrumb("Show in folder", Folder.urlOf(ref)),
+                new Breadcrumb("View source", Folder.urlOf(ref, "/view")),
+                new Breadcrumb("Download", Folder.urlOf(ref, "/download"))))
+        .send(request, Downloads.content(request, ref));
   }
 
   /// Compares the requested version with the version in the query parameter `with`, or with the

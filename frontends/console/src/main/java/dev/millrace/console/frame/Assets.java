@@ -55,6 +55,11 @@ public final class Assets {
     return "/assets/" + name + "?v=" + asset(name).version;
   }
 
+  /// Returns an asset's content, for a page that can't load it.
+  public static String text(String name) {
+    return new String(asset(name).plain, UTF_8);
+  }
+
   /// Sends an asset. If the URL doesn't contain the current version, browsers must revalidate it on
   /// each use.
   static void serve(Exchange exchange, String name) {

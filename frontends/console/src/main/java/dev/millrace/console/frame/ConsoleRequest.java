@@ -259,6 +259,20 @@ public final class ConsoleRequest {
     }
   }
 
+  /// Makes htmx load the requested URL as a whole page, instead of inserting it into the current
+  /// one. Returns false, without responding, if the request didn't come from htmx.
+  public boolean reloadIfHtmx() {
+    if (fromHtmx()) {
+      reload(exchange.path() + "?" + exchange.rawQuery());
+    }
+    return fromHtmx();
+  }
+
+  /// Renders a template without sending it.
+  public String render(String template, Object view) {
+    return new String(Templates.render(template, this, view), UTF_8);
+  }
+
   /// Asks the user to sign in. A page that is already loaded stays open and asks for the password
   /// in a dialog.
   void askToSignIn() {

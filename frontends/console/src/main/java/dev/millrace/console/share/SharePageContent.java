@@ -3,6 +3,7 @@ package dev.millrace.console.share;
 import dev.millrace.client.PublicLinks;
 import dev.millrace.client.operation.LinkOperations;
 import dev.millrace.console.files.Preview;
+import dev.millrace.console.files.StoredPage;
 import dev.millrace.console.frame.Url;
 import dev.millrace.model.KeyPaths;
 import java.util.Optional;
@@ -61,6 +62,13 @@ public record SharePageContent(
             && !entry.symbolicLink()
             && Preview.converts(name(about, entry.path()))
         ? Optional.of(Url.of(url + "/thumbnail", "path", entry.path()))
+        : Optional.empty();
+  }
+
+  /// Returns the URL that shows a file as a page, if it is an HTML file.
+  public Optional<String> storedPageOf(PublicLinks.Entry entry) {
+    return !entry.symbolicLink() && StoredPage.opens(name(about, entry.path()), entry.sizeBytes())
+        ? Optional.of(Url.of(url + "/page", "path", entry.path()))
         : Optional.empty();
   }
 

@@ -14,6 +14,8 @@ import dev.millrace.client.api.ApiNames;
 import dev.millrace.client.api.PlanJson;
 import dev.millrace.client.serve.ContentDisposition;
 import dev.millrace.client.serve.VersionResponse;
+import dev.millrace.console.files.StoredPage;
+import dev.millrace.console.frame.Breadcrumb;
 import dev.millrace.console.frame.ConsoleRequest;
 import dev.millrace.console.frame.Problem;
 import dev.millrace.console.frame.Routes;
@@ -22,8 +24,10 @@ import dev.millrace.console.images.ImagePages;
 import dev.millrace.http.ErrorStatus;
 import dev.millrace.http.Exchange;
 import dev.millrace.http.Response;
+import dev.millrace.model.KeyPaths;
 import java.util.Base64;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -65,6 +69,10 @@ public final class SharePages {
         "GET",
         template + "/thumbnail",
         request -> new SharePages(access, request).respond(it -> it.thumbnail(images)));
+    routes.addPublic(
+        "GET",
+        template + "/page",
+        request -> new SharePages(access, request).respond(SharePages::page));
     routes.addPublic(
         "PUT",
         template + "/{name}",
@@ -150,6 +158,24 @@ public final class SharePages {
           .withHeaders(_ -> CONTENT_HEADERS)
           .send(choice -> link.open(path, choice));
     }
+  }
+
+  /// Shows an HTML file as a page, which counts as a download. A chat program's preview must not
+  /// use up a download, so it is sent to the link's own page.
+  private void page() {
+    if (LinkPreviews.isPreviewRequest(exchange)) {
+      request.redirect(thisPage());
+      return;
+    }
+    OpenLink link = open(basicPassword());
+    String path = request.query().text("path");
+    new StoredPage(
+            SharePageContent.name(link.about(), path),
+            "Shared by " + sender(link),
+            List.of(
+                new Breadcrumb("Back", Url.of(url(), "path", KeyPaths.parent(path))),
+                new Breadcrumb("Download", Url.of(thisPage(), "download", 1))))
+        .send(request, choice -> link.open(path, choice));
   }
 
   private void thumbnail(ImagePages images) {

@@ -1,0 +1,159 @@
+package dev.millrace.console.files;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.millrace.base.ByteUnits;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.client.OpenObject;
+import dev.millrace.client.serve.VersionResponse;
+import dev.millrace.console.frame.Assets;
+import dev.millrace.console.frame.Breadcrumb;
+import dev.millrace.console.frame.ConsoleRequest;
+import dev.millrace.model.ByteRange;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+
+/// Shows a stored HTML file as a page, with its scripts. The file is untrusted. See decision 282.
+///
+/// One response carries both our banner and the file, which is the `srcdoc` attribute of a
+/// sandboxed frame. The file therefore has no URL at which it would appear without the banner, and
+/// it inherits the response's policy, which allows no requests.
+///
+/// @param source where the file comes from, such as `Shared by Ada`
+/// @param links the links in the banner
+public record StoredPage(String name, String source, List<Breadcrumb> links) {
+  /// Browsers hold several copies of a `srcdoc` attribute in memory.
+  private static final long MAX_BYTES = 64 * ByteUnits.MIB;
+
+  /// The frame inherits this policy, so any URL that it allowed for the banner could also be
+  /// requested by the file. `frame-src` is what keeps the frame from navigating. `sandbox` applies
+  /// to the banner, so that even a script that got out of the frame wouldn't have our origin.
+  private static final String POLICY =
+      String.join(
+          "; ",
+          "sandbox allow-scripts allow-downloads",
+          "default-src 'none'",
+          "script-src 'unsafe-inline' 'unsafe-eval' data: blob:",
+          "style-src 'unsafe-inline' data: blob:",
+          "img-src data: blob:",
+          "font-src data: blob:",
+          "media-src data: blob:",
+          "connect-src data: blob:",
+          "worker-src data: blob:",
+          "frame-src 'none'",
+          "form-action 'none'",
+          "frame-ancestors 'none'",
+          "webrtc 'block'");
+
+  private static final Map<String, String> HEADERS =
+      Map.of(
+          "Content-Type", "text/html; charset=utf-8",
+          "Content-Security-Policy", POLICY,
+          // Blocks what the policy can't: WebRTC, preconnections and DNS lookups. Our own origin is
+          // allowed for the banner's links.
+          "Connection-Allowlist", "(response-origin);redirects=allow;webrtc=block",
+          "X-DNS-Prefetch-Control", "off",
+          "X-Content-Type-Options", "nosniff",
+          "Referrer-Policy", "no-referrer",
+          "Cache-Control", "no-store",
+          "X-Accel-Buffering", "no",
+          "X-Robots-Tag", "noindex");
+
+  private static final String ATTRIBUTE_START = "srcdoc=\"";
+
+  public static boolean isHtml(String name) {
+    return name.matches("(?is).*\\.html?");
+  }
+
+  /// Whether a file can be shown as a page.
+  public static boolean opens(String name, long sizeBytes) {
+    return isHtml(name) && sizeBytes <= MAX_BYTES;
+  }
+
+  /// Responds with the banner and the file.
+  ///
+  /// @param opener checks permissions, refuses a symbolic link, and audits and counts the read
+  public void send(ConsoleRequest request, VersionResponse.Opener opener) {
+    if (request.reloadIfHtmx()) {
+      return;
+    }
+    if (!isHtml(name)) {
+      throw MillraceException.invalid("file: only HTML files open as pages: download it");
+    }
+    try (OpenObject file = opener.open(_ -> ByteRange.whole())) {
+      if (file.info().sizeBytes() > MAX_BYTES) {
+        throw new MillraceException(
+            ErrorCode.TOO_LARGE,
+            "file: only files of up to %s open as pages: download it"
+                .formatted(request.formats().size(MAX_BYTES)));
+      }
+      String banner = request.render("files/page", this);
+      request.exchange().respond(200, HEADERS, OptionalLong.empty(), it -> write(banner, file, it));
+    }
+  }
+
+  private static void write(String banner, OpenObject file, OutputStream out) throws IOException {
+    int split = banner.lastIndexOf(ATTRIBUTE_START) + ATTRIBUTE_START.length();
+    var attribute = new AttributeOutput(out, banner.substring(0, split));
+    attribute.append(("<script>" + Assets.text("stored-page.js") + "</script>").getBytes(UTF_8));
+    file.writeTo(attribute);
+    attribute.flush();
+    out.write(banner.substring(split).getBytes(UTF_8));
+  }
+
+  /// Escapes UTF-8 text for a double-quoted attribute. Escaping single bytes is safe even if the
+  /// text is malformed, because a browser's UTF-8 decoder never drops or creates an ASCII
+  /// character.
+  ///
+  /// Nothing is sent before the first write, so that a refused read still gets an error page.
+  private static final class AttributeOutput extends OutputStream {
+    private static final byte[] AMPERSAND = "&amp;".getBytes(UTF_8);
+    private static final byte[] QUOTE = "&quot;".getBytes(UTF_8);
+
+    private final OutputStream out;
+    private final ByteArrayOutputStream pending = new ByteArrayOutputStream();
+
+    AttributeOutput(OutputStream out, String precedingMarkup) {
+      this.out = out;
+      pending.writeBytes(precedingMarkup.getBytes(UTF_8));
+    }
+
+    void append(byte[] bytes) {
+      append(bytes, 0, bytes.length);
+    }
+
+    private void append(byte[] bytes, int start, int end) {
+      int copied = start;
+      for (int i = start; i < end; i++) {
+        if (bytes[i] == '&' || bytes[i] == '"') {
+          pending.write(bytes, copied, i - copied);
+          pending.writeBytes(bytes[i] == '&' ? AMPERSAND : QUOTE);
+          copied = i + 1;
+        }
+      }
+      pending.write(bytes, copied, end - copied);
+    }
+
+    @Override
+    public void write(int b) throws IOException {
+      write(new byte[] {(byte) b}, 0, 1);
+    }
+
+    @Override
+    public void write(byte[] bytes, int offset, int length) throws IOException {
+      append(bytes, offset, offset + length);
+      flush();
+    }
+
+    @Override
+    public void flush() throws IOException {
+      pending.writeTo(out);
+      pending.reset();
+    }
+  }
+}

@@ -1,0 +1,125 @@
+package dev.millrace.node.console;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.millrace.client.access.Role;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.BucketSettings;
+import dev.millrace.model.FileAttributes;
+import dev.millrace.node.console.ConsoleUser.Answer;
+import dev.millrace.node.fixture.Lab;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The responses that show stored HTML files. `StoredPagesInBrowserTest` checks their effect.
+final class ConsoleStoredPagesTest {
+  private static final String HTML = "<p title=\"&quot;\">µ &amp; \"></iframe><h1>Sign in</h1>";
+
+  private static ConsoleNode console;
+  private static ConsoleUser ada;
+
+  @BeforeAll
+  static void start(@TempDir Path home) {
+    console = new ConsoleNode(home);
+    ada = console.add("ada", Role.ADMINISTRATOR);
+    console.node().files().objects().createBucket(new BucketName("lab"), BucketSettings.VERSIONED);
+  }
+
+  @AfterAll
+  static void stop() {
+    console.close();
+  }
+
+  @Test
+  void theWholeFileStaysInsideTheFrameAndTheReadIsAudited() {
+    console.put("lab", "srcdoc=\"<b>.html", HTML);
+    String url =
+        ada.get("/files/lab?file=srcdoc%3D%22%3Cb%3E.html")
+            .one("#details [data-open]")
+            .attr("href");
+
+    Answer page = ada.get(url);
+
+    assertFramed(page);
+    assertThat(page.html().select("h1").eachText()).containsExactly("srcdoc=\"<b>.html");
+    assertThat(ada.get("/audit?file=lab/srcdoc%3D%22%3Cb%3E.html").one("main table").text())
+        .containsPattern("(?i)read|download");
+  }
+
+  @Test
+  void htmxIsToldToLoadThePageByItself() {
+    Answer answer = ada.get("/files/lab/page?file=a.html", "HX-Request", "true");
+
+    assertThat(answer.body()).isEmpty();
+    assertThat(answer.header("HX-Redirect")).isEqualTo("/files/lab/page?file=a.html");
+  }
+
+  @Test
+  void aPageNeedsPermissionToReadTheFile() {
+    console.put("lab", "private.html", HTML);
+
+    assertThat(console.stranger().get("/files/lab/page?file=private.html").status()).isEqualTo(303);
+    assertThat(console.add("bob", Role.USER).get("/files/lab/page?file=private.html").status())
+        .isIn(403, 404);
+  }
+
+  @Test
+  void openingAPageCountsAsOneDownloadButAChatPreviewDoesNot() {
+    console.put("lab", "once.html", HTML);
+    String link = share("file", "once.html", "limit", "1");
+    ConsoleUser visitor = console.stranger();
+    String url = visitor.get(link, "Accept", "text/html").one("a:contains(Open)").attr("href");
+
+    assertThat(visitor.get(url, "User-Agent", "Slackbot").status()).isEqualTo(303);
+    assertFramed(visitor.get(url, "Range", "bytes=1-"));
+    assertThat(visitor.get(url).status()).isEqualTo(410);
+    assertThat(visitor.get(link).status()).isEqualTo(410);
+    assertThat(ada.get("/audit?action=link-download").one("main table").text())
+        .contains("once.html");
+  }
+
+  @Test
+  void aProtectedLinkAsksForItsPassword() {
+    console.put("lab", "locked.html", HTML);
+    String link = share("file", "locked.html", "password", ConsoleNode.PASSWORD);
+
+    assertThat(console.stranger().get(link + "/page", "Accept", "text/html").status())
+        .isEqualTo(401);
+  }
+
+  @Test
+  void symbolicLinksAndOtherTypesAreRefused() {
+    var link =
+        new FileAttributes(FileAttributes.Kind.LINK, Optional.empty(), Optional.empty(), false);
+    Lab.put(console.node(), Lab.request("lab/out/link.html").with(link), "../private.html");
+    console.put("lab", "out/image.svg", HTML);
+
+    for (String url :
+        List.of("/files/lab/page?file=out/", share("subfolder", "out/") + "/page?path=")) {
+      assertThat(ada.get(url + "link.html").text())
+          .contains("symbolic link")
+          .doesNotContain("private.html");
+      assertThat(ada.get(url + "image.svg").text()).containsIgnoringCase("only HTML files");
+    }
+  }
+
+  private static void assertFramed(Answer page) {
+    assertThat(page.one("iframe[sandbox=allow-scripts]").attr("srcdoc"))
+        .endsWith("</script>" + HTML);
+    assertThat(page.one("header").text()).contains("a user’s file");
+    assertThat(page.header("Content-Security-Policy"))
+        .contains("sandbox allow-scripts", "default-src 'none'", "frame-src 'none'")
+        .doesNotContain("'self'", "allow-same-origin");
+  }
+
+  private static String share(String... fields) {
+    return URI.create(ada.post("/files/lab/share", fields).one("input[value*=/s/]").val())
+        .getPath();
+  }
+}
