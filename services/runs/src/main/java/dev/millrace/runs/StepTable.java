@@ -123,8 +123,8 @@ final class StepTable {
                   > Math.max(job.createdMillis(), job.endedMillis() - 1);
           StepState failed = repeated ? StepState.RETRIED : StepState.FAILED;
           return switch (job.state()) {
-            case ACCEPTED -> StepState.WAITING;
-            case RUNNING -> StepState.RUNNING;
+            // A job can still be ACCEPTED while its task runs, so `describe` asks the scheduler.
+            case ACCEPTED, RUNNING -> StepState.RUNNING;
             case CANCELLED -> StepState.CANCELLED;
             case FAILED -> failed;
             case SUCCEEDED -> exitStatus(job).orElse(0) == 0 ? StepState.SUCCEEDED : failed;
@@ -167,9 +167,6 @@ final class StepTable {
   }
 
   private Usage usage(Job job) {
-    if (job.state() == JobState.ACCEPTED) {
-      return usage(JobHistory.NONE);
-    }
     if (!job.state().ended()) {
       return UncheckedVersionLookup.unlessMissing(
               () -> scheduler.get().running(job.id(), LogRequest.NONE))
