@@ -28,6 +28,7 @@
       @if(current.sender().isPresent())
         <p>Uploaded by a visitor who gave the name <b>${formats.name(current.sender().get())}</b>.</p>
       @endif
+      @if(current.origin().isPresent())@template.runs.origin(request, current.origin().get())@endif
       @template.files.preview(file = current.file(), preview = current.preview(), small = true)
     @endif
     @if(current != null && !link)

@@ -33,6 +33,7 @@
         Showing the start of the file. Download it to see the rest.
       @endif
     </p>
+    @if(view.origin().isPresent())@template.runs.origin(request, view.origin().get())@endif
     @template.files.preview(file = file, preview = view.preview(), sort = view.order().parameter())
   </div>
 </div>

@@ -7,7 +7,7 @@
 !{var formats = request.formats();}
 !{var more = view.origin().inputCount() - view.origin().inputs().size();}
 !{var jobs = new Breadcrumb("Jobs", "/jobs");}
-!{var above = summary.run().map(run -> java.util.List.of(jobs, new Breadcrumb(run, dev.millrace.console.jobs.WorkflowRun.url(run)))).orElse(java.util.List.of(jobs));}
+!{var above = summary.run().map(run -> java.util.List.of(jobs, new Breadcrumb(run, dev.millrace.console.runs.RunPages.url(run)))).orElse(java.util.List.of(jobs));}
 @template.frame.layout(request = request, title = formats.name(view.title()), above = above, actions = summary.ended() ? null : @`@template.live.state()`, content = @`
 <div class="page__body">
   <div class="stack">

@@ -2,14 +2,14 @@
 @param dev.millrace.console.jobs.JobSearch view
 !{var list = view.list();}
 !{var formats = request.formats();}
-!{var unfinished = list.unfinished().size();}
+!{var rows = dev.millrace.console.runs.JobRow.of(list);}
 <div class="page__body" id="jobs" data-live="${view.live() ? "/live/jobs" : null}" data-topics="jobs">
   @if(view.live())
-    <h2 class="status-line">${unfinished == 0 ? "No active jobs" : formats.count(unfinished, "active job")}</h2>
+    <h2 class="status-line">${dev.millrace.console.runs.JobRow.describeActive(rows, formats)}</h2>
   @else
-    <h2 class="status-line">${list.jobs().isEmpty() ? "No matching jobs" : formats.count(list.jobs().size(), "job")}${view.older().isPresent() ? " on this page" : ""}</h2>
+    <h2 class="status-line">${list.isEmpty() ? "No matching jobs" : formats.count(rows.size(), "job")}${view.older().isPresent() ? " on this page" : ""}</h2>
   @endif
-  @if(view.live() && list.jobs().isEmpty())
+  @if(view.live() && list.isEmpty())
     @template.jobs.none()
   @else
     <form class="filters" id="job-filters" method="get" action="/jobs" role="search" aria-label="Jobs" data-keep>
@@ -32,7 +32,7 @@
       @endif
     </form>
   @endif
-  @if(!list.jobs().isEmpty())
+  @if(!list.isEmpty())
     <ul class="card jobs">
       @template.jobs.items(request = request, list = list, excerpt = true)
     </ul>

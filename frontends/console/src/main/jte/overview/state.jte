@@ -37,7 +37,7 @@
       </div>
       @if(view.jobs().isEmpty())
         <div class="card empty"><p>Couldn’t load jobs. Retrying…</p></div>
-      @elseif(view.jobs().get().jobs().isEmpty())
+      @elseif(view.jobs().get().isEmpty())
         @template.jobs.none()
       @else
         <ul class="card jobs">

@@ -36,6 +36,7 @@ import dev.millrace.console.jobs.RulePages;
 import dev.millrace.console.live.EventStream;
 import dev.millrace.console.live.LiveData;
 import dev.millrace.console.overview.OverviewPage;
+import dev.millrace.console.runs.RunPages;
 import dev.millrace.console.share.AccountSharePages;
 import dev.millrace.console.share.LinkPages;
 import dev.millrace.console.share.SharePages;
@@ -75,6 +76,7 @@ public final class Console {
     JobForm.addTo(routes);
     RulePages.addTo(routes);
     SqlPages.addTo(routes);
+    RunPages.addTo(routes, live);
     JobPages.addTo(routes, live);
     JobActions.addTo(routes);
     ResultActions.addTo(routes);

@@ -161,19 +161,21 @@ final class ConsoleJobPageTest {
       Answer list = user.get("/jobs");
       assertThat(list.html().select(".jobs li:contains(demo-1)").eachText())
           .singleElement(as(STRING))
-          .contains("1 active, 1 failed, 1 done");
+          .contains("Running");
       assertThat(list.text()).doesNotContain("ALIGN");
 
       String url = list.one("#run-demo-1 a").attr("href");
       Answer page = user.get(user.get(url).one("#workflow").attr("data-live"));
-      assertThat(page.html().select("tbody th").eachText())
-          .containsExactly("SORT", "ALIGN (<i>liver)", "INDEX");
+      assertThat(page.one("#outcome").text()).contains("1 active, 1 failed, 1 done");
+      assertThat(page.html().select(".run-steps__step th").eachText())
+          .containsExactly("INDEX", "ALIGN (<i>liver)", "SORT");
       assertThat(page.html().select("tbody .badge").eachText())
-          .containsExactly("Running", "Failed, exit code 3", "Done");
-      assertThat(page.html().select("tbody td:eq(2)").eachText()).doesNotContain("–");
-      assertThat(page.one(".log").text()).isEqualTo("sorting");
+          .containsExactly("Done", "Failed, exit code 3", "Running");
+      assertThat(page.html().select(".run-steps__step .run-steps__time").eachText())
+          .allMatch(time -> time.contains(" · "));
       assertThat(user.get(page.one("tbody a:contains(ALIGN)").attr("href")).one(".log").text())
           .isEqualTo("no reads");
+      assertThat(user.get(url + "&step=" + failed).header("Location")).isEqualTo("/jobs/" + failed);
 
       Answer step = user.get("/jobs/" + failed);
       assertThat(step.one("#job-status").text()).contains("Failed", "exited with code 3");

@@ -10,6 +10,8 @@ import dev.millrace.client.operation.FileOperations;
 import dev.millrace.client.operation.FileOperations.Copies;
 import dev.millrace.client.operation.RetentionOperations;
 import dev.millrace.client.operation.RetentionOperations.Why;
+import dev.millrace.client.operation.WorkflowOperations;
+import dev.millrace.client.operation.WorkflowOperations.Origin;
 import dev.millrace.console.frame.ConsoleRequest;
 import dev.millrace.console.frame.Form;
 import dev.millrace.http.ErrorStatus;
@@ -39,7 +41,12 @@ public record Details(
   /// @param kept the explanation of why this version is kept, and for how long
   /// @param copies the state of the file's copies, or empty if the cluster can't determine it right
   ///   now
-  public record Current(ObjectInfo file, Preview preview, Why kept, Optional<Copies> copies) {
+  public record Current(
+      ObjectInfo file,
+      Preview preview,
+      Why kept,
+      Optional<Copies> copies,
+      Optional<Origin> origin) {
     /// The name that a visitor of an upload link gave with the file.
     public Optional<String> sender() {
       return Optional.ofNullable(file.metadata().get(PublicLinks.Inbox.SENDER))
@@ -74,7 +81,14 @@ public record Details(
         emptyOnServerError(() -> Preview.of(files, file, PREVIEW_BYTES, PREVIEW_LINES))
             .orElseGet(Preview.Unreadable::new),
         request.call(RetentionOperations.WHY, version),
-        emptyOnServerError(() -> request.call(FileOperations.COPIES, ofFile)));
+        emptyOnServerError(() -> request.call(FileOperations.COPIES, ofFile)),
+        origin(request, file));
+  }
+
+  /// Returns the job and the run that created a version, unless they can't be determined right now.
+  static Optional<Origin> origin(ConsoleRequest request, ObjectInfo file) {
+    var version = new WorkflowOperations.OfFile(file.bucket(), file.key(), Optional.of(file.id()));
+    return emptyOnServerError(() -> request.call(WorkflowOperations.GET_ORIGIN, version));
   }
 
   private static <T> Optional<T> emptyOnServerError(Supplier<T> step) {

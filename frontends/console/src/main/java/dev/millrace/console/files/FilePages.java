@@ -3,6 +3,8 @@ package dev.millrace.console.files;
 import dev.millrace.base.ByteUnits;
 import dev.millrace.client.Files;
 import dev.millrace.client.operation.PreviewOperations.Arrival;
+import dev.millrace.client.operation.WorkflowOperations.Origin;
+import dev.millrace.console.frame.Breadcrumb;
 import dev.millrace.console.frame.ConsoleRequest;
 import dev.millrace.console.frame.Routes;
 import dev.millrace.console.frame.Url;
@@ -16,7 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
-import dev.millrace.console.frame.Breadcrumb;
 import org.jspecify.annotations.Nullable;
 
 /// The pages that preview, compare and restore versions of a file.
@@ -27,7 +28,11 @@ public final class FilePages {
   /// The page that previews one version of a file, with links to the previous and next files in its
   /// folder.
   public record VersionPreview(
-      ObjectInfo file, Preview preview, Order order, AdjacentFiles adjacentFiles) {
+      ObjectInfo file,
+      Preview preview,
+      Order order,
+      AdjacentFiles adjacentFiles,
+      Optional<Origin> origin) {
     /// Returns the URL of the folder page on which the file is listed.
     public String listUrl() {
       return adjacentFiles
@@ -81,7 +86,8 @@ public final class FilePages {
             Preview.of(files, file, PREVIEW_BYTES, PREVIEW_LINES, sheet),
             order,
             AdjacentFiles.of(
-                files, Folder.containing(file.bucket(), file.key().value()), order, file.key())));
+                files, Folder.containing(file.bucket(), file.key().value()), order, file.key()),
+            Details.origin(request, file)));
   }
 
   private static void page(ConsoleRequest request) {

@@ -110,7 +110,7 @@ public final class JobLogs {
   ///
   /// @param running the running tasks. Fetch them before calling this method, so that the log of a
   ///   task that finishes in between isn't missed
-  static Logs read(ConsoleRequest request, JobId id, List<RunningTask> running) {
+  public static Logs read(ConsoleRequest request, JobId id, List<RunningTask> running) {
     Form query = request.query();
     String task = query.text("task");
     String after = query.text("after");

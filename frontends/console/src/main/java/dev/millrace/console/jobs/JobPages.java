@@ -52,7 +52,6 @@ public final class JobPages {
   private JobPages() {}
 
   public static void addTo(Routes routes, LiveData live) {
-    WorkflowPages.addTo(routes, live);
     routes.get(
         "/jobs",
         request -> {

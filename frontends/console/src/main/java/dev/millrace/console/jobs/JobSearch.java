@@ -3,6 +3,7 @@ package dev.millrace.console.jobs;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Failures;
 import dev.millrace.client.operation.AttentionOperations;
+import dev.millrace.client.operation.WorkflowOperations.Run;
 import dev.millrace.console.frame.ConsoleRequest;
 import dev.millrace.console.frame.Form;
 import dev.millrace.console.frame.JobFindings;
@@ -71,8 +72,15 @@ public record JobSearch(
     Page<JobProgress> page = request.jobs().list(filter, before, SEARCHED_JOBS);
     List<JobProgress> found =
         page.entries().stream()
+            .filter(it -> newest.runOf(it.job()).isEmpty())
             .filter(it -> hasState(request, it, state) && matchesText(request, it, text))
             .limit(JobList.MAX_JOBS)
+            .toList();
+    // Runs are found by their own state and name, and are all listed on the first page.
+    List<Run> runs =
+        newest.runs().stream()
+            .filter(run -> before.isEmpty() && matches(run, state, text))
+            .filter(run -> !mine || run.owner().equals(request.caller().name()))
             .toList();
     // The next page continues after the last match if this page is full, or else after the last
     // job that was searched, unless there are no older jobs.
@@ -85,8 +93,24 @@ public record JobSearch(
         text,
         mine,
         /* live= */ false,
-        JobList.of(request.millrace(), found, newest.counts()),
+        JobList.of(request.millrace(), found, runs, newest.counts()),
         last.map(it -> Url.of(url, "before", it.job().id())));
+  }
+
+  private static boolean matches(Run run, String state, String text) {
+    String listedAs =
+        switch (run.state()) {
+          case RUNNING -> "active";
+          case SUCCEEDED -> "done";
+          case FAILED, INTERRUPTED -> "failed";
+          case CANCELLED -> "cancelled";
+          case UNKNOWN -> "";
+        };
+    String folder = run.folder().map(Object::toString).orElse("");
+    String description =
+        lower(String.join("\n", run.name(), run.id(), run.owner(), run.engine(), folder));
+    return (state.isEmpty() || state.equals(listedAs))
+        && Stream.of(lower(text).split("\\s+", -1)).allMatch(description::contains);
   }
 
   /// Whether a job matches the state filter. This uses the state that the list displays: an

@@ -3,13 +3,18 @@ package dev.millrace.console.live;
 import dev.millrace.base.Clock;
 import dev.millrace.client.Jobs;
 import dev.millrace.client.Millrace;
+import dev.millrace.client.access.Caller;
 import dev.millrace.client.operation.AnalysisOperations;
 import dev.millrace.client.operation.AttentionOperations;
+import dev.millrace.client.operation.WorkflowOperations;
+import dev.millrace.client.operation.WorkflowOperations.Run;
+import dev.millrace.client.operation.WorkflowOperations.RunFilter;
 import dev.millrace.console.frame.JobFindings;
 import dev.millrace.model.JobCounts;
 import dev.millrace.model.JobFilter;
 import dev.millrace.model.JobId;
 import dev.millrace.model.JobInfo;
+import dev.millrace.model.JobOwner;
 import dev.millrace.model.JobProgress;
 import dev.millrace.model.JobSpread;
 import java.time.Duration;
@@ -23,6 +28,7 @@ import java.util.stream.Collectors;
 /// A snapshot of the jobs that a console user can see, for the pages that update themselves.
 ///
 /// @param jobs unfinished jobs followed by finished ones, each newest first. At most [#MAX_JOBS]
+/// @param runs the recorded workflow runs, newest first. A run is active between its steps too
 /// @param inputs a description of each job's input files
 /// @param analyses for each finished job, the state of the recording analysis that it produced, if
 ///   any. Each state is read only once
@@ -30,6 +36,7 @@ import java.util.stream.Collectors;
 /// @param listedNanos when the jobs were last listed in full
 public record JobList(
     List<JobProgress> jobs,
+    List<Run> runs,
     Map<JobId, String> inputs,
     Map<JobId, Optional<AnalysisOperations.State>> analyses,
     JobCounts counts,
@@ -45,6 +52,7 @@ public record JobList(
     Jobs source = millrace.jobs();
     long begunNanos = clock.nanoTime();
     JobCounts counts = source.count(Optional.empty());
+    List<Run> runs = millrace.call(WorkflowOperations.LIST, RunFilter.RECORDED).runs();
     if (previous.isPresent()
         && previous.get().counts.equals(counts)
         && begunNanos - previous.get().listedNanos < MAX_LISTING_AGE.toNanos()) {
@@ -53,6 +61,7 @@ public record JobList(
           old.jobs.stream().map(it -> ended(it) ? it : source.progress(it.job().id())).toList();
       return new JobList(
           prepareForDisplay(source, jobs),
+          runs,
           old.inputs,
           analyses(millrace, jobs, previous),
           counts,
@@ -69,17 +78,33 @@ public record JobList(
     List<JobProgress> jobs = prepareForDisplay(source, List.copyOf(newest.values()));
     Map<JobId, String> inputs =
         InputNames.of(source, jobs, previous.map(JobList::inputs).orElse(Map.of()));
-    return new JobList(jobs, inputs, analyses(millrace, jobs, previous), counts, begunNanos);
+    return new JobList(jobs, runs, inputs, analyses(millrace, jobs, previous), counts, begunNanos);
   }
 
-  /// A list of these jobs, read now and not kept for later updates.
-  public static JobList of(Millrace millrace, List<JobProgress> jobs, JobCounts counts) {
+  /// A list of these jobs and runs, read now and not kept for later updates.
+  public static JobList of(
+      Millrace millrace, List<JobProgress> jobs, List<Run> runs, JobCounts counts) {
     return new JobList(
         jobs,
+        runs,
         InputNames.of(millrace.jobs(), jobs, Map.of()),
         analyses(millrace, jobs, Optional.empty()),
         counts,
         0);
+  }
+
+  /// Returns the recorded run of which a job is a step. Anyone can label a job with a run's id, but
+  /// only the jobs of the run's owner are its steps.
+  public Optional<Run> runOf(JobInfo job) {
+    String owner = job.spec().owner().map(JobOwner::name).orElse(Caller.HOME.name());
+    return job.spec()
+        .program()
+        .settings()
+        .step()
+        .flatMap(step ->
+            runs.stream()
+                .filter(run -> run.id().equals(step.run()) && run.owner().equals(owner))
+                .findFirst());
   }
 
   private static Map<JobId, Optional<AnalysisOperations.State>> analyses(
@@ -96,6 +121,10 @@ public record JobList(
                         .orElseGet(() ->
                             JobFindings.of(millrace, job)
                                 .map(AttentionOperations.Finding::state))));
+  }
+
+  public boolean isEmpty() {
+    return jobs.isEmpty() && runs.isEmpty();
   }
 
   public List<JobProgress> unfinished() {
@@ -125,6 +154,7 @@ public record JobList(
 
   /// Returns a digest that changes when a page would change.
   int digest() {
-    return List.of(jobs, counts.total()).hashCode();
+    var states = runs.stream().map(it -> it.id() + it.state() + it.cancelRequested()).toList();
+    return List.of(jobs, states, counts.total()).hashCode();
   }
 }

@@ -19,8 +19,8 @@ import dev.millrace.console.frame.Routes;
 import dev.millrace.console.frame.Url;
 import dev.millrace.console.jobs.FailedJob;
 import dev.millrace.console.jobs.JobSummary;
-import dev.millrace.console.jobs.WorkflowRun;
 import dev.millrace.console.live.InputNames;
+import dev.millrace.console.runs.RunPages;
 import dev.millrace.model.JobId;
 import dev.millrace.model.KeyScope;
 import java.util.EnumMap;
@@ -169,7 +169,7 @@ public record AttentionPanel(Optional<Items> items, Map<String, Explanation> job
               .map(folder -> new Folder(folder.bucket(), folder.path()).url())
               .orElse("/rules/" + Url.encode(item.reference()));
       case FAILED_JOB ->
-          item.isRun() ? WorkflowRun.url(item.reference()) : "/jobs/" + item.reference();
+          item.isRun() ? RunPages.url(item.reference()) : "/jobs/" + item.reference();
       case SHARE, UPLOAD, FULL_LINK ->
           item.folder()
               .map(folder -> new Folder(folder.bucket(), folder.path()).url())

@@ -1,0 +1,117 @@
+package dev.millrace.console.runs;
+
+import dev.millrace.client.operation.WorkflowOperations;
+import dev.millrace.client.operation.WorkflowOperations.Log;
+import dev.millrace.client.operation.WorkflowOperations.LogPosition;
+import dev.millrace.client.operation.WorkflowOperations.Run;
+import dev.millrace.client.operation.WorkflowOperations.RunId;
+import dev.millrace.client.operation.WorkflowOperations.RunState;
+import dev.millrace.client.operation.WorkflowOperations.RunStep;
+import dev.millrace.console.frame.ConsoleRequest;
+import dev.millrace.console.frame.Routes;
+import dev.millrace.console.frame.Url;
+import dev.millrace.console.jobs.JobLogs;
+import dev.millrace.console.live.LiveData;
+import dev.millrace.model.JobId;
+import java.util.List;
+import java.util.Optional;
+
+/// Serves the page of a workflow run, and the full list of its results.
+public final class RunPages {
+  /// The contents of a run's page.
+  ///
+  /// @param log the engine's last lines, if the caller may read them
+  /// @param results absent while the run is active, when the page fetches them once instead of with
+  ///   every update
+  public record View(
+      Run run,
+      RunStepTable steps,
+      Optional<Log> log,
+      Optional<JobLogs.Logs> failedStepLog,
+      Optional<RunResults> results) {
+    public boolean running() {
+      return run.state() == RunState.RUNNING;
+    }
+
+    /// Whether the engine stopped before it had finished.
+    public boolean stoppedEarly() {
+      return List.of(RunState.FAILED, RunState.CANCELLED, RunState.INTERRUPTED)
+          .contains(run.state());
+    }
+
+    /// An interrupted run may still have active steps.
+    public boolean mayCancel() {
+      return run.mayControl() && (running() ? !run.cancelRequested() : steps.counts().active() > 0);
+    }
+
+    /// The URL for live updates, unless the run can no longer change.
+    public Optional<String> liveUrl() {
+      return running() || run.state() == RunState.INTERRUPTED || steps.counts().active() > 0
+          ? Optional.of("/live" + steps.url(steps.from()))
+          : Optional.empty();
+    }
+
+    public String action(String name) {
+      return RunActions.url(run.id(), name);
+    }
+  }
+
+  private RunPages() {}
+
+  public static void addTo(Routes routes, LiveData live) {
+    routes.get(
+        "/jobs/workflow",
+        request -> {
+          // Release 0.7.0 showed a step's log on this page.
+          Optional<JobId> step = request.query().optional("step").map(JobId::parse);
+          if (step.isPresent()) {
+            request.redirect("/jobs/" + step.get());
+          } else {
+            request.page("runs/run", view(request, live));
+          }
+        });
+    routes.get(
+        "/live/jobs/workflow", request -> request.fragment("runs/state", view(request, live)));
+    routes.get("/jobs/workflow-results", request -> request.page("runs/files", results(request)));
+    routes.get(
+        "/live/jobs/workflow-results",
+        request -> request.fragment("runs/results", results(request)));
+    RunActions.addTo(routes);
+  }
+
+  public static String url(String id) {
+    return Url.of("/jobs/workflow", "run", id);
+  }
+
+  private static Run run(ConsoleRequest request) {
+    return request.call(WorkflowOperations.GET, new RunId(request.query().required("run")));
+  }
+
+  private static RunResults results(ConsoleRequest request) {
+    return RunResults.read(request, run(request), position(request));
+  }
+
+  private static int position(ConsoleRequest request) {
+    return Math.clamp(request.query().number("first").orElse(0L), 0, Integer.MAX_VALUE / 2);
+  }
+
+  private static View view(ConsoleRequest request, LiveData live) {
+    Run run = run(request);
+    RunStepTable steps = RunStepTable.read(request, run, position(request), live.names(request));
+    return new View(
+        run,
+        steps,
+        run.details()
+            .map(_ ->
+                request.call(
+                    WorkflowOperations.READ_LOG, new LogPosition(run.id(), Optional.empty()))),
+        steps
+            .page()
+            .failedStep()
+            .flatMap(RunStep::job)
+            .map(job -> JobLogs.read(request, job, List.of())),
+        run.folder().isPresent() && run.state() != RunState.RUNNING
+            ? Optional.of(RunResults.read(request, run, 0))
+            : Optional.empty());
+  }
+}

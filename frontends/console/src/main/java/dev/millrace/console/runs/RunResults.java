@@ -1,0 +1,112 @@
+package dev.millrace.console.runs;
+
+import dev.millrace.base.MillraceException;
+import dev.millrace.client.operation.WorkflowOperations;
+import dev.millrace.client.operation.WorkflowOperations.Result;
+import dev.millrace.client.operation.WorkflowOperations.ResultFilter;
+import dev.millrace.client.operation.WorkflowOperations.Results;
+import dev.millrace.client.operation.WorkflowOperations.Run;
+import dev.millrace.console.files.Folder;
+import dev.millrace.console.files.Selection;
+import dev.millrace.console.files.StoredPage;
+import dev.millrace.console.frame.ConsoleRequest;
+import dev.millrace.console.frame.Url;
+import dev.millrace.model.KeyPaths;
+import dev.millrace.model.KeyScope;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectRef;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// The reports and other results of a run.
+///
+/// @param from the position of the first file of `results` among all results
+public record RunResults(Run run, Folder folder, Results results, int from) {
+  private static final int SHOWN_OF_EACH_KIND = 6;
+  private static final int PAGE_FILES = 200;
+  private static final int MAX_SELECTED = 100;
+
+  static RunResults read(ConsoleRequest request, Run run, int from) {
+    Results results =
+        request.call(WorkflowOperations.LIST_RESULTS, new ResultFilter(run.id(), from, 0));
+    KeyScope folder =
+        run.folder()
+            .orElseThrow(() ->
+                MillraceException.invalid(
+                    "run: its results are unknown: look for them in the pipeline's folder"));
+    return new RunResults(run, new Folder(folder.bucket(), folder.path()), results, from);
+  }
+
+  /// The first few reports, followed by the first few other results.
+  public List<Result> highlights() {
+    return Stream.of(true, false)
+        .flatMap(report ->
+            results.files().stream().filter(it -> it.report() == report).limit(SHOWN_OF_EACH_KIND))
+        .toList();
+  }
+
+  public List<Result> page() {
+    return results.files().stream().limit(PAGE_FILES).toList();
+  }
+
+  public String listUrl() {
+    return Url.of("/jobs/workflow-results", "run", run.id());
+  }
+
+  public Optional<String> nextUrl() {
+    return from + PAGE_FILES < results.total()
+        ? Optional.of(Url.of(listUrl(), "first", from + PAGE_FILES))
+        : Optional.empty();
+  }
+
+  public ObjectRef ref(Result file) {
+    return new ObjectRef(folder.bucket(), file.key(), Optional.of(file.version()));
+  }
+
+  public String openUrl(Result file) {
+    boolean page = !file.link() && StoredPage.opens(file.key().value(), file.sizeBytes());
+    return Folder.urlOf(ref(file), page ? "/page" : "/view");
+  }
+
+  /// Returns the folders and files that hold all results, for downloading or sharing them together.
+  /// This is never the run's whole folder or an engine's work folder, whose scripts and logs may
+  /// hold secrets. It is empty if there are too many to list for the user.
+  public Optional<Selection> selection() {
+    List<String> paths =
+        results.files().stream()
+            .filter(file -> !file.link())
+            .map(file -> outermostItem(file.key().value()))
+            .distinct()
+            .toList();
+    boolean complete =
+        results.files().size() == results.total() || paths.equals(List.of(commonFolder()));
+    if (paths.isEmpty() || paths.size() > MAX_SELECTED || !complete) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new Selection(
+            new Folder(folder.bucket(), KeyPaths.commonParent(paths.stream())),
+            paths.stream().filter(it -> !it.endsWith("/")).map(ObjectKey::new).toList(),
+            paths.stream()
+                .filter(it -> it.endsWith("/"))
+                .map(it -> new Folder(folder.bucket(), it))
+                .toList()));
+  }
+
+  private String commonFolder() {
+    return results.folder().map(KeyScope::path).orElse(folder.prefix());
+  }
+
+  /// Returns the outermost folder of results that contains a file, or else the file's own key.
+  private String outermostItem(String key) {
+    int start = Math.max(folder.prefix().length(), commonFolder().length() - 1);
+    for (int slash = key.indexOf('/', start); slash >= 0; slash = key.indexOf('/', slash + 1)) {
+      String path = key.substring(folder.prefix().length(), slash + 1);
+      if (run.workFolders().stream().noneMatch(work -> work.path().startsWith(path))) {
+        return folder.prefix() + path;
+      }
+    }
+    return key;
+  }
+}
