@@ -52,7 +52,8 @@ final class ConsolePreviewsTest {
       """;
 
   /// Actions whose API operation has a binding preview of its own.
-  private static final String BOUND_BY_API = "/files/{bucket}/erase /files/{bucket}/purge";
+  private static final String BOUND_BY_API =
+      "/files/{bucket}/erase /files/{bucket}/purge /runs/{id}/cleanup";
 
   /// Actions that delete exactly the result that their confirmation dialog names.
   private static final String NAMED_IN_DIALOG =
@@ -62,7 +63,7 @@ final class ConsolePreviewsTest {
   /// and is stored outside all users' buckets.
   private static final String OTHER =
       """
-      /access/add /access/remove /access/share
+      /access/add /access/remove /access/share /runs/{id}/cancel
       /access/end /access/withheld /account/access-keys /account/access-keys/{id}/revoke
       /account/credentials/{id}/revoke /account/name /account/password /account/second-factor
       /account/second-factor/remove /account/tokens /analyses/{bucket}/confirm
