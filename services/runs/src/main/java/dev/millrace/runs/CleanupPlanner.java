@@ -6,6 +6,7 @@ import dev.millrace.base.Digests;
 import dev.millrace.base.Text;
 import dev.millrace.client.operation.WorkflowOperations.CleanupPlan;
 import dev.millrace.client.operation.WorkflowOperations.FileTotal;
+import dev.millrace.client.operation.WorkflowOperations.Layout;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.KeyHistory;
 import dev.millrace.model.KeyScope;
@@ -195,6 +196,8 @@ final class CleanupPlanner {
     boolean inWorkFolder =
         folder.isIntermediate(prefix)
             || folder.workFolders().stream()
+                // A run folder of miniwdl holds the results too, and its link `_LAST` leads there.
+                .filter(it -> it.layout() != Layout.MINIWDL)
                 .anyMatch(it ->
                     !it.path().isEmpty() && prefix.startsWith(folder.scope().path() + it.path()));
     List<String> keys = new ArrayList<>(List.of(key));
