@@ -138,9 +138,8 @@ final class CgroupsV2 implements CgroupFactory {
     public void limit(SandboxLimits limits) throws IOException {
       if (controllers.contains(Controller.MEMORY)) {
         CgroupFiles.write(file("memory.max"), limits.memoryBytes());
-        // Allow no swap, and kill all of the cgroup's processes together if it runs out of memory.
         CgroupFiles.writeIfExists(file("memory.swap.max"), 0);
-        CgroupFiles.writeIfExists(file("memory.oom.group"), 1);
+        CgroupFiles.writeIfExists(file("memory.oom.group"), limits.survivesOomKill() ? 0 : 1);
       }
       if (controllers.contains(Controller.PIDS)) {
         // The sandbox's own processes don't count against the program's limit.

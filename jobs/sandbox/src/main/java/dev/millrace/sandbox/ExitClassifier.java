@@ -40,7 +40,9 @@ final class ExitClassifier {
     if (observed.cause() == Cause.OUT_OF_SCRATCH) {
       return new SandboxEnd.OutOfScratch();
     }
-    if (observed.ranOutOfMemory() || observed.cause() == Cause.OUT_OF_MEMORY) {
+    boolean survived =
+        limits.survivesOomKill() && observed.status() != SIGNAL_STATUS_BASE + SIGKILL;
+    if ((observed.ranOutOfMemory() && !survived) || observed.cause() == Cause.OUT_OF_MEMORY) {
       return new SandboxEnd.OutOfMemory(limits.memoryBytes());
     }
     if (observed.cause() == Cause.OUT_OF_PROCESSES) {

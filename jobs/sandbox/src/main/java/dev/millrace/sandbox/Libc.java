@@ -61,7 +61,7 @@ final class Libc {
   /// The space in use on a file system.
   ///
   /// @param full whether no block or no inode is left
-  record Usage(long bytes, boolean full) {}
+  record Usage(long bytes, long files, boolean full) {}
 
   @SuppressWarnings("restricted") // each signature is from the function's manual page
   private static MethodHandle function(
@@ -117,6 +117,7 @@ final class Libc {
       long[] field = result.toArray(JAVA_LONG);
       return new Usage(
           (field[2] - field[3]) * field[1],
+          field[5] - field[6],
           (field[2] > 0 && field[3] == 0) || (field[5] > 0 && field[6] == 0));
     } catch (Throwable e) {
       throw new IllegalStateException("bug: fstatvfs", e);

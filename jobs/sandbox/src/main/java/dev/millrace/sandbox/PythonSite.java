@@ -8,6 +8,8 @@ import java.util.Map;
 /// Provides a folder with a `sitecustomize.py` that makes Python programs flush each line of
 /// standard output, so that it appears promptly in the job log. It does so only if the output goes
 /// to the log. Setting `PYTHONUNBUFFERED` instead would also slow down `python3 a.py > out`.
+///
+/// Without namespaces, the module also makes Python before 3.13 obey `PYTHON_CPU_COUNT`.
 public final class PythonSite {
   /// The folder's path in a sandbox with namespaces.
   static final String SANDBOX_PATH = "/etc/python-log";
@@ -17,8 +19,8 @@ public final class PythonSite {
 
   private PythonSite() {}
 
-  /// Adds the folder to a program's `PYTHONPATH`. `MILLRACE_LOG_PIPE` must also be set to the path
-  /// of the log's pipe.
+  /// Adds the folder to a program's `PYTHONPATH`. Lines are flushed only if `MILLRACE_LOG_PIPE` is
+  /// set to the path of the log's pipe.
   public static void enable(Map<String, String> environment) {
     environment.merge(
         VARIABLE,

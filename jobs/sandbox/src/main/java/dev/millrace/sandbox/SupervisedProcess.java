@@ -66,6 +66,7 @@ final class SupervisedProcess implements RunningProgram {
   private final Clock clock;
   private final PeekableInput stderr;
   private final CompletableFuture<SandboxEnd> end = new CompletableFuture<>();
+  private final CompletableFuture<Boolean> oomKill = new CompletableFuture<>();
 
   /// Why the program is being stopped, or `NONE` if nothing has tried to stop it. Only the first
   /// cause is kept.
@@ -135,6 +136,8 @@ final class SupervisedProcess implements RunningProgram {
       kill();
       parts.temporaryFiles().close();
       end.completeExceptionally(e);
+    } finally {
+      oomKill.complete(false);
     }
   }
 
@@ -151,6 +154,10 @@ final class SupervisedProcess implements RunningProgram {
   private void checkLimits() {
     Cause exceeded =
         parts.temporaryFiles().exceedsLimit() ? Cause.OUT_OF_SCRATCH : parts.cgroup().poll();
+    if (exceeded == Cause.OUT_OF_MEMORY && parts.limits().survivesOomKill()) {
+      oomKill.complete(true);
+      exceeded = Cause.NONE;
+    }
     if (exceeded != Cause.NONE) {
       killNow(exceeded);
     } else {
@@ -201,6 +208,7 @@ final class SupervisedProcess implements RunningProgram {
     // If the program never ran, anything on stderr comes from the failed attempt to start it.
     String startupError = ran ? "" : stderr.head();
     boolean outOfMemory = parts.cgroup().ranOutOfMemory();
+    oomKill.complete(outOfMemory);
     boolean outOfScratch = parts.temporaryFiles().exceedsLimit();
     parts.temporaryFiles().close();
     reachedProcessLimit = parts.cgroup().reachedProcessLimit();
@@ -278,6 +286,11 @@ final class SupervisedProcess implements RunningProgram {
   @Override
   public boolean scratchOnDisk() {
     return parts.temporaryFiles().onDisk().isPresent();
+  }
+
+  @Override
+  public CompletableFuture<Boolean> oomKill() {
+    return oomKill;
   }
 
   @Override

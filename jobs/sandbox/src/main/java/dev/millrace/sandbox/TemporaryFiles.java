@@ -24,6 +24,9 @@ final class TemporaryFiles implements AutoCloseable {
   /// More than a program can write and delete again between two polls.
   private static final long HEADROOM_BYTES = ByteUnits.GIB;
 
+  /// Empty files take kernel memory that polling can't see, so their number must be limited too.
+  private static final long MIN_FILE_BYTES = 512;
+
   private final long bubblewrap;
   private final long scratchBytes;
   private final Optional<DiskScratch.Folder> onDisk;
@@ -101,8 +104,8 @@ final class TemporaryFiles implements AutoCloseable {
     var _ = tryOpen();
     for (Map.Entry<String, Integer> folder : descriptors.entrySet()) {
       Libc.Usage usage = Libc.usage(folder.getValue());
-      if (usage.full()
-          || (folder.getKey().equals(ImageRoot.SCRATCH) && usage.bytes() > scratchBytes)) {
+      long bytes = Math.max(usage.bytes(), usage.files() * MIN_FILE_BYTES);
+      if (usage.full() || (folder.getKey().equals(ImageRoot.SCRATCH) && bytes > scratchBytes)) {
         return true;
       }
     }

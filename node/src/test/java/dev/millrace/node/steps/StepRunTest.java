@@ -296,6 +296,15 @@ final class StepRunTest {
   }
 
   @Test
+  void aStepOutlivesAChildThatIsKilledForMemory() {
+    Step step = shell("tail /dev/zero || echo $?; sleep 1.5; echo after; exit 3");
+    StepNode.Ended ended = node.run(step, Step.limits(1000, 32 * ByteUnits.MIB));
+    assertThat(ended.status()).isEqualTo(3);
+    assertThat(ended.out()).isEqualTo("137\nafter\n");
+    assertThat(ended.err()).containsOnlyOnce("32.0 MiB of memory, so a process was killed");
+  }
+
+  @Test
   void aStoredLinkIsNeverFollowedWhileMounting() {
     node.put("links/etc", "/etc", attributes(FileAttributes.Kind.LINK, 0777));
 

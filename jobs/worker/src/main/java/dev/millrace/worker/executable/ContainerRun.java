@@ -19,6 +19,7 @@ import java.io.OutputStream;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /// Runs the command of a workflow step in a sandboxed container image, and returns the same exit
 /// statuses as `docker run`. A *step* is a container that a workflow engine has started, and that
@@ -60,7 +61,7 @@ public record ContainerRun(
               command,
               variables,
               /* files= */ List.of(),
-              Shell.sandboxLimits(limits),
+              Shell.sandboxLimits(limits).survivingOomKill(),
               /* unsandboxed= */ false,
               /* folders= */ List.of(),
               /* software= */ Optional.empty());
@@ -68,6 +69,19 @@ public record ContainerRun(
     } catch (MillraceException e) {
       return reportStartFailure(e);
     }
+    // This is printed at once, because a program may wait forever for the process that it lost.
+    CompletableFuture<Void> oomReport =
+        running
+            .oomKill()
+            .thenAcceptAsync(
+                killed -> {
+                  if (killed) {
+                    print(
+                        "the step exceeded its %s of memory, so a process was killed and its results may be incomplete"
+                            .formatted(ByteUnits.format(limits.memoryBytes())));
+                  }
+                },
+                Thread::startVirtualThread);
     // The first callback writes the command's standard input, and the second reads its output.
     ProgramRun.Ended ended =
         new ProgramRun(running, context, /* maxOutputBytes= */ Long.MAX_VALUE)
@@ -79,6 +93,7 @@ public record ContainerRun(
                   }
                 },
                 pipe -> ProgramRun.copy(pipe, stdout));
+    oomReport.join();
     if (ended.reached().contains(ReachedLimit.PROCESSES)) {
       print(
           "the step was refused a process or thread, because it may have only %d: raise its limit"

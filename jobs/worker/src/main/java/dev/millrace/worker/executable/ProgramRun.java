@@ -338,7 +338,9 @@ final class ProgramRun {
   /// Writes to a task's output, converting failures so that they aren't mistaken for a broken pipe.
   static void write(OutputStream output, byte[] bytes, int length) {
     try {
-      output.write(bytes, 0, length);
+      synchronized (output) { // Millrace adds its own lines to a step's standard error.
+        output.write(bytes, 0, length);
+      }
     } catch (IOException e) {
       throw ioError("output", e);
     }

@@ -253,8 +253,7 @@ final class Shell {
       }
       setThreadCounts(environment);
       boolean sendsFiles = sink instanceof FolderFiles;
-      if (sendsFiles) {
-        // Standard output goes to the log, so make Python flush it after each line.
+      if (sendsFiles || (!hasNamespaces() && !options.unsandboxed())) {
         PythonSite.enable(environment);
       }
       String line = guardSharedPaths(command, context);

@@ -157,6 +157,13 @@ final class RestrictedEnvironmentsTest {
   }
 
   @Test
+  @Tag("needs:python3")
+  void pythonCountsTheCoresOfItsRun() {
+    String count = "/usr/bin/python3 -c 'import multiprocessing as m; print(m.cpu_count())'";
+    assertThat(run(lab, count + "; PYTHON_CPU_COUNT=77 " + count)).isEqualTo("1\n77\n");
+  }
+
+  @Test
   void condaUnpackAndScriptsThatExpectTheFixedPathWork() throws Exception {
     ObjectRef condaPack =
         packed(

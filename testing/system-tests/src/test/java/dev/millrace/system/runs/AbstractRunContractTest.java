@@ -202,8 +202,9 @@ abstract class AbstractRunContractTest {
     }
   }
 
-  /// Without namespaces, `/dev/shm` is the machine's, and has no limit. A step's output has none.
-  /// The ordinary user of the watched level may not be allowed to use FUSE.
+  /// Without namespaces, `/dev/shm` is the machine's, and has no limit. A step's output has none,
+  /// and only the worker's heap limits the number of its files. The ordinary user of the watched
+  /// level may not be allowed to use FUSE.
   Stream<Arguments> kindsAndLimits() {
     return kinds()
         .flatMap(kind ->
@@ -211,6 +212,7 @@ abstract class AbstractRunContractTest {
                 .filter(limit -> limit != Limit.SHARED_MEMORY || level.hasNamespaces())
                 .filter(limit -> limit != Limit.SCRATCH_ON_DISK || level != SandboxLevel.WATCHED)
                 .filter(limit -> limit != Limit.OUTPUT || kind != RunKind.STEP)
+                .filter(limit -> limit != Limit.FILE_COUNT || kind != RunKind.STEP)
                 .map(limit -> Arguments.of(kind, limit)));
   }
 

@@ -12,6 +12,9 @@ enum Limit {
       "scratch",
       "with suppress(OSError): open(os.environ['TMPDIR'] + '/.a', 'wb').truncate(1 << 40)"),
   DELETED_FILE("scratch", "import tempfile; file = tempfile.TemporaryFile(); fill(file, 20)"),
+  FILE_COUNT(
+      "scratch",
+      "os.mkdir(folder := os.environ['TMPDIR'] + '/.a')\nfor i in range(34000):\n  with suppress(OSError): open(f'{folder}/{i}', 'w').close()"),
   SHARED_MEMORY("memory", "fill(open('/dev/shm/a', 'wb'), 300)"),
   MEMORY_OF_A_CHILD(
       "memory",

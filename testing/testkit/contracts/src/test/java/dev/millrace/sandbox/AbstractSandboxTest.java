@@ -72,7 +72,7 @@ abstract class AbstractSandboxTest {
     return request(Map.of(), List.of(), "sh", "-c", script);
   }
 
-  private Outcome run(SandboxRequest request) {
+  Outcome run(SandboxRequest request) {
     return Runs.run(sandbox, request);
   }
 
