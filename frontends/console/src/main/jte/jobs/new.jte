@@ -21,6 +21,11 @@
           @endif
         </div>
       @endif
+      @if(view.otherInputs() > 0)
+        <div class="if-same">
+          <label class="check"><input type="checkbox" name="other-inputs" autocomplete="off">Also use ${request.formats().count(view.otherInputs(), "other file")} that the same program processed into this folder</label>
+        </div>
+      @endif
     @else
       @template.files.picker(request = request, view = view.inputs())
     @endif

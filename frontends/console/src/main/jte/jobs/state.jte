@@ -24,7 +24,7 @@
         <p class="status-line">Ended <span>· Its analysis is no longer available</span></p>
         <p class="status__detail">It was replaced by a newer analysis or deleted, or you don’t have permission to read it.</p>
       @elseif(succeeded)
-        <p class="status-line">Done <span>· ${job.reusedFrom().isPresent() ? "Reused an earlier result" : "Took " + JobSummary.duration(job.endedMillis() - job.createdMillis())}</span></p>
+        <p class="status-line">Done${summary.mayBeIncomplete() ? " with a warning" : ""} <span>· ${job.reusedFrom().isPresent() ? "Reused an earlier result" : "Took " + JobSummary.duration(job.endedMillis() - job.createdMillis())}</span></p>
         @for(var note : progress.notes())
           <p class="status__detail">${summary.plain(note)}.</p>
         @endfor
@@ -38,7 +38,7 @@
           <p class="status-line job-text">Failed <span>· ${formats.text(outcome.headline(formats))}</span></p>
         @endif
         @if(outcome.storedResults() > 0)
-          <p class="status__detail" id="job-stored">The rest succeeded. <a href="${outcome.outputFolder().url()}">Open the ${formats.count(outcome.storedResults(), "result")}</a>.</p>
+          <p class="status__detail" id="job-stored">The rest succeeded${summary.mayBeIncomplete() ? ", but may be incomplete because of a limit" : ""}. <a href="${outcome.outputFolder().url()}">Open the ${formats.count(outcome.storedResults(), "result")}</a>.</p>
         @endif
         @if(job.failures().isEmpty())
           !{var failure = dev.millrace.console.frame.FailureText.of(job);}

@@ -327,16 +327,16 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
       VolunteerRule.check(request, valid.call(), live.volunteers().ledger());
     }
     if (!request.program().settings().each()) {
-      JobRequest.Reuse allowed =
-          valid.call().repeatable() ? request.reuse() : JobRequest.Reuse.APART;
-      return withSubmissionNotes(
-          reuseOrStart(id, request.with(request.program(), allowed), valid), valid, List.of());
+      var allowed = valid.call().repeatable() ? request.reuse() : JobRequest.Reuse.APART;
+      JobRequest whole = request.with(request.program(), allowed);
+      return withSubmissionNotes(reuseOrStart(id, whole, valid, List.of()), valid, List.of());
     }
     // `--each` has one output per input. Apply `--prune`, and compute only the outdated outputs.
     EachPlanner.Plan plan = each.plan(valid, request);
     live.outputs().remove(valid.bucket(), request.owner(), plan.pruned());
     JobRequest planned = request.with(request.program(), plan.reuse());
-    return withSubmissionNotes(reuseOrStart(id, planned, plan.validated()), valid, plan.notes());
+    return withSubmissionNotes(
+        reuseOrStart(id, planned, plan.validated(), plan.storedNotes()), valid, plan.notes());
   }
 
   private static JobProgress withSubmissionNotes(
@@ -349,7 +349,8 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
 
   /// Reuses an identical job's result, or else records the job in the catalog and starts it. If an
   /// earlier job (`found`) ran the same program on some of the inputs, only the rest are computed.
-  private JobProgress reuseOrStart(JobId id, JobRequest request, ValidatedRequest valid) {
+  private JobProgress reuseOrStart(
+      JobId id, JobRequest request, ValidatedRequest valid, List<String> storedNotes) {
     if (request.reuse() == JobRequest.Reuse.ALLOWED) {
       Optional<JobProgress> reused = reuse.completeFromRecord(id, valid);
       if (reused.isPresent()) {
@@ -370,7 +371,7 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
         request.options().volunteers().wanted() || request.reuse() == JobRequest.Reuse.APART
             ? Optional.empty()
             : Optional.of(valid.resultKey());
-    Provenance provenance = valid.provenance(reuseKey);
+    Provenance provenance = valid.provenance(reuseKey, storedNotes);
     var accept =
         new CatalogCommand.AcceptJob(
             id,

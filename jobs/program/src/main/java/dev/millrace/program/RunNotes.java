@@ -1,6 +1,7 @@
 package dev.millrace.program;
 
 import dev.millrace.base.Text;
+import dev.millrace.model.JobNotes;
 import dev.millrace.model.Program;
 import dev.millrace.model.TaskResult;
 import java.util.ArrayList;
@@ -41,7 +42,7 @@ public final class RunNotes {
 
   /// The prefix of a counter that reports a limit which may have affected the result. The rest of
   /// the note follows.
-  public static final String LIMIT = "the result may be incomplete, because ";
+  public static final String LIMIT = JobNotes.INCOMPLETE;
 
   /// Counts the runs that were checked for refusals by a limit, which workers do since release 0.8.
   public static final String LIMITS_CHECKED = "limits checked";
@@ -164,6 +165,16 @@ public final class RunNotes {
     return notes;
   }
 
+  /// Returns a note for each limit that may have affected the tasks' results.
+  public static List<String> ofLimits(List<TaskResult> tasks) {
+    return tasks.stream()
+        .flatMap(task -> task.counters().keySet().stream())
+        .filter(counter -> counter.startsWith(LIMIT))
+        .distinct()
+        .sorted()
+        .toList();
+  }
+
   /// Builds notes from the counters of a job's finished tasks.
   ///
   /// @param pieces the task results of the job's first stage, which processes the input's pieces
@@ -172,13 +183,7 @@ public final class RunNotes {
   public static List<String> fromTaskCounters(
       Program program, List<TaskResult> pieces, List<TaskResult> lastStage) {
     List<TaskResult> all = Stream.concat(pieces.stream(), lastStage.stream()).toList();
-    List<String> notes =
-        all.stream()
-            .flatMap(task -> task.counters().keySet().stream())
-            .filter(counter -> counter.startsWith(LIMIT))
-            .distinct()
-            .sorted()
-            .collect(Collectors.toCollection(ArrayList::new));
+    List<String> notes = new ArrayList<>(ofLimits(all));
     if (!(program instanceof Program.Executable command)) {
       return program.isQuery() ? reported(pieces) : notes;
     }

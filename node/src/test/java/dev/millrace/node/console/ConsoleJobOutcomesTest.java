@@ -89,6 +89,46 @@ final class ConsoleJobOutcomesTest {
   }
 
   @Test
+  void editingRepeatsOnlyItsOwnSelectionWhenAnOutputFolderIsShared() {
+    List.of("x/a", "x/b", "y/c").forEach(name -> console.put("lab", name, name));
+    String[] x = {"each", "on", "path", "lab/x/", "replace", "on"};
+    run("echo old", "lab/shared/", x);
+    String y = run("echo old", "lab/shared/", "each", "on", "path", "lab/y/", "replace", "on");
+    console.put("lab", "x/d", "new");
+    String incremental = run("echo old", "lab/shared/", x);
+    assertThat(user.get(incremental).text()).doesNotContain("kipped inputs");
+    List<String> results = List.of("shared/a", "shared/b", "shared/c", "shared/d");
+
+    edit(y, "command", "echo y");
+    assertThat(results)
+        .map(ConsoleJobOutcomesTest::stored)
+        .containsExactly("old\n", "old\n", "y\n", "old\n");
+    edit(incremental, "command", "echo x");
+    assertThat(results)
+        .map(ConsoleJobOutcomesTest::stored)
+        .containsExactly("x\n", "x\n", "y\n", "x\n");
+    edit(incremental, "command", "echo all", "other-inputs", "on");
+    assertThat(results).map(ConsoleJobOutcomesTest::stored).containsOnly("all\n");
+  }
+
+  @Test
+  void aResultThatMayBeIncompleteIsNeverShownAsAPlainSuccess() {
+    String command = "read k; [ $k != bad ]; [ $k = ok ] || echo Too many open files >&2";
+    String[] folder = {"each", "on", "path", "lab/risky/", "replace", "on"};
+    console.put("lab", "risky/a", "cut\n");
+    Answer first = user.get(run(command, "lab/cut/", folder));
+    assertThat(first.one(".status--warn .status-line").text()).startsWith("Done with a warning");
+
+    console.put("lab", "risky/b", "ok\n");
+    assertThat(user.get(run(command, "lab/cut/", folder)).one(".status--warn").text())
+        .contains("earlier run, the result may be incomplete");
+
+    console.put("lab", "risky/c", "bad\n");
+    assertThat(user.get(run(command, "lab/partly-cut/", folder)).one("#job-stored").text())
+        .contains("may be incomplete");
+  }
+
+  @Test
   void equalFailuresAreGroupedAndTheAttentionPanelGivesTheReason() {
     IntStream.range(10, 30).forEach(i -> console.put("lab", "many/" + i, i + "\n"));
     String[] folder = {"each", "on", "path", "lab/many/"};

@@ -12,6 +12,7 @@ import dev.millrace.console.frame.Routes;
 import dev.millrace.console.frame.Url;
 import dev.millrace.console.live.InputNames;
 import dev.millrace.model.JobId;
+import dev.millrace.model.JobNotes;
 import dev.millrace.model.JobSpec;
 import dev.millrace.model.KeyPaths;
 import dev.millrace.model.ObjectKey;
@@ -33,6 +34,7 @@ public final class JobForm {
   /// @param sameInputs describes that job's inputs, if the form offers to use them again
   /// @param computedInputs how many of those inputs the job computed
   /// @param skippedInputs how many of them the job didn't compute (see [SkippedInputs])
+  /// @param otherInputs how many more inputs have results of the same program in the output folder
   /// @param inputs the picker for the input files
   /// @param output the picker for the folder in which the result is saved
   /// @param name the name of the result, or empty for the default
@@ -44,6 +46,7 @@ public final class JobForm {
       Optional<String> sameInputs,
       int computedInputs,
       int skippedInputs,
+      int otherInputs,
       Picker inputs,
       Picker output,
       String name,
@@ -100,6 +103,7 @@ public final class JobForm {
         /* sameInputs= */ Optional.empty(),
         /* computedInputs= */ 0,
         /* skippedInputs= */ 0,
+        /* otherInputs= */ 0,
         Picker.ofInputs(request, paths),
         Picker.ofFolder(request, commonFolder),
         /* name= */ "",
@@ -133,6 +137,9 @@ public final class JobForm {
             : Optional.empty(),
         computed.inputCount(),
         earlier.inputCount() - computed.inputCount(),
+        keepInputs && JobNotes.skipped(computed.job()).isPresent()
+            ? SkippedInputs.addAllTo(request, computed).inputCount() - earlier.inputCount()
+            : 0,
         Picker.ofInputs(request, picked, inputFolder),
         Picker.ofFolder(request, outputFolder.or(() -> inputFolder)),
         keepInputs && outputFolder.isPresent() ? JobOutput.nameOf(spec) : "",
@@ -216,8 +223,11 @@ public final class JobForm {
 
   /// Returns the earlier job with all inputs that the new job repeats.
   private static Explanation repeated(ConsoleRequest request, Explanation earlier) {
-    return request.form().checked("computed-only")
-        ? earlier
+    if (request.form().checked("computed-only")) {
+      return earlier;
+    }
+    return request.form().checked("other-inputs")
+        ? SkippedInputs.addAllTo(request, earlier)
         : SkippedInputs.addTo(request, earlier);
   }
 

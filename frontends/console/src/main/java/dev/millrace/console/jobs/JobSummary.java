@@ -10,6 +10,7 @@ import dev.millrace.console.live.InputNames;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.InputQuery;
 import dev.millrace.model.JobInfo;
+import dev.millrace.model.JobNotes;
 import dev.millrace.model.JobOwner;
 import dev.millrace.model.JobProgress;
 import dev.millrace.model.JobSpread;
@@ -39,6 +40,15 @@ public record JobSummary(JobProgress progress, Optional<AnalysisOperations.State
   /// Whether the job is shown as failed.
   public boolean failed() {
     return job().state() == JobState.FAILED || analysisFailed() || exitStatus() != 0;
+  }
+
+  /// Whether a limit may have affected a result that the job stored or skipped.
+  public boolean mayBeIncomplete() {
+    return job().provenance().stream()
+            .flatMap(from -> from.notes().stream())
+            .anyMatch(JobNotes::warnsOfIncompleteResult)
+        || progress.notes().stream().anyMatch(JobNotes::warnsOfIncompleteResult)
+        || job().failure().orElse("").contains(JobNotes.INCOMPLETE);
   }
 
   /// Returns the exit status of a workflow step, or 0 for other jobs. A step's job succeeds
@@ -195,7 +205,8 @@ public record JobSummary(JobProgress progress, Optional<AnalysisOperations.State
   public String tone() {
     return switch (job().state()) {
       case ACCEPTED, RUNNING -> waiting().isPresent() ? "warn" : "live";
-      case SUCCEEDED -> failed() ? "bad" : analysisStateUnknown() ? "plain" : "ok";
+      case SUCCEEDED ->
+          failed() ? "bad" : analysisStateUnknown() ? "plain" : mayBeIncomplete() ? "warn" : "ok";
       case FAILED -> "bad";
       case CANCELLED -> "plain";
     };
@@ -204,7 +215,8 @@ public record JobSummary(JobProgress progress, Optional<AnalysisOperations.State
   public String icon() {
     return switch (job().state()) {
       case ACCEPTED, RUNNING -> waiting().isPresent() ? "clock" : "jobs";
-      case SUCCEEDED -> failed() ? "error" : analysisStateUnknown() ? "info" : "check";
+      case SUCCEEDED ->
+          failed() ? "error" : analysisStateUnknown() || mayBeIncomplete() ? "info" : "check";
       case FAILED -> "error";
       case CANCELLED -> "close";
     };

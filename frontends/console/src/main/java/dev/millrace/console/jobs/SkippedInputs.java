@@ -8,6 +8,7 @@ import dev.millrace.client.Explanation.Input;
 import dev.millrace.console.frame.ConsoleRequest;
 import dev.millrace.model.EachNames;
 import dev.millrace.model.JobInfo;
+import dev.millrace.model.JobNotes;
 import dev.millrace.model.JobVersions;
 import dev.millrace.model.KeyPaths;
 import dev.millrace.model.ListRequest;
@@ -34,7 +35,8 @@ import java.util.stream.Stream;
 /// A job records only the inputs that it computed. However, each file in its output folder records
 /// the job that wrote it. For example, if job A computed `a`, `b` and `c`, and job B later added
 /// `d` with the same program, then B's output folder leads to A, and from there to `a`, `b` and
-/// `c`. Results of any other program or account are never included.
+/// `c`. Results of any other program or account are never included. If the job has recorded
+/// fingerprints of its skipped inputs, they tell its own selection from others in the same folder.
 final class SkippedInputs {
   private final ConsoleRequest request;
   private final JobInfo job;
@@ -44,7 +46,12 @@ final class SkippedInputs {
   /// The folder to which the job's labels are relative, if it computed any input.
   private final Optional<String> inputFolder;
 
-  private SkippedInputs(ConsoleRequest request, Explanation explanation) {
+  /// The fingerprints of the inputs to add, or empty to add all that are found.
+  private final Optional<Set<String>> wanted;
+
+  private SkippedInputs(
+      ConsoleRequest request, Explanation explanation, Optional<Set<String>> wanted) {
+    this.wanted = wanted;
     this.request = request;
     this.job = explanation.job();
     this.program = job.spec().program();
@@ -54,6 +61,17 @@ final class SkippedInputs {
 
   /// Returns a job's explanation with the skipped inputs added to the computed ones.
   static Explanation addTo(ConsoleRequest request, Explanation explanation) {
+    return add(request, explanation, JobNotes.skipped(explanation.job()));
+  }
+
+  /// Like [#addTo], but also adds the inputs of other selections with the same program and output
+  /// folder.
+  static Explanation addAllTo(ConsoleRequest request, Explanation explanation) {
+    return add(request, explanation, Optional.empty());
+  }
+
+  private static Explanation add(
+      ConsoleRequest request, Explanation explanation, Optional<Set<String>> wanted) {
     JobInfo job = explanation.job();
     var settings = job.spec().program().settings();
     if (!settings.each() || settings.rows() || job.spec().outputBucket().system()) {
@@ -63,7 +81,7 @@ final class SkippedInputs {
         explanation.inputs().size() == explanation.inputCount()
             ? explanation
             : request.jobs().explain(job.id(), Integer.MAX_VALUE);
-    List<Input> inputs = new SkippedInputs(request, whole).withSkipped(whole.inputs());
+    List<Input> inputs = new SkippedInputs(request, whole, wanted).withSkipped(whole.inputs());
     if (inputs.size() == whole.inputCount()) {
       return whole;
     }
@@ -87,12 +105,20 @@ final class SkippedInputs {
         String path = result.key().value().substring(outputFolder.length());
         EachNames.outputOf(path, sources.keySet(), program)
             .filter(output -> !all.containsKey(output))
+            .filter(output ->
+                sources.getOrDefault(output, List.of()).stream().limit(1).allMatch(this::isWanted))
             .ifPresent(output ->
                 locate(sources.getOrDefault(output, List.of()))
                     .ifPresent(group -> all.put(output, group)));
       }
     }
     return all.values().stream().flatMap(List::stream).toList();
+  }
+
+  private boolean isWanted(Input input) {
+    return wanted
+        .map(it -> it.contains(JobNotes.fingerprint(input.label(), input.ref())))
+        .orElse(true);
   }
 
   /// Lists the files in the output folder, both as they are now and as they were when the job

@@ -9,6 +9,7 @@ import dev.millrace.model.EachNames;
 import dev.millrace.model.InputGroup;
 import dev.millrace.model.JobId;
 import dev.millrace.model.JobInfo;
+import dev.millrace.model.JobNotes;
 import dev.millrace.model.KeySelection;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.Overwrite;
@@ -21,6 +22,7 @@ import dev.millrace.net.OutputSet;
 import dev.millrace.wire.task.ResultKey;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -29,6 +31,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Plans an `--each` request, which produces a separate output for each input file. It compares the
 /// inputs with the stored outputs, to decide which inputs need computing and which outputs are
@@ -64,11 +67,13 @@ public final class EachPlanner {
   /// @param reuse whether the job for those inputs may reuse the result of an identical earlier job
   /// @param pruned the files of orphaned outputs, which `--prune` deletes before the job runs
   /// @param notes messages for the user
+  /// @param storedNotes the notes about skipped inputs that stay with the job
   public record Plan(
       ValidatedRequest validated,
       JobRequest.Reuse reuse,
       List<ObjectRef> pruned,
-      List<String> notes) {}
+      List<String> notes,
+      List<String> storedNotes) {}
 
   /// Finds the outputs that have to be computed, and those whose inputs are gone.
   ///
@@ -116,6 +121,13 @@ public final class EachPlanner {
     if (!outputsAreFolders) {
       clashNote(stored, inputsByOutput.keySet()).ifPresent(notes::add);
     }
+    Optional<String> earlier = earlierNote(stored.sets(), upToDate);
+    List<String> storedNotes =
+        Stream.concat(
+                JobNotes.ofSkipped(upToDate.stream().sorted().map(inputsByOutput::get).toList())
+                    .stream(),
+                earlier.filter(JobNotes::warnsOfIncompleteResult).stream())
+            .toList();
     // From here on, `inputsByOutput` contains only the outputs that must be computed.
     inputsByOutput.keySet().removeAll(upToDate);
     replacementNote(validated, inputsByOutput, stored.sets()).ifPresent(notes::add);
@@ -125,7 +137,7 @@ public final class EachPlanner {
         stored.sets().stream()
             .anyMatch(set ->
                 inputsByOutput.containsKey(set.path()) && (outputsAreFolders || set.isFolder()));
-    earlierNote(stored.sets(), upToDate).ifPresent(notes::add);
+    earlier.ifPresent(notes::add);
     // If the user asked for the outputs in a local folder, they are only staged in the system
     // bucket `INPUTS`. In that case the command line reports the orphaned local files itself.
     if (!orphans.isEmpty() && !validated.bucket().equals(BucketName.INPUTS)) {
@@ -138,7 +150,8 @@ public final class EachPlanner {
         jobFor(validated, inputs, inputsByOutput.values()),
         reuseAllowed && mustRun ? JobRequest.Reuse.FRESH : request.reuse(),
         pruned,
-        notes);
+        notes,
+        storedNotes);
   }
 
   /// Returns a copy of the request whose inputs are exactly the files of these groups.
@@ -235,8 +248,9 @@ public final class EachPlanner {
     return one.bucket().equals(other.bucket()) && one.key().equals(other.key());
   }
 
-  /// Repeats the first note of the earlier jobs that computed the up-to-date outputs. Notes about
-  /// overwritten files and symbolic links are skipped, because they don't apply to this job.
+  /// Repeats one note of the earlier jobs that computed the up-to-date outputs, preferably a
+  /// warning that a result may be incomplete. Notes about overwritten files and symbolic links are
+  /// skipped, because they don't apply to this job.
   private static Optional<String> earlierNote(List<OutputSet> sets, Set<String> upToDate) {
     return sets.stream()
         .filter(set -> upToDate.contains(set.path()))
@@ -244,8 +258,9 @@ public final class EachPlanner {
         .flatMap(from -> from.notes().stream())
         .filter(note ->
             !Overwrite.isNote(note) && !SymbolicLinks.isNote(note) && ReuseCheck.isShown(note))
-        .findFirst()
-        .map(note -> "in an earlier run, " + note);
+        .filter(note -> !note.startsWith(JobNotes.EARLIER))
+        .min(Comparator.comparing(note -> !JobNotes.warnsOfIncompleteResult(note)))
+        .map(note -> JobNotes.EARLIER + note);
   }
 
   private boolean writesFolders(Program program) {

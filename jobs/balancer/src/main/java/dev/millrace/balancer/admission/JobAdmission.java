@@ -146,10 +146,10 @@ public final class JobAdmission {
     /// The provenance with which the job is accepted.
     ///
     /// @param reuseKey the key under which later jobs may reuse the result
-    public Provenance provenance(Optional<Sha256> reuseKey) {
+    public Provenance provenance(Optional<Sha256> reuseKey, List<String> notes) {
       return Provenance.of(digest, reuseKey)
           .withNotLimited(unenforcedLimits)
-          .withNotes(linkNote().stream().toList());
+          .withNotes(Stream.concat(linkNote().stream(), notes.stream()).toList());
     }
 
     /// The key under which the job's result is recorded for reuse.

@@ -5,6 +5,7 @@ import dev.millrace.base.Failures;
 import dev.millrace.model.BackgroundProcesses;
 import dev.millrace.model.Job;
 import dev.millrace.model.JobId;
+import dev.millrace.model.JobNotes;
 import dev.millrace.model.JobOptions;
 import dev.millrace.model.JobState;
 import dev.millrace.model.Program;
@@ -63,7 +64,7 @@ public record ReuseCheck(Catalog catalog) {
 
   /// Whether a stored note is meant for the user.
   public static boolean isShown(String note) {
-    return !note.equals(WITHIN_LIMITS);
+    return !note.equals(WITHIN_LIMITS) && !JobNotes.listsSkipped(note);
   }
 
   /// Whether a new job with this program and these options may use the earlier job's outputs.

@@ -14,6 +14,7 @@ import dev.millrace.model.BucketName;
 import dev.millrace.model.Job;
 import dev.millrace.model.JobId;
 import dev.millrace.model.JobInfo;
+import dev.millrace.model.JobNotes;
 import dev.millrace.model.JobProgress;
 import dev.millrace.model.JobVersions;
 import dev.millrace.model.ListPage;
@@ -103,6 +104,7 @@ public final class ResultReuse {
             job.reusedFrom().flatMap(this::provenance).or(job::provenance).stream()
                 .flatMap(computed -> computed.notes().stream())
                 .filter(note -> !Overwrite.isNote(note) && ReuseCheck.isShown(note))
+                .filter(note -> !note.startsWith(JobNotes.EARLIER))
                 .toList());
   }
 

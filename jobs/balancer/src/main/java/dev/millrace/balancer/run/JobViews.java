@@ -7,6 +7,7 @@ import dev.millrace.model.FailureKind;
 import dev.millrace.model.Job;
 import dev.millrace.model.JobId;
 import dev.millrace.model.JobInfo;
+import dev.millrace.model.JobNotes;
 import dev.millrace.model.JobProgress;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.Overwrite;
@@ -61,7 +62,7 @@ public final class JobViews {
 
   /// Fills in an ended job's *notes*, which are remarks for the user. If the program starts
   /// processes, the notes about how they ran replace those in `ended`. Any notes in the job's
-  /// record about files that it overwrote, deleted or left out are then appended.
+  /// record about files that it overwrote, deleted, left out or skipped are then appended.
   ///
   /// @param ofTasks supplies the notes of the job that computed the result
   public static JobProgress withNotes(JobProgress ended, Supplier<List<String>> ofTasks) {
@@ -73,7 +74,10 @@ public final class JobViews {
                 : ended.notes());
     ended.job().provenance().stream()
         .flatMap(from -> from.notes().stream())
-        .filter(note -> Overwrite.isNote(note) || SymbolicLinks.isNote(note))
+        .filter(note ->
+            Overwrite.isNote(note)
+                || SymbolicLinks.isNote(note)
+                || note.startsWith(JobNotes.EARLIER))
         .forEach(notes::add);
     if (ended.job().reusedFrom().isPresent() && !program.startsProcesses()) {
       ofTasks.get().stream().filter(SymbolicLinks::isNote).forEach(notes::add);

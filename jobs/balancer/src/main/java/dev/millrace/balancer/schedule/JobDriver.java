@@ -14,6 +14,7 @@ import dev.millrace.model.Evidence;
 import dev.millrace.model.Job;
 import dev.millrace.model.JobFiles;
 import dev.millrace.model.JobId;
+import dev.millrace.model.JobNotes;
 import dev.millrace.model.JobSpec;
 import dev.millrace.model.JobState;
 import dev.millrace.model.JobVersions;
@@ -360,10 +361,13 @@ final class JobDriver implements Runnable {
             RunNotes.fromTaskCounters(
                 action.job().spec().program(), action.pieces(), action.results()));
     notes.addAll(ReuseCheck.notesToPublish(action.pieces(), action.results()));
-    // The note about symbolic links was stored when the job was accepted.
+    // The notes about symbolic links and skipped inputs were stored when the job was accepted.
     action.job().provenance().stream()
         .flatMap(accepted -> accepted.notes().stream())
-        .filter(SymbolicLinks::isNote)
+        .filter(note ->
+            SymbolicLinks.isNote(note)
+                || JobNotes.listsSkipped(note)
+                || note.startsWith(JobNotes.EARLIER))
         .forEach(notes::add);
     return notes;
   }
@@ -479,7 +483,7 @@ final class JobDriver implements Runnable {
   }
 
   /// Stores the outputs of a failed job's finished tasks. Returns notes about any overwrite
-  /// conflict and deleted files.
+  /// conflict, deleted files, and outputs that may be incomplete.
   private List<String> storeFinishedOutputs(List<TaskResult> finished) {
     Set<String> labels =
         finished.stream()
@@ -487,9 +491,16 @@ final class JobDriver implements Runnable {
             .flatMap(piece -> live.layout.segments(piece).stream())
             .map(Segment::label)
             .collect(Collectors.toSet());
-    return jobs.outputs()
-        .storeFinished(
-            id, specWithCutoff(), labels, OutputFileSet.filesToPublish(live.job, finished));
+    List<String> notes =
+        new ArrayList<>(
+            jobs.outputs()
+                .storeFinished(
+                    id,
+                    specWithCutoff(),
+                    labels,
+                    OutputFileSet.filesToPublish(live.job, finished)));
+    notes.addAll(RunNotes.ofLimits(finished));
+    return notes;
   }
 
   /// Returns the job's spec with the options as stored in the catalog. Only they include the

@@ -3,6 +3,7 @@ package dev.millrace.backup.files;
 import dev.millrace.backup.restore.SnapshotFiles;
 import dev.millrace.model.Job;
 import dev.millrace.model.JobId;
+import dev.millrace.model.JobNotes;
 import dev.millrace.model.JobState;
 import dev.millrace.model.StoredVersion;
 import dev.millrace.model.catalog.CatalogCommand;
@@ -97,7 +98,8 @@ final class JobRestore {
   }
 
   /// Restores a job record without its messages, which may quote an input that has since been
-  /// erased. A job that hadn't succeeded when it was backed up is restored as cancelled.
+  /// erased. Warnings about limits quote nothing, and are kept. A job that hadn't succeeded when it
+  /// was backed up is restored as cancelled.
   private void restore(Job job) {
     Job ended =
         job.state() == JobState.SUCCEEDED
@@ -107,7 +109,12 @@ final class JobRestore {
                 job.createdMillis(),
                 "job " + job.id() + ": it had not succeeded when it was backed up: run it again",
                 List.of());
-    catalog.execute(new CatalogCommand.RestoreJob(ended.withNotes(List.of()).withoutSessionKey()));
+    List<String> warnings =
+        job.provenance().stream()
+            .flatMap(from -> from.notes().stream())
+            .filter(JobNotes::warnsOfIncompleteResult)
+            .toList();
+    catalog.execute(new CatalogCommand.RestoreJob(ended.withNotes(warnings).withoutSessionKey()));
     job.reusedFrom().ifPresent(pendingJobs::add);
   }
 }

@@ -1,0 +1,60 @@
+package dev.millrace.model;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/// The notes in a job's [Provenance] that programs recognize. They are stored, so their text must
+/// never change. None contains a file name or any of a user's data.
+public final class JobNotes {
+  /// The beginning of a note about a limit that may have affected the result.
+  public static final String INCOMPLETE = "the result may be incomplete, because ";
+
+  /// The beginning of a note that is repeated from the job which computed a skipped output.
+  public static final String EARLIER = "in an earlier run, ";
+
+  private static final String SKIPPED = "skipped inputs:";
+  private static final int MAX_SKIPPED_INPUTS = 1000;
+  private static final int FINGERPRINT_DIGITS = 10;
+
+  private JobNotes() {}
+
+  public static boolean warnsOfIncompleteResult(String note) {
+    return note.startsWith(INCOMPLETE) || note.startsWith(EARLIER + INCOMPLETE);
+  }
+
+  /// Returns the hidden note that records which inputs a job skipped as up to date, or empty if
+  /// they are too many. See decision 270.
+  public static Optional<String> ofSkipped(Collection<InputGroup> inputs) {
+    if (inputs.size() > MAX_SKIPPED_INPUTS) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        inputs.stream()
+            .map(input -> " " + fingerprint(input.label(), input.versions().getFirst()))
+            .collect(Collectors.joining("", SKIPPED, "")));
+  }
+
+  public static boolean listsSkipped(String note) {
+    return note.startsWith(SKIPPED);
+  }
+
+  /// Returns the fingerprints of the inputs that a job skipped, or empty if it didn't record them.
+  public static Optional<Set<String>> skipped(JobInfo job) {
+    return job.provenance().filter(from -> from.reusedFrom().isEmpty()).stream()
+        .flatMap(from -> from.notes().stream())
+        .filter(JobNotes::listsSkipped)
+        .findFirst()
+        .map(note -> Set.copyOf(List.of(note.substring(SKIPPED.length()).split(" ", -1))));
+  }
+
+  /// Identifies an exact version under its label, also after the file has been moved.
+  public static String fingerprint(String label, ObjectRef version) {
+    String identity = label + "@" + version.version().orElse(VersionId.NULL);
+    return Sha256.of(identity.getBytes(UTF_8)).toString().substring(0, FINGERPRINT_DIGITS);
+  }
+}
