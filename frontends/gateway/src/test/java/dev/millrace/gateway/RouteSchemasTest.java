@@ -86,6 +86,7 @@ final class RouteSchemasTest {
           "{'command':'wc'}",
           "{'step':{},'environmentArchive':{'bucket':'data','key':'image'}}",
           "{'command':'wc','cut':{'format':'csv'}}",
+          "{'command':'wc','cut':{'unit':'whole','unsplit':true}}",
           "{'command':'wc','cut':{'unit':'records','recordLines':4}}");
 
   private final FakeMillrace fake = new FakeMillrace();
