@@ -1,7 +1,9 @@
 package dev.millrace.node.rules;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.millrace.base.Bytes;
 import dev.millrace.client.Jobs.JobRequest;
 import dev.millrace.client.Millrace;
 import dev.millrace.client.access.Right;
@@ -15,6 +17,9 @@ import dev.millrace.model.JobOptions;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.Overwrite;
 import dev.millrace.model.Program;
+import dev.millrace.model.catalog.CatalogCommand;
+import dev.millrace.model.catalog.RecordChange;
+import dev.millrace.model.catalog.StoredRecord;
 import dev.millrace.node.backup.BackupShell;
 import dev.millrace.node.fixture.Lab;
 import java.nio.file.Path;
@@ -140,6 +145,52 @@ final class RuleOwnershipTest extends AbstractRulesTest {
     assertThat(rule.failures()).singleElement().asString().contains("would replace out/a/");
     assertThat(rule.rule().problem().orElseThrow()).contains("another file named cohort.csv");
     assertThat(versions("out/")).isEqualTo(written);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void anAnalysisRuleKeepsATableThatSomeoneSavedLater(boolean versioned) {
+    useBucket(versioned);
+    put("in/a.csv", TABLE);
+    addAnalysis("beds", "in/", "out/");
+    settle("beds");
+    String edited = get("out/cohort.csv").replace("a.csv", "checked by Carla");
+    Lab.put(user("carla"), bucket + "/out/cohort.csv", edited);
+
+    put("in/b.csv", TABLE);
+
+    assertThat(settle("beds").rule().problem().orElseThrow()).contains("another file named");
+    assertThat(get("out/cohort.csv")).isEqualTo(edited);
+
+    delete("out/cohort.csv");
+    var _ = call(RuleOperations.RETRY_RULE, "beds");
+    assertThat(settle("beds").rule().problem()).isEmpty();
+    delete("in/a.csv");
+    assertThat(settle("beds").rule().problem()).isEmpty();
+    assertThat(rows("out/cohort.csv")).containsExactly("b b.csv");
+  }
+
+  @Test
+  void anAnalysisRuleUpdatesTheTableThatItWroteUnderRelease07() {
+    put("in/a.csv", TABLE);
+    addAnalysis("beds", "in/", "out/");
+    settle("beds");
+    // Release 0.7 stored neither the table's mark nor the last field of the rule's record.
+    put("out/cohort.csv", get("out/cohort.csv"));
+    StoredRecord written =
+        records().stream().filter(it -> it.kind().equals("rule-cohort")).findAny().orElseThrow();
+    String old = new String(written.value().toArray(), UTF_8).replaceFirst(",\"unmarked[^}]*", "");
+    lab.node()
+        .catalog()
+        .execute(
+            new CatalogCommand.ChangeRecords(
+                List.of(
+                    RecordChange.put(
+                        written.kind(), written.key(), Bytes.copyOf(old.getBytes(UTF_8))))));
+
+    put("in/a.csv", TABLE.replace("72", "99"));
+
+    assertThat(settle("beds").rule().problem()).isEmpty();
   }
 
   @Test

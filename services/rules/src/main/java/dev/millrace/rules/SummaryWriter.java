@@ -9,10 +9,13 @@ import dev.millrace.analysis.io.Json;
 import dev.millrace.analysis.report.Report;
 import dev.millrace.analysis.report.Totals;
 import dev.millrace.analysis.run.StoredSource;
+import dev.millrace.base.Digests;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.ErrorInfo;
 import dev.millrace.base.ErrorMessage;
+import dev.millrace.base.Failures;
 import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
 import dev.millrace.client.Files;
 import dev.millrace.client.access.Caller;
 import dev.millrace.client.operation.CohortOperations.RecordingSummary;
@@ -22,14 +25,22 @@ import dev.millrace.model.KeyScope;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.StoredVersion;
+import dev.millrace.model.catalog.Precondition;
 import dev.millrace.model.quota.Quota;
 import dev.millrace.net.Catalog;
 import dev.millrace.records.Kind;
 import dev.millrace.records.Row;
 import dev.millrace.tables.Source;
+import dev.millrace.wire.FeatureFormat;
 import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.security.DigestInputStream;
+import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -48,7 +59,13 @@ record SummaryWriter(RuleParts parts, StoredRule rule) {
   ///   so the summary files are out of date when it differs from this value
   /// @param failure why the files couldn't be written
   /// @param errorInfo the code and details of `failure`, stored from data format 13 on
-  record Written(long outcomes, Optional<String> failure, Optional<ErrorInfo> errorInfo) {
+  /// @param unmarkedUntilMillis until when the rule may have written tables without a [#MARK], as
+  ///   release 0.7 did. It is 0 if the rule never has, and absent before data format 14
+  record Written(
+      long outcomes,
+      Optional<String> failure,
+      Optional<ErrorInfo> errorInfo,
+      Optional<Long> unmarkedUntilMillis) {
     Optional<ErrorMessage> error() {
       return failure.map(text -> new ErrorMessage(text, errorInfo));
     }
@@ -60,12 +77,16 @@ record SummaryWriter(RuleParts parts, StoredRule rule) {
   /// Limits the size of the table, which is built in memory from all reports.
   private static final int MAX_RECORDINGS = 50_000;
 
+  /// The metadata entry by which a rule recognizes its own table. The value is a hash of the rule's
+  /// id and the content, so it survives moves and restores, but not someone else's edit.
+  private static final String MARK = "millrace-rule-summary";
+
   Written lastWritten() {
     return parts
         .records()
         .get(KIND, rule.id())
         .map(Row::value)
-        .orElse(new Written(0, Optional.empty(), Optional.empty()));
+        .orElse(new Written(0, Optional.empty(), Optional.empty(), Optional.of(0L)));
   }
 
   boolean isDue(RuleProgress progress) {
@@ -120,7 +141,12 @@ record SummaryWriter(RuleParts parts, StoredRule rule) {
         new Written(
             progress.outcomes(),
             failure.map(ErrorMessage::text),
-            failure.flatMap(ErrorMessage::info));
+            failure.flatMap(ErrorMessage::info),
+            parts.records().isFormatEnabled(FeatureFormat.RELEASE_08)
+                ? lastWritten()
+                    .unmarkedUntilMillis()
+                    .or(() -> Optional.of(parts.clock().currentMillis()))
+                : Optional.empty());
     parts.records().change(KIND.put(rule.id(), written));
   }
 
@@ -156,6 +182,7 @@ record SummaryWriter(RuleParts parts, StoredRule rule) {
           action.owner(),
           CohortTable.FILE,
           csv,
+          Map.of(MARK, mark(new ByteArrayInputStream(csv))),
           old ->
               CohortTable.isCohortTable(source(old))
                   && (isFromRule(old) || keepsAllRows(old, csv)));
@@ -163,6 +190,7 @@ record SummaryWriter(RuleParts parts, StoredRule rule) {
           action.owner(),
           Report.FILE,
           Json.indented(sum.totals()).getBytes(UTF_8),
+          /* metadata= */ Map.of(),
           old -> isReport(source(old)) && old.stored().producer().isEmpty());
     } else {
       throw new MillraceException(ErrorCode.UNAVAILABLE, "rule: its files have changed: try again");
@@ -218,8 +246,25 @@ record SummaryWriter(RuleParts parts, StoredRule rule) {
         summary);
   }
 
-  private boolean isFromRule(StoredVersion summary) {
-    return !new RuleJobs(parts, rule).predatesRule(summary.createdMillis());
+  private boolean isFromRule(StoredVersion table) {
+    String mark = table.stored().metadata().get(MARK);
+    if (mark != null) {
+      return mark.equals(mark(source(table).stream(0)));
+    }
+    return !new RuleJobs(parts, rule).predatesRule(table.createdMillis())
+        && table.createdMillis() <= lastWritten().unmarkedUntilMillis().orElse(Long.MAX_VALUE);
+  }
+
+  private String mark(InputStream content) {
+    MessageDigest digest = Digests.sha256();
+    digest.update(rule.id().getBytes(UTF_8));
+    try (var in = new DigestInputStream(content, digest)) {
+      in.transferTo(OutputStream.nullOutputStream());
+    } catch (IOException e) {
+      throw new MillraceException(
+          ErrorCode.UNAVAILABLE, "rule: can't read its table: try again", e);
+    }
+    return Text.hex(digest.digest());
   }
 
   /// Whether a new table has every row of a stored one, such as a table that `analyse` wrote before
@@ -240,10 +285,14 @@ record SummaryWriter(RuleParts parts, StoredRule rule) {
         Report.FILE, _ -> new String(file.bytes(0, AnalysisResults.HEAD_BYTES), UTF_8));
   }
 
-  /// Stores a summary file as the rule's owner, unless its content is unchanged. Fails if a file of
-  /// that name exists and `replaceable` doesn't recognize it as an earlier summary.
+  /// Stores a summary file as the rule's owner, unless it is unchanged. Fails if a file of that
+  /// name exists and `replaceable` doesn't recognize it as an earlier summary.
   private void put(
-      Caller owner, String name, byte[] content, Predicate<StoredVersion> replaceable) {
+      Caller owner,
+      String name,
+      byte[] content,
+      Map<String, String> metadata,
+      Predicate<StoredVersion> replaceable) {
     KeyScope output = rule.scope().output();
     var key = new ObjectKey(output.path() + name);
     Optional<StoredVersion> existing =
@@ -254,13 +303,29 @@ record SummaryWriter(RuleParts parts, StoredRule rule) {
     }
     if (existing
         .filter(file ->
-            file.sizeBytes() == content.length
+            file.stored().metadata().entrySet().containsAll(metadata.entrySet())
+                && file.sizeBytes() == content.length
                 && Arrays.equals(source(file).bytes(0, content.length), content))
         .isEmpty()) {
-      parts
-          .guard()
-          .files(owner)
-          .put(Files.PutRequest.of(output.bucket(), key), new ByteArrayInputStream(content));
+      // Replace only the file that was checked above.
+      Precondition unchanged =
+          existing
+              .<Precondition>map(file -> new Precondition.Matches(file.stored().etag()))
+              .orElseGet(Precondition.Absent::new);
+      var request =
+          new Files.PutRequest(
+              output.bucket(),
+              key,
+              metadata,
+              unchanged,
+              /* expectedBytes= */ Optional.empty(),
+              /* expectedMd5= */ Optional.empty(),
+              /* progress= */ _ -> {});
+      if (!Failures.tolerating(
+          Set.of(ErrorCode.PRECONDITION_FAILED, ErrorCode.NO_SUCH_KEY),
+          () -> parts.guard().files(owner).put(request, new ByteArrayInputStream(content)))) {
+        throw new MillraceException(ErrorCode.UNAVAILABLE, name + ": it has changed: try again");
+      }
     }
   }
 }
