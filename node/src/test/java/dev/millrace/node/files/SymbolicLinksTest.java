@@ -3,11 +3,17 @@ package dev.millrace.node.files;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.base.ErrorCode;
+import dev.millrace.client.Jobs.JobRequest;
 import dev.millrace.client.Millrace;
 import dev.millrace.client.access.Right;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.JobProgress;
 import dev.millrace.model.ObjectInfo;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectRef;
 import dev.millrace.model.Program;
 import dev.millrace.model.SymbolicLinks;
+import dev.millrace.model.WithFiles;
 import dev.millrace.node.backup.BackupShell;
 import dev.millrace.node.fixture.EachShell;
 import dev.millrace.node.fixture.Lab;
@@ -16,6 +22,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -141,6 +148,45 @@ final class SymbolicLinksTest {
         List.of("--with ~in/link.csv", "--each --companion real*=link* -o ~pair/")) {
       assertThat(shell.run(1, "run --exec cat ~in/real.csv " + options)).contains(REFUSED);
     }
+  }
+
+  @Test
+  @Tag("needs:sandbox")
+  void aFurtherFileThatIsPinnedToAVersionIsCheckedToo() {
+    Millrace anna = shell.lab.as("anna");
+    ObjectRef link = anna.files().stat(Lab.ref("lab/own/in/link.csv")).ref();
+    ObjectRef real = anna.files().stat(Lab.ref("lab/own/in/real.csv")).ref();
+    Program cat =
+        new Program.Executable("cat", Program.Cut.LINES, Optional.empty(), false, List.of());
+    var named = new WithFiles(link.bucket(), link.key().value(), List.of(link));
+    var folder = new WithFiles(link.bucket(), "own/in/", List.of(link, real));
+
+    Lab.assertFails(
+        ErrorCode.BAD_INPUT,
+        () ->
+            anna.jobs().submit(Lab.job(cat.with(cat.settings().withFiles(List.of(named))), real)));
+    JobProgress begun =
+        anna.jobs().submit(Lab.job(cat.with(cat.settings().withFiles(List.of(folder))), real));
+
+    assertThat(begun.notes()).anyMatch(SymbolicLinks::isNote);
+    assertThat(Lab.ended(anna, begun).spec().program().settings().with().getFirst().versions())
+        .containsExactly(real);
+  }
+
+  /// Release 0.7 recorded results for links, which this release can't do. The output bucket is
+  /// checked before any such result is looked up, so a missing bucket shows the order of the checks.
+  @Test
+  void aPinnedLinkIsRefusedBeforeAResultIsLookedUp() {
+    Millrace node = shell.lab.node();
+    var request =
+        new JobRequest(
+            new Program.Instruction("count", List.of()),
+            List.of(node.files().stat(Lab.ref("lab/own/in/link.csv")).ref()),
+            List.of("link.csv"),
+            Optional.of(new BucketName("absent")),
+            Optional.of(new ObjectKey("out")));
+
+    Lab.assertFails(ErrorCode.BAD_INPUT, () -> node.jobs().submit(request));
   }
 
   @Test

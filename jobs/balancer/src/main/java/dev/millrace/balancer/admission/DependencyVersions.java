@@ -1,5 +1,6 @@
 package dev.millrace.balancer.admission;
 
+import dev.millrace.base.Failures;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import dev.millrace.model.ListPage;
@@ -15,9 +16,12 @@ import dev.millrace.model.WithFiles;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.net.Catalog;
 import dev.millrace.net.JobSources;
+import dev.millrace.net.OutputFolder;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Gatherers;
 
 /// Pins a job's environment archives and `--with` files (extra stored files that are mounted for
 /// the command) to exact versions. This happens before computing the digest that identifies the
@@ -57,7 +61,7 @@ final class DependencyVersions {
       List<ObjectRef> versions =
           option.versions().isEmpty()
               ? listCurrentVersions(option, catalog, versionCache)
-              : option.versions();
+              : withoutLinks(option, catalog, versionCache);
       count += versions.size();
       if (count > WithFiles.MOST_FILES) {
         throw MillraceException.invalid(
@@ -95,6 +99,32 @@ final class DependencyVersions {
     }
     links.forEach(versionCache::leaveOut);
     return versions;
+  }
+
+  /// Returns the versions that the request has pinned, apart from symbolic links. A version that
+  /// can't be found isn't reported here, because a result can be reused without it.
+  private static List<ObjectRef> withoutLinks(
+      WithFiles option, Catalog catalog, InputVersionCache versionCache) {
+    List<ObjectRef> versions = new ArrayList<>();
+    List<ObjectRef> links = new ArrayList<>();
+    option.versions().stream()
+        .gather(
+            Gatherers.mapConcurrent(
+                OutputFolder.LOOKUPS_AT_ONCE, ref -> Map.entry(ref, isLink(ref, catalog))))
+        .forEach(found -> (found.getValue() ? links : versions).add(found.getKey()));
+    if (versions.isEmpty()) {
+      throw SymbolicLinks.refusal(links.getFirst());
+    }
+    links.forEach(versionCache::leaveOut);
+    return versions;
+  }
+
+  private static boolean isLink(ObjectRef version, Catalog catalog) {
+    return Failures.emptyOn(
+            Failures.USER_ERRORS,
+            () -> JobSources.findFollowingMoves(catalog, version, JobSources::withFile))
+        .filter(found -> found.stored().file().link())
+        .isPresent();
   }
 
   private static String describeOption(WithFiles option) {

@@ -270,18 +270,26 @@ public final class JobAdmission {
     return new InputParts(parts);
   }
 
-  /// Resolves the named inputs with indexes from `from` up to `to`. Only those that have no version
-  /// are looked up.
+  /// Resolves the named inputs with indexes from `from` up to `to`. An input with a version needn't
+  /// exist, because a result can be reused without it. It must not be a symbolic link, though:
+  /// release 0.7 recorded results that it had computed from a link's target path.
   private List<InputParts.Part> resolveNamedInputs(
       JobRequest request, Call call, int from, int to, InputVersionCache versionCache) {
     if (from == to) {
       return List.of();
     }
     List<ObjectRef> requested = request.inputs().subList(from, to);
+    List<ObjectRef> pinned =
+        requested.stream().filter(input -> input.version().isPresent()).toList();
+    lookUp(pinned, input -> Failures.emptyOn(Failures.USER_ERRORS, () -> find(input)))
+        .flatMap(Optional::stream)
+        .forEach(found -> {
+          var _ = versionCache.add(requireReadable(found, request.program(), call));
+        });
     List<ObjectRef> unversioned =
         requested.stream().filter(input -> input.version().isEmpty()).toList();
     Iterator<ObjectRef> resolved =
-        lookUp(unversioned, input -> findReadable(input, request.program(), call))
+        lookUp(unversioned, input -> requireReadable(find(input), request.program(), call))
             .map(versionCache::add)
             .toList()
             .iterator();
@@ -315,8 +323,8 @@ public final class JobAdmission {
                 validated
                     .versionCache()
                     .get(input)
-                    .orElseGet(
-                        () -> findReadable(input, spec.program(), validated.call()).stored()));
+                    .orElseGet(() ->
+                        requireReadable(find(input), spec.program(), validated.call()).stored()));
     admitted
         .imageArchitecture()
         .ifPresent(image -> programs.requireImageWorker(image, spec.options()));
@@ -388,10 +396,9 @@ public final class JobAdmission {
     return JobSources.findFollowingMoves(catalog, input, JobSources::input);
   }
 
-  /// Finds an input of a new job, and refuses a symbolic link unless the program receives it as a
-  /// link, as an archive and a workflow step do.
-  private StoredVersion findReadable(ObjectRef input, Program program, Call call) {
-    StoredVersion found = find(input);
+  /// Refuses a symbolic link as the input of a new job, unless the program receives it as a link,
+  /// as an archive and a workflow step do.
+  private static StoredVersion requireReadable(StoredVersion found, Program program, Call call) {
     return call.createsArchive() || program.isStep() ? found : SymbolicLinks.requireFile(found);
   }
 
