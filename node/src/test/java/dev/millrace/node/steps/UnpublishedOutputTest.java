@@ -151,6 +151,7 @@ final class UnpublishedOutputTest {
     }
     var shell = new BackupShell(temp);
     assertThat(shell.ok("du")).contains("job " + job + " keeps 12", "millrace cancel " + job);
+    assertThat(shell.ok("du small --json")).containsPattern("keptBytes\": ?12\\d{6}");
     assertThat(shell.ok("quota small")).contains("kept for retries    12");
     assertThat(shell.ok("job " + job)).contains("millrace cancel " + job);
     assertThat(shell.ok("job " + job + " --json")).contains("keptBytes");

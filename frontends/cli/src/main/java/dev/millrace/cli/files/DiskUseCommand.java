@@ -11,8 +11,8 @@ import dev.millrace.cli.command.SelectedObjects;
 import dev.millrace.cli.command.SelectionOptions;
 import dev.millrace.cli.command.Session;
 import dev.millrace.cli.command.Syntax;
-import dev.millrace.cli.jobs.KeptOutputText;
 import dev.millrace.cli.show.JsonOut;
+import dev.millrace.cli.show.KeptOutputText;
 import dev.millrace.cli.show.Printable;
 import dev.millrace.client.Files;
 import dev.millrace.client.operation.QuotaOperations;
@@ -27,8 +27,10 @@ import dev.millrace.model.quota.VersionCharges;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -71,9 +73,11 @@ public final class DiskUseCommand implements Command {
             ? files.buckets().stream().map(bucket -> new ObjectName(bucket.name(), "")).toList()
             : ObjectName.parseAll(arguments.words());
     SelectionOptions options = new SelectionOptions(Reach.TREE, SelectionOptions.filter(arguments));
+    BucketUsages usages = usages(session);
     try (Sums sums =
         new Sums(
             session,
+            usages,
             /* totalOnly= */ all || arguments.flag("-s"),
             /* inBytes= */ arguments.flag("-b"))) {
       session.forEachItem(
@@ -89,7 +93,7 @@ public final class DiskUseCommand implements Command {
       }
     }
     if (!session.json()) {
-      mentionUnlistedData(session, names, all);
+      mentionUnlistedData(session, usages, names, all);
       // The totals are file sizes, so describe how erasure-coded buckets are stored on the disks.
       PolicyArguments.erasureCodedBuckets(session).stream()
           .filter(bucket -> names.stream().anyMatch(name -> name.bucket().equals(bucket.name())))
@@ -100,15 +104,18 @@ public final class DiskUseCommand implements Command {
     }
   }
 
+  private static BucketUsages usages(Session session) {
+    try {
+      return session.call(QuotaOperations.LIST_USAGE);
+    } catch (MillraceException _) {
+      return new BucketUsages(List.of(), List.of()); // Older servers don't keep these totals.
+    }
+  }
+
   /// Mentions the data that appears in no listing: unfinished uploads, and the output that failed
   /// jobs keep for a retry.
-  private static void mentionUnlistedData(Session session, List<ObjectName> names, boolean all) {
-    BucketUsages usages;
-    try {
-      usages = session.call(QuotaOperations.LIST_USAGE);
-    } catch (MillraceException _) {
-      return; // Older servers don't keep these totals.
-    }
+  private static void mentionUnlistedData(
+      Session session, BucketUsages usages, List<ObjectName> names, boolean all) {
     Predicate<BucketName> measured = bucket -> names.contains(new ObjectName(bucket, ""));
     for (BucketUsage usage : usages.buckets()) {
       if (usage.keptBytes().orElse(0L) > 0 && measured.test(usage.bucket())) {
@@ -145,7 +152,7 @@ public final class DiskUseCommand implements Command {
       var name = new ObjectName(bucket, "");
       SelectedObjects selected = SelectedObjects.of(files, name, options, /* allVersions= */ true);
       try {
-        if (selected.list(files).hasNext()) {
+        if (selected.list(files).hasNext() || (session.json() && sums.keptBytes(bucket) > 0)) {
           sums.add(files, name, selected, /* wholeBucket= */ false);
           any = true;
         }
@@ -179,12 +186,14 @@ public final class DiskUseCommand implements Command {
   /// `totalOnly`, subfolders get no totals of their own.
   private static final class Sums implements AutoCloseable {
     private final Session session;
+    private final BucketUsages usages;
     private final boolean totalOnly;
     private final boolean inBytes;
     private final @Nullable JsonOut json;
 
-    Sums(Session session, boolean totalOnly, boolean inBytes) {
+    Sums(Session session, BucketUsages usages, boolean totalOnly, boolean inBytes) {
       this.session = session;
+      this.usages = usages;
       this.totalOnly = totalOnly;
       this.inBytes = inBytes;
       this.json = session.json() ? JsonOut.array(session.out()) : null;
@@ -270,18 +279,38 @@ public final class DiskUseCommand implements Command {
       }
     }
 
+    /// The output that failed jobs keep for a bucket. If the caller can't see the bucket's usage,
+    /// only the caller's own jobs count.
+    long keptBytes(BucketName bucket) {
+      return usage(bucket)
+          .flatMap(BucketUsage::keptBytes)
+          .orElseGet(() ->
+              usages.kept().stream()
+                  .filter(it -> it.bucket().equals(bucket))
+                  .mapToLong(QuotaOperations.KeptJobOutput::sizeBytes)
+                  .sum());
+    }
+
+    private Optional<BucketUsage> usage(BucketName bucket) {
+      return usages.buckets().stream().filter(it -> it.bucket().equals(bucket)).findAny();
+    }
+
     private void line(ObjectName name, Open folder) {
       if (json != null) {
-        json.element(
-            Map.of(
-                "bucket",
-                name.bucket().value(),
-                "prefix",
-                folder.prefix,
-                "sizeBytes",
-                folder.bytes,
-                "count",
-                folder.count));
+        Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("bucket", name.bucket().value());
+        fields.put("prefix", folder.prefix);
+        fields.put("sizeBytes", folder.bytes);
+        fields.put("count", folder.count);
+        if (folder.prefix.isEmpty()) {
+          Optional.of(keptBytes(name.bucket()))
+              .filter(bytes -> bytes > 0)
+              .ifPresent(bytes -> fields.put("keptBytes", bytes));
+          usage(name.bucket())
+              .filter(it -> it.uploadBytes() > 0)
+              .ifPresent(it -> fields.put("uploadBytes", it.uploadBytes()));
+        }
+        json.element(fields);
         return;
       }
       String size = inBytes ? Long.toString(folder.bytes) : ByteUnits.format(folder.bytes);

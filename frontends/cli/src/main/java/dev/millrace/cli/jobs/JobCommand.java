@@ -6,6 +6,7 @@ import dev.millrace.cli.command.Command;
 import dev.millrace.cli.command.Session;
 import dev.millrace.cli.command.Syntax;
 import dev.millrace.cli.show.JsonViews;
+import dev.millrace.cli.show.KeptOutputText;
 import dev.millrace.cli.show.Printable;
 import dev.millrace.cli.show.ProvenanceViews;
 import dev.millrace.cli.show.WorkJsonViews;

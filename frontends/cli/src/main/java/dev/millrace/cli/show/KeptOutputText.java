@@ -1,4 +1,4 @@
-package dev.millrace.cli.jobs;
+package dev.millrace.cli.show;
 
 import dev.millrace.base.ByteUnits;
 import dev.millrace.model.JobId;
