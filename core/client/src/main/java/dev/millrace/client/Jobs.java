@@ -1,6 +1,8 @@
 package dev.millrace.client;
 
+import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Limits;
+import dev.millrace.base.MillraceException;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.InstructionInfo;
 import dev.millrace.model.JobCounts;
@@ -350,6 +352,16 @@ public interface Jobs {
   /// Reruns the failed tasks of a failed job, and keeps the results of its other tasks. Fails with
   /// NO_SUCH_JOB, or with PRECONDITION_FAILED if the job has not failed or has no such tasks.
   JobProgress retryFailed(JobId id);
+
+  /// Like [#retryFailed(JobId)], but a job that could replace any file keeps the files that were
+  /// saved after `cutoff`. A job that already protects files keeps its own policy. Fails with
+  /// UNSUPPORTED until an upgrade to release 0.8 is finished.
+  ///
+  /// @param cutoff a sequence number, as in [dev.millrace.model.Overwrite]
+  default JobProgress retryFailed(JobId id, long cutoff) {
+    throw new MillraceException(
+        ErrorCode.UNSUPPORTED, "cutoff: this server can't apply it to a retry: leave it out");
+  }
 
   /// Cancels a job, so that none of its output is published. Does nothing if the job has already
   /// ended.

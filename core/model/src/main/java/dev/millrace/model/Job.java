@@ -153,6 +153,17 @@ public record Job(
     return with(spec, WrappedKey.NONE, provenance);
   }
 
+  /// Returns a copy with this overwrite policy, if it is enforced and the job could replace any
+  /// file. A workflow step keeps its policy, whose cutoff defines the snapshot that the step reads.
+  public Job protecting(Overwrite policy) {
+    return !policy.enforced()
+            || spec.options().protectsFiles()
+            || spec.program().isStep()
+            || spec.outputBucket().system()
+        ? this
+        : with(spec.with(spec.options().with(policy)), sessionKey, provenance);
+  }
+
   /// Returns a copy in the RUNNING state, for a job that starts or resumes.
   public Job running() {
     return with(

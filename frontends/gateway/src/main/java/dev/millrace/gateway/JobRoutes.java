@@ -82,6 +82,7 @@ final class JobRoutes {
                       Body.bytes(RouteSchema.BYTES)))
               .handledBy(JobRoutes::output),
           RouteSchema.of("retry-job", "POST /jobs/{job}/retry", "Runs the failed tasks again")
+              .query("cutoff", long.class, "Keeps the files saved after this sequence number")
               .responds(JobSchemas.Progress.class)
               .handledBy(JobRoutes::retry),
           RouteSchema.of(
@@ -292,7 +293,14 @@ final class JobRoutes {
   }
 
   private void retry(Exchange exchange, Map<String, String> path) {
-    Json.respond(exchange, JobJson.of(jobs.retryFailed(job(path))));
+    JobId id = job(path);
+    JobProgress retried =
+        exchange
+            .query()
+            .number("cutoff", 0, Long.MAX_VALUE)
+            .map(cutoff -> jobs.retryFailed(id, cutoff))
+            .orElseGet(() -> jobs.retryFailed(id));
+    Json.respond(exchange, JobJson.of(retried));
   }
 
   private void explain(Exchange exchange, Map<String, String> path) {

@@ -38,15 +38,15 @@ import dev.millrace.model.JobProgress;
 import dev.millrace.model.JobSpread;
 import dev.millrace.model.JobState;
 import dev.millrace.model.NodeId;
-import dev.millrace.model.ObjectRef;
+import dev.millrace.model.Overwrite;
 import dev.millrace.model.Program;
 import dev.millrace.model.Provenance;
 import dev.millrace.model.Sha256;
-import dev.millrace.model.StoredVersion;
 import dev.millrace.model.TaskFailure;
 import dev.millrace.model.TaskResult;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.catalog.IfReplaceable;
 import dev.millrace.model.catalog.Page;
 import dev.millrace.model.cluster.Problem;
 import dev.millrace.model.task.JobHistory;
@@ -443,7 +443,7 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
 
   /// The progress of a job that isn't running here. If postponed, it shows 0 slots and the reason.
   private JobProgress progressOfInactiveJob(JobId id) {
-    JobProgress progress = live.withSpread(reuse.withNotes(fromCatalog(id)));
+    JobProgress progress = live.withSpread(reuse.withNotes(stored.progress(id)));
     Optional<String> why = starts.whyPostponed(id);
     return why.isEmpty() || progress.job().state().ended()
         ? progress
@@ -517,17 +517,26 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
 
   @Override
   public JobProgress retryFailed(JobId id) {
-    return inCluster ? starts.attempt(id, () -> retry(id)) : retry(id);
+    return retry(id, Overwrite.ALWAYS);
   }
 
-  private JobProgress retry(JobId id) {
+  @Override
+  public JobProgress retryFailed(JobId id, long cutoff) {
+    return retry(id, Overwrite.of(Overwrite.Mode.UNCHANGED).orCutoff(cutoff));
+  }
+
+  private JobProgress retry(JobId id, Overwrite policy) {
+    return inCluster ? starts.attempt(id, () -> restart(id, policy)) : restart(id, policy);
+  }
+
+  private JobProgress restart(JobId id, Overwrite policy) {
     resumeIfDue();
     live.checkCapacity();
     Job failed = catalog.query(new CatalogQuery.GetJob(id));
     live.checkRoomForFiles(failed.spec().program());
     sandboxes.recheck(failed.spec());
     Admitted admitted = admission.readmit(failed); // first, so a failure changes nothing
-    Job job = catalog.execute(new CatalogCommand.RetryJob(id));
+    Job job = catalog.execute(IfReplaceable.of(policy, new CatalogCommand.RetryJob(id)));
     return SandboxAdmission.withWarning(live.begin(job, admitted, tasks(id)));
   }
 
@@ -542,7 +551,7 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
 
   private JobProgress stop(JobId id) {
     Optional<JobProgress> known = live.cancel(id);
-    JobProgress progress = known.orElseGet(() -> fromCatalog(id));
+    JobProgress progress = known.orElseGet(() -> stored.progress(id));
     if (known.isEmpty() && !progress.job().state().ended()) {
       End end = End.of(JobState.CANCELLED, JobViews.cancelled(id));
       return JobViews.progressFromRecord(catalog.execute(end.command(id, JobHistory.NONE)), 0);
@@ -563,24 +572,6 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
   @Override
   public InstructionInfo instruction(String name) {
     return programs.info(name);
-  }
-
-  private JobProgress fromCatalog(JobId id) {
-    Job job = catalog.query(new CatalogQuery.GetJob(id));
-    if (job.state() != JobState.SUCCEEDED) {
-      return JobViews.progressFromRecord(job, 0);
-    }
-    if (job.files().isPresent()) {
-      return JobViews.progressFromRecord(job, job.files().get().sizeBytes());
-    }
-    ObjectRef ref = new ObjectRef(job.spec().outputBucket(), job.spec().outputKey(), job.output());
-    // The result may have been deleted in the meantime.
-    long sizeBytes =
-        Failures.emptyOn(
-                Failures.USER_ERRORS, () -> catalog.query(new CatalogQuery.GetVersion(ref)))
-            .map(found -> found instanceof StoredVersion version ? version.sizeBytes() : 0L)
-            .orElse(0L);
-    return JobViews.progressFromRecord(job, sizeBytes);
   }
 
   /// Stops all work. Unfinished jobs stay in the catalog, and their finished tasks are recorded.

@@ -1,5 +1,6 @@
 package dev.millrace.balancer;
 
+import dev.millrace.balancer.run.JobViews;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Failures;
 import dev.millrace.base.Limits;
@@ -10,6 +11,8 @@ import dev.millrace.model.JobId;
 import dev.millrace.model.JobInfo;
 import dev.millrace.model.JobProgress;
 import dev.millrace.model.JobState;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.StoredVersion;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.Page;
 import dev.millrace.net.Catalog;
@@ -53,6 +56,25 @@ record StoredJobs(Catalog catalog) {
   /// workflow run, so that is done here.
   private static JobFilter indexed(JobFilter filter) {
     return new JobFilter(filter.owner(), filter.unfinished());
+  }
+
+  /// Builds the progress of a job from its record.
+  JobProgress progress(JobId id) {
+    Job job = catalog.query(new CatalogQuery.GetJob(id));
+    if (job.state() != JobState.SUCCEEDED) {
+      return JobViews.progressFromRecord(job, 0);
+    }
+    if (job.files().isPresent()) {
+      return JobViews.progressFromRecord(job, job.files().get().sizeBytes());
+    }
+    ObjectRef ref = new ObjectRef(job.spec().outputBucket(), job.spec().outputKey(), job.output());
+    // The result may have been deleted in the meantime.
+    long sizeBytes =
+        Failures.emptyOn(
+                Failures.USER_ERRORS, () -> catalog.query(new CatalogQuery.GetVersion(ref)))
+            .map(found -> found instanceof StoredVersion version ? version.sizeBytes() : 0L)
+            .orElse(0L);
+    return JobViews.progressFromRecord(job, sizeBytes);
   }
 
   /// Rereads a job that has kept output. The balancer remembers the progress of ended jobs, but the

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.client.Jobs.JobRequest;
 import dev.millrace.client.access.Role;
+import dev.millrace.client.operation.AnalysisOperations;
+import dev.millrace.client.operation.Operation;
+import dev.millrace.client.operation.PreviewOperations;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.BucketSettings;
 import dev.millrace.model.JobId;
@@ -12,7 +15,10 @@ import dev.millrace.model.JobOptions;
 import dev.millrace.model.JobState;
 import dev.millrace.model.ListRequest;
 import dev.millrace.model.ObjectKey;
+import dev.millrace.model.Overwrite;
 import dev.millrace.model.Program;
+import dev.millrace.model.StoredVersion;
+import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.node.console.ConsoleUser.Answer;
 import dev.millrace.node.fixture.Lab;
 import dev.millrace.node.rules.AbstractRulesTest;
@@ -23,6 +29,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -117,17 +124,87 @@ final class ConsoleReplaceTest {
     awaitNewestJob();
   }
 
+  @Test
+  @Tag("needs:sandbox")
+  void aRetriedJobMayReplaceOnlyTheFilesThatWereShown() {
+    use(/* versioned= */ false);
+    put("in/x", "good\n");
+    put("in/y", "bad\n");
+    var command =
+        new Program.Executable(
+            "grep good || exit 3",
+            new Program.Cut(Program.Cut.Unit.WHOLE, 0, ""),
+            Optional.empty(),
+            false,
+            List.of());
+    JobId job = Lab.run(console.node(), request(command, List.of("x", "y"), "out/y")).id();
+    put("out/y", "shown");
+    StoredVersion shown = version("out/y");
+
+    finish(confirm(user.post("/jobs/" + job + "/retry")));
+    put("out/y", "saved later");
+
+    Overwrite policy =
+        console.node().jobs().progress(job).job().spec().options().overwrite().orElseThrow();
+    assertThat(policy.enforced()).isTrue();
+    assertThat(policy.conflictsWith(shown, _ -> Optional.empty())).isFalse();
+    assertThat(policy.conflictsWith(version("out/y"), _ -> Optional.empty())).isTrue();
+  }
+
+  @Test
+  void anAnalysisKeepsAFileThatIsSavedAfterItsCutoff() {
+    use(/* versioned= */ false);
+    put("bed.csv", AbstractRulesTest.TABLE);
+    analyse();
+    awaitNewestJob();
+    put("bed.csv", AbstractRulesTest.TABLE.replace("72", "99"));
+    Optional<Long> cutoff =
+        console.node().call(PreviewOperations.CUTOFF, Operation.NONE).sequence();
+    put("analyses/bed.csv/cleaned.csv", "corrected");
+    var name = new BucketName(bucket);
+    var input =
+        new AnalysisOperations.Input(
+            name, new ObjectKey("bed.csv"), Optional.empty(), Optional.empty());
+
+    var _ =
+        console
+            .node()
+            .call(
+                AnalysisOperations.START_ANALYSIS,
+                new AnalysisOperations.Start(
+                    name,
+                    new ObjectKey("analyses/bed.csv"),
+                    List.of(input),
+                    "standard",
+                    Optional.empty(),
+                    cutoff));
+    awaitNewestJob();
+
+    assertThat(console.node().jobs().list().getFirst().job().failure().orElseThrow())
+        .contains("cleaned.csv", "in the meantime");
+    assertThat(read("analyses/bed.csv/cleaned.csv")).isEqualTo("corrected");
+  }
+
   private Answer analyse() {
     return user.post("/analyses/" + bucket + "/start", "file", "bed.csv");
   }
 
   private JobRequest decompress() {
+    return request(new Program.Instruction("decompress", List.of()), List.of("x"), "out/x");
+  }
+
+  private StoredVersion version(String key) {
+    var query = new CatalogQuery.GetVersion(Lab.ref(bucket + "/" + key));
+    return (StoredVersion) console.node().catalog().query(query);
+  }
+
+  private JobRequest request(Program program, List<String> inputs, String output) {
     return new JobRequest(
-        new Program.Instruction("decompress", List.of()),
-        List.of(Lab.ref(bucket + "/in/x")),
-        List.of("x"),
+        program,
+        inputs.stream().map(name -> Lab.ref(bucket + "/in/" + name)).toList(),
+        inputs,
         Optional.of(new BucketName(bucket)),
-        Optional.of(new ObjectKey("out/x")),
+        Optional.of(new ObjectKey(output)),
         JobOptions.USUAL,
         JobRequest.Reuse.ALLOWED,
         List.of());

@@ -120,6 +120,36 @@ final class ConsoleSymbolicLinksTest {
     assertThat(user.get(page).text()).contains("symbolic links", "plain/out/link.csv");
   }
 
+  @Test
+  void aJobOverSeveralFoldersListsTheirLinksAndLeavesThemOut() {
+    console.put("plain", "several/a/real", "1\n");
+    console.put("plain", "several/b/real", "2\n");
+    putLink("plain", "several/b/link");
+
+    Answer dialog =
+        user.post(
+            "/jobs",
+            "program",
+            "sort",
+            "each",
+            "on",
+            "path",
+            "plain/several/a/",
+            "input",
+            "plain/several/b/",
+            "output",
+            "plain/sorted/");
+
+    assertThat(dialog.text()).contains("Symbolic links that will be left out", "several/b/link");
+    String page = user.submit(dialog.one("form")).header("Millrace-Next");
+    JobId job = JobId.parse(page.substring("/jobs/".length()));
+    Lab.ended(console.node(), console.node().jobs().progress(job));
+    assertThat(console.node().jobs().explain(job, 10).inputs())
+        .map(input -> input.label())
+        .containsExactlyInAnyOrder("a/real", "b/real");
+    assertThat(Lab.get(console.node(), Lab.ref("plain/sorted/b/real"))).isEqualTo("2\n");
+  }
+
   private static void assertRefused(Answer answer) {
     assertThat(answer.status()).isEqualTo(422);
     assertThat(answer.body()).contains("symbolic link").doesNotContain(TARGET, "secret");

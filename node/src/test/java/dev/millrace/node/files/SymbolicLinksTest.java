@@ -174,7 +174,8 @@ final class SymbolicLinksTest {
   }
 
   /// Release 0.7 recorded results for links, which this release can't do. The output bucket is
-  /// checked before any such result is looked up, so a missing bucket shows the order of the checks.
+  /// checked before any such result is looked up, so a missing bucket shows the order of the
+  /// checks.
   @Test
   void aPinnedLinkIsRefusedBeforeAResultIsLookedUp() {
     Millrace node = shell.lab.node();

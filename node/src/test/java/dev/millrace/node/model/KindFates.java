@@ -98,6 +98,7 @@ record KindFates(Fate move, Fate delete, Fate restore, Fate erasure, Fate depart
       alerts:                               expire expire expire expire expire
       quota job-slots:                      -      -      -      -      stop
       usage:                                -      -      -      -      stay
+      kept-output:                          -      -      -      -      expire
       history-gap:                          -      -      -      -      -
       usage-cursor:                         expire expire expire expire -
       sources-of-job:                       expire expire expire expire -

@@ -35,6 +35,7 @@ import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.Overwrite;
 import dev.millrace.model.Priority;
+import dev.millrace.model.StoredVersion;
 import dev.millrace.model.VolunteerUse;
 import dev.millrace.records.FileIndex;
 import dev.millrace.records.Handlers;
@@ -48,6 +49,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /// Starts, lists and deletes analyses of patient-monitor recordings. Thread-safe.
@@ -213,7 +215,16 @@ public final class AnalysisRecords {
       // Keep the files of the new job, and of the job whose result it reused.
       Set<JobId> current = new HashSet<>(List.of(started.job()));
       progress.job().reusedFrom().ifPresent(current::add);
-      deleteResult(caller, started, current);
+      // Also keep the files that the job itself may not replace.
+      Optional<Overwrite> policy = progress.job().spec().options().overwrite();
+      deleteResult(
+          caller,
+          started,
+          file ->
+              file.stored().producer().filter(current::contains).isPresent()
+                  || policy
+                      .filter(it -> it.conflictsWith(file, _ -> Optional.empty()))
+                      .isPresent());
     }
     return view(started).orElseGet(() -> view(started, State.WAITING, Optional.empty()));
   }
@@ -228,8 +239,7 @@ public final class AnalysisRecords {
     Optional<JobId> earlier =
         records.get(KIND, request.bucket() + "/" + request.path()).map(row -> row.value().job());
     return Optional.of(
-        new Overwrite(
-            Overwrite.Mode.UNCHANGED, /* cutoff= */ Optional.empty(), /* rerunOf= */ earlier));
+        new Overwrite(Overwrite.Mode.UNCHANGED, request.cutoff(), /* rerunOf= */ earlier));
   }
 
   /// Closes the reviews of earlier, inconclusive analyses of the same recording, wherever their
@@ -377,7 +387,7 @@ public final class AnalysisRecords {
               + ": you don't have permission to delete files in this folder: ask an administrator");
     }
     cancel(analysis);
-    deleteResult(caller, analysis, Set.of());
+    deleteResult(caller, analysis, /* keep= */ _ -> false);
     byFile.forget(analysis.resultFolder(), analysis.job());
   }
 
@@ -388,8 +398,8 @@ public final class AnalysisRecords {
   /// Deletes the files that jobs wrote to the result folder. Users' own files are kept, and so are
   /// the results of other recordings in subfolders.
   ///
-  /// @param except the jobs whose files are kept
-  private void deleteResult(Caller caller, StoredAnalysis analysis, Set<JobId> except) {
+  /// @param keep selects the files that must stay
+  private void deleteResult(Caller caller, StoredAnalysis analysis, Predicate<StoredVersion> keep) {
     String folder = analysis.path() + "/";
     Files files = guard.files(caller);
     for (StoredSource file :
@@ -400,7 +410,11 @@ public final class AnalysisRecords {
               .value()
               .substring(folder.length())
               .matches("[\\w-]+\\.(?:csv|json)|charts/\\d+\\.levels|pictures/\\d+\\.png")
-          && engine.files().stat(ref).producer().filter(job -> !except.contains(job)).isPresent()) {
+          && byFile
+              .versions()
+              .find(ref)
+              .filter(it -> it.stored().producer().isPresent() && !keep.test(it))
+              .isPresent()) {
         var _ = unlessMissing(() -> files.delete(ref.bucket(), ref.key(), ref.version()));
       }
     }

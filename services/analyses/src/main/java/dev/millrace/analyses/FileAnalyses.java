@@ -63,6 +63,10 @@ public final class FileAnalyses {
             this::withContentTags);
   }
 
+  UncheckedVersionLookup versions() {
+    return versions;
+  }
+
   FileIndex<StoredAnalysis> index() {
     return index;
   }

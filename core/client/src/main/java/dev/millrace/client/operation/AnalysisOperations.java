@@ -30,12 +30,24 @@ public final class AnalysisOperations {
   /// @param template a template's JSON, or the name of a built-in template
   /// @param volunteers how the job may use volunteers, which are PCs outside the cluster that
   ///   contribute CPU time. Absent to use none
+  /// @param cutoff the moment at which the caller saw the earlier result, as a sequence number (see
+  ///   [PreviewOperations.Cutoff]). Files that were saved later are kept. The default is now
   public record Start(
       BucketName bucket,
       ObjectKey path,
       List<Input> inputs,
       String template,
-      Optional<VolunteerUse> volunteers) {
+      Optional<VolunteerUse> volunteers,
+      Optional<Long> cutoff) {
+    public Start(
+        BucketName bucket,
+        ObjectKey path,
+        List<Input> inputs,
+        String template,
+        Optional<VolunteerUse> volunteers) {
+      this(bucket, path, inputs, template, volunteers, Optional.empty());
+    }
+
     public Start(BucketName bucket, ObjectKey path, List<Input> inputs, String template) {
       this(bucket, path, inputs, template, Optional.empty());
     }

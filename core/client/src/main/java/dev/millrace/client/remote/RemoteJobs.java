@@ -166,6 +166,12 @@ sealed class RemoteJobs implements Jobs permits ForwardedJobs {
   }
 
   @Override
+  public JobProgress retryFailed(JobId id, long cutoff) {
+    return JobJson.progress(
+        api.json(Call.of("POST", job(id).segment("retry").with("cutoff", Long.toString(cutoff)))));
+  }
+
+  @Override
   public JobProgress cancel(JobId id) {
     return idempotent(Call.of("DELETE", job(id)));
   }

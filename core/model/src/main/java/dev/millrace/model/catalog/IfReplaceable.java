@@ -8,7 +8,8 @@ import dev.millrace.model.Overwrite;
 /// changes nothing. It can't wrap a move. Requires data format 13.
 ///
 /// [CatalogCommand.PublishJob] and [CatalogCommand.PublishFiles] don't need this wrapper, because
-/// they apply the policy of their job.
+/// they apply the policy of their job. From data format 14 on, it can wrap
+/// [CatalogCommand.RetryJob], which gives `policy` to a job that could replace any file.
 public record IfReplaceable<R>(Overwrite policy, CatalogCommand<R> command)
     implements CatalogCommand<R> {
   public IfReplaceable {

@@ -103,7 +103,8 @@ public final class StartPages {
       submit(
           request,
           item.recording().files().stream().map(StoredSource.class::cast).toList(),
-          item.template());
+          item.template(),
+          preview);
     }
     request.done(
         "Started analysing " + request.formats().count(plan.items().size(), "recording"),
@@ -134,7 +135,7 @@ public final class StartPages {
       var key = new ObjectKey(folder.prefix() + SAMPLES + sample.name());
       ObjectRef stored =
           files.put(Files.PutRequest.of(folder.bucket(), key), sample.stream(0)).ref();
-      submit(request, List.of(StoredSource.of(files, stored)), BuiltIn.STANDARD);
+      submit(request, List.of(StoredSource.of(files, stored)), BuiltIn.STANDARD, preview);
     }
     request.done("Added the synthetic samples", ListPages.url(folder, /* action= */ ""));
   }
@@ -151,14 +152,16 @@ public final class StartPages {
   /// that contribute spare CPU time.
   ///
   /// @param files the recording's files, the main file first
-  private static void submit(ConsoleRequest request, List<StoredSource> files, Template template) {
+  private static void submit(
+      ConsoleRequest request, List<StoredSource> files, Template template, ResultPreview preview) {
     ResultFolder result = ResultFolder.forNewResultOf(request.millrace(), files.getFirst().ref());
     new Analyses(request.millrace(), VolunteerUse.NONE)
         .start(
             result.bucket(),
             result.path().value(),
             files.stream().map(StoredSource::input).toList(),
-            template);
+            template,
+            preview.cutoff());
   }
 
   /// Builds the plan from the selected recordings, the chosen template and the answers in the form.

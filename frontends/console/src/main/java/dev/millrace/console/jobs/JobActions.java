@@ -1,5 +1,7 @@
 package dev.millrace.console.jobs;
 
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Failures;
 import dev.millrace.client.Explanation;
 import dev.millrace.client.Jobs;
 import dev.millrace.client.Jobs.JobRequest;
@@ -7,12 +9,15 @@ import dev.millrace.console.frame.Confirmation;
 import dev.millrace.console.frame.ConsoleRequest;
 import dev.millrace.console.frame.Routes;
 import dev.millrace.model.BucketName;
+import dev.millrace.model.JobId;
 import dev.millrace.model.JobInfo;
+import dev.millrace.model.JobProgress;
 import dev.millrace.model.JobSpec;
 import dev.millrace.model.JobState;
 import dev.millrace.model.Overwrite;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /// The actions that cancel, retry and rerun a job.
 public final class JobActions {
@@ -27,9 +32,21 @@ public final class JobActions {
 
   private static void retry(ConsoleRequest request) {
     Explanation earlierJob = request.jobs().explain(JobPages.id(request), Integer.MAX_VALUE);
-    if (!respondIfUnconfirmed(request, new ResultPreview(request), earlierJob, "Retry job")) {
-      var job = new JobSummary(request.jobs().retryFailed(JobPages.id(request)), Optional.empty());
-      request.done("Retrying the failed tasks.", job.url());
+    var preview = new ResultPreview(request);
+    if (!respondIfUnconfirmed(request, preview, earlierJob, "Retry job")) {
+      JobId id = earlierJob.job().id();
+      Jobs jobs = request.jobs();
+      // The job keeps the files that are saved after the preview. A cluster can't enforce that
+      // until its upgrade is finished, and an older balancer rejects the cutoff as invalid.
+      JobProgress retried =
+          preview
+              .cutoff()
+              .flatMap(cutoff ->
+                  Failures.emptyOn(
+                      Set.of(ErrorCode.UNSUPPORTED, ErrorCode.INVALID_ARGUMENT),
+                      () -> jobs.retryFailed(id, cutoff)))
+              .orElseGet(() -> jobs.retryFailed(id));
+      request.done("Retrying the failed tasks.", new JobSummary(retried, Optional.empty()).url());
     }
   }
 

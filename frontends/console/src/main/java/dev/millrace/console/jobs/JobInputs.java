@@ -8,8 +8,10 @@ import dev.millrace.console.frame.ConsoleRequest;
 import dev.millrace.console.frame.Form;
 import dev.millrace.model.EachNames;
 import dev.millrace.model.KeyPaths;
+import dev.millrace.model.Listed;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.Program;
+import dev.millrace.model.SymbolicLinks;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -24,11 +26,13 @@ import java.util.stream.Stream;
 /// @param files the input files that are listed individually
 /// @param labels the name under which each of `files` appears in the result
 /// @param folders the folders whose files the server adds to the inputs
+/// @param links the symbolic links that were left out of `files`
 record JobInputs(
     List<Location> selection,
     List<ObjectRef> files,
     List<String> labels,
-    List<PrefixInput> folders) {
+    List<PrefixInput> folders,
+    List<Location> links) {
   /// The maximum number of files that the console lists itself before it starts a job. It does so
   /// only for a job with one result for each file (see `forResultPerFile`).
   private static final int MAX_LISTED_FILES = 100_000;
@@ -58,7 +62,7 @@ record JobInputs(
         labels.add(Location.SCHEME + input);
       }
     }
-    return new JobInputs(selection, files, labels, folders);
+    return new JobInputs(selection, files, labels, folders, /* links= */ List.of());
   }
 
   /// Returns the inputs of a job that produces one result for each file. The inputs' labels
@@ -75,7 +79,8 @@ record JobInputs(
           selection,
           /* files= */ List.of(),
           /* labels= */ List.of(),
-          List.of(folder(/* position= */ 0, selection.getFirst())));
+          List.of(folder(/* position= */ 0, selection.getFirst())),
+          /* links= */ List.of());
     }
     // Drop duplicates, and items that are inside another selected folder.
     List<Location> outermost =
@@ -87,24 +92,37 @@ record JobInputs(
         KeyPaths.distinctNames(outermost.stream().map(Location::toString).toList());
     List<ObjectRef> files = new ArrayList<>();
     List<String> labels = new ArrayList<>();
+    List<Location> links = new ArrayList<>();
     for (int i = 0; i < outermost.size(); i++) {
       Location item = outermost.get(i);
-      Stream<Location> found = item.isFolder() ? item.files(request.files()) : Stream.of(item);
+      if (!item.isFolder()) {
+        files.add(item.ref());
+        labels.add(names.get(i));
+        continue;
+      }
       // List at most one file more than the limit, which is enough for the check below. A label is
       // the item's name followed by the file's path within the item.
-      for (Location file : found.limit(MAX_LISTED_FILES + 1L - files.size()).toList()) {
-        files.add(file.ref());
-        labels.add(names.get(i) + file.path().substring(item.path().length()));
+      long wanted = Math.max(0, MAX_LISTED_FILES + 1L - files.size() - links.size());
+      for (Listed entry : item.entries(request.files()).limit(wanted).toList()) {
+        var file = new Location(item.bucket(), entry.key().value());
+        if (entry.file().link()) {
+          links.add(file);
+        } else {
+          files.add(file.ref());
+          labels.add(names.get(i) + file.path().substring(item.path().length()));
+        }
       }
     }
-    if (files.size() > MAX_LISTED_FILES) {
+    if (files.size() + links.size() > MAX_LISTED_FILES) {
       throw Form.invalid(
           "input-picker", "These folders hold too many files for one job. Select fewer at a time");
     }
     if (files.isEmpty()) {
-      throw Form.invalid("input-picker", "The selected folders are empty. Select some files");
+      throw links.isEmpty()
+          ? Form.invalid("input-picker", "The selected folders are empty. Select some files")
+          : SymbolicLinks.refusal(links.getFirst().ref());
     }
-    return new JobInputs(selection, files, labels, List.of());
+    return new JobInputs(selection, files, labels, List.of(), links);
   }
 
   /// Returns an input that the server expands into the folder's files, labelled `mr://BUCKET/KEY`.
@@ -131,7 +149,7 @@ record JobInputs(
     Program before = earlier.job().spec().program();
     if (before.settings().each() == program.settings().each()
         && isArchive(before) == isArchive(program)) {
-      return new JobInputs(selection, files, labels, List.of());
+      return new JobInputs(selection, files, labels, List.of(), List.of());
     }
     // An uploaded copy of a local file has no meaningful path, so use its label.
     List<String> paths =
@@ -142,7 +160,11 @@ record JobInputs(
     // With a result for each file, the labels name the results, so remove their common folder.
     int common = program.settings().each() ? KeyPaths.commonParent(paths.stream()).length() : 0;
     return new JobInputs(
-        selection, files, paths.stream().map(it -> it.substring(common)).toList(), List.of());
+        selection,
+        files,
+        paths.stream().map(it -> it.substring(common)).toList(),
+        List.of(),
+        List.of());
   }
 
   /// Returns the folder that was selected as a job's input. This is normally the deepest folder
@@ -178,8 +200,9 @@ record JobInputs(
         folders.stream()
             .flatMap(folder ->
                 new Location(folder.bucket(), folder.prefix())
-                    .files(request.files())
-                    .map(file -> EachNames.label(folder.prefix(), file.path()))));
+                    .entries(request.files())
+                    .filter(file -> !file.file().link())
+                    .map(file -> EachNames.label(folder.prefix(), file.key().value()))));
   }
 
   private static boolean isArchive(Program program) {

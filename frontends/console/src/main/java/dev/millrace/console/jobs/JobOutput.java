@@ -35,6 +35,7 @@ public final class JobOutput {
     var preview =
         new ResultPreview(request)
             .add(ResultPreview.Destination.of(output, inputs.selection(), program));
+    preview.addLinks(inputs.links());
     Overwrite policy = Overwrite.of(Overwrite.Mode.NEVER);
     if (request.form().checked("replace")) {
       policy = preview.keepChangedFiles(/* rerunOf= */ Optional.empty());

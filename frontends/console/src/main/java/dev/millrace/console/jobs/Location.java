@@ -39,11 +39,6 @@ public record Location(BucketName bucket, String path) {
     return isFolder() && !equals(other) && other.toString().startsWith(toString());
   }
 
-  /// The current files in this folder and its subfolders, read one page at a time.
-  Stream<Location> files(Files files) {
-    return entries(files).map(it -> new Location(bucket, it.key().value()));
-  }
-
   /// The listing entries of this file, or of the files in this folder and its subfolders.
   public Stream<Listed> entries(Files files) {
     ListRequest all = ListRequest.all(bucket, path);

@@ -79,6 +79,11 @@ public final class ResultPreview {
     return new Overwrite(Overwrite.Mode.UNCHANGED, preview.cutoff(), rerunOf);
   }
 
+  /// The moment of the preview, as a sequence number. It is empty if the store can't provide one.
+  public Optional<Long> cutoff() {
+    return preview.cutoff();
+  }
+
   public ResultPreview add(Destination destination) {
     KeyScope target = destination.target();
     if (!target.bucket().system()) {
@@ -99,6 +104,15 @@ public final class ResultPreview {
       note = explanation;
     }
     return this;
+  }
+
+  /// Adds a list of the symbolic links that the job leaves out.
+  void addLinks(List<Location> links) {
+    List<String> names =
+        links.stream().limit(LISTED_FILES).map(it -> Text.printable(it.toString())).toList();
+    add(
+        new ChangePreview.Section("Symbolic links that will be left out", links.size(), names),
+        "A symbolic link holds only a path. To include the file that it points to, select that file.");
   }
 
   /// Adds a list of files that the action replaces or deletes.

@@ -46,6 +46,16 @@ public final class Analyses {
   /// @param inputs the recording's files, with the main file first
   public Analysis start(
       BucketName bucket, String path, List<AnalysisOperations.Input> inputs, Template template) {
+    return start(bucket, path, inputs, template, /* cutoff= */ Optional.empty());
+  }
+
+  /// Starts an analysis that keeps the files in its folder that were saved after `cutoff`.
+  public Analysis start(
+      BucketName bucket,
+      String path,
+      List<AnalysisOperations.Input> inputs,
+      Template template,
+      Optional<Long> cutoff) {
     return millrace.call(
         AnalysisOperations.START_ANALYSIS,
         new AnalysisOperations.Start(
@@ -53,7 +63,8 @@ public final class Analyses {
             new ObjectKey(path),
             inputs,
             TemplateJson.toJobArgument(template),
-            Optional.of(volunteers).filter(VolunteerUse::wanted)));
+            Optional.of(volunteers).filter(VolunteerUse::wanted),
+            cutoff));
   }
 
   /// Returns the request for a job that analyses a recording, without submitting it. `bucket` and

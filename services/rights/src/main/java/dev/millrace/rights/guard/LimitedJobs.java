@@ -148,6 +148,11 @@ final class LimitedJobs implements Jobs {
   }
 
   @Override
+  public JobProgress retryFailed(JobId id, long cutoff) {
+    throw accessDenied();
+  }
+
+  @Override
   public JobProgress retryFailed(JobId id) {
     throw accessDenied();
   }

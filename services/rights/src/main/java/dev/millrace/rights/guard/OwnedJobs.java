@@ -177,6 +177,11 @@ final class OwnedJobs implements Jobs {
   }
 
   @Override
+  public JobProgress retryFailed(JobId id, long cutoff) {
+    return audited("retry", jobs.retryFailed(id, cutoff));
+  }
+
+  @Override
   public JobProgress cancel(JobId id) {
     return audited("cancel", jobs.cancel(id));
   }

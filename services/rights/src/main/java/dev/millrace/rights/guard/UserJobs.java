@@ -272,6 +272,17 @@ final class UserJobs implements Jobs {
 
   @Override
   public JobProgress retryFailed(JobId id) {
+    requireRetriable(id);
+    return redacted(() -> jobs.retryFailed(id));
+  }
+
+  @Override
+  public JobProgress retryFailed(JobId id, long cutoff) {
+    requireRetriable(id);
+    return redacted(() -> jobs.retryFailed(id, cutoff));
+  }
+
+  private void requireRetriable(JobId id) {
     JobSpec spec = requireRunnable(id);
     JobSandbox sandbox = spec.options().requiredSandbox();
     if (sandbox.trusted() && !sandbox.level().hasNamespaces()) {
@@ -283,7 +294,6 @@ final class UserJobs implements Jobs {
     if (!spec.outputBucket().equals(BucketName.RESULTS)) {
       output(spec.program(), spec.outputBucket(), spec.outputKey());
     }
-    return redacted(() -> jobs.retryFailed(id));
   }
 
   /// Checks that the user may still run an earlier job's program and read its inputs, and returns

@@ -13,6 +13,7 @@ import dev.millrace.model.NotFoundErrors;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.ObjectVersion;
+import dev.millrace.model.Overwrite;
 import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.Stored;
 import dev.millrace.model.StoredVersion;
@@ -122,7 +123,7 @@ final class CommandDecider {
       case CatalogCommand.ForgetJob forget -> jobs().forget(forget);
       case CatalogCommand.RedactJob redact -> jobs().redact(redact);
       case CatalogCommand.RestoreJob restore -> jobs().restore(restore.job());
-      case CatalogCommand.RetryJob retry -> jobs().retry(retry);
+      case CatalogCommand.RetryJob retry -> jobs().retry(retry, Overwrite.ALWAYS);
       case CatalogCommand.ReuseResult reuse -> jobs().reuse(reuse, Optional.empty());
       // Each of the next two commands adds a batch of data from before format 9 to an index.
       case CatalogCommand.IndexJobs _ -> {
@@ -156,11 +157,14 @@ final class CommandDecider {
   private Object ifReplaceable(IfReplaceable<?> guarded) {
     int first = records.size();
     // A job that reuses a result records the overwrite policy, so that a rerun of the job can apply
-    // the same policy.
+    // the same policy. A job that is retried records it for when it publishes its outputs.
     Object result =
-        guarded.command() instanceof CatalogCommand.ReuseResult reuse
-            ? jobs().reuse(reuse, Optional.of(guarded.policy()))
-            : decide(guarded.command());
+        switch (guarded.command()) {
+          case CatalogCommand.ReuseResult reuse ->
+              jobs().reuse(reuse, Optional.of(guarded.policy()));
+          case CatalogCommand.RetryJob retry -> jobs().retry(retry, guarded.policy());
+          default -> decide(guarded.command());
+        };
     // The check throws to refuse the command. Its result is only a warning, which isn't used here.
     var _ =
         new OverwriteCheck(rows).apply(guarded.policy(), records.subList(first, records.size()));

@@ -122,6 +122,8 @@ public final class EntryCodec {
       case CatalogCommand.RequireFormat(int format) -> Math.max(FeatureFormat.MOVES, format);
       case CatalogCommand.WithRecords<?> with ->
           Math.max(FeatureFormat.RECORDS, requiredFormat(with.command()));
+      case IfReplaceable<?> guarded when guarded.command() instanceof CatalogCommand.RetryJob ->
+          FeatureFormat.RELEASE_08;
       case IfReplaceable<?> _, PublishStep _ -> FeatureFormat.RELEASE_07;
       case CatalogCommand.IfCurrent<?> condition ->
           Math.max(FeatureFormat.RECORDS, requiredFormat(condition.command()));

@@ -533,7 +533,7 @@ final class JobDecider {
   /// Puts a failed job back into the running state, with the task results that it kept. Its history
   /// is *forgiven*: attempts that were suspected of crashing a worker no longer count against their
   /// tasks.
-  Job retry(CatalogCommand.RetryJob retry) {
+  Job retry(CatalogCommand.RetryJob retry, Overwrite policy) {
     Job job = rows.requireJob(retry.id());
     if (job.state() != JobState.FAILED) {
       throw new MillraceException(
@@ -547,7 +547,7 @@ final class JobDecider {
           "job " + job.id() + ": none of its task results were kept: rerun the whole job");
     }
     keptOutput().resume(job);
-    Job running = job.running();
+    Job running = job.running().protecting(policy);
     records.add(new CatalogRecord.JobSet(running));
     recordHistory(
         running,

@@ -2,6 +2,7 @@ package dev.millrace.catalog.state;
 
 import static dev.millrace.base.ByteUnits.GIB;
 import static dev.millrace.base.ByteUnits.MIB;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.base.Bytes;
@@ -19,11 +20,13 @@ import dev.millrace.model.JobSpec;
 import dev.millrace.model.JobState;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
+import dev.millrace.model.Overwrite;
 import dev.millrace.model.StoredVersion;
 import dev.millrace.model.TaskId;
 import dev.millrace.model.TaskResult;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.catalog.IfReplaceable;
 import dev.millrace.model.quota.Quota;
 import dev.millrace.model.quota.QuotaScope;
 import dev.millrace.model.task.JobHistory;
@@ -132,6 +135,32 @@ final class KeptOutputTest extends AbstractResultsTest {
 
     assertThat(kept()).containsExactly(new KeptOutput(failed.id(), 8 * MIB, BUCKET, ANNA));
     assertThat(JobInfo.of(ask(new CatalogQuery.GetJob(failed.id()))).keptBytes()).contains(8 * MIB);
+  }
+
+  /// The value isn't JSON, so this test stands in for a golden record. Catalogs hold these bytes.
+  @Test
+  void theStoredRecordKeepsItsLayout() {
+    makeBuckets();
+    JobId job = fail(ANNA, BUCKET, 8 * MIB).id();
+
+    assertThat(CatalogQuery.ListRecords.all(this::ask, "kept-output", ""))
+        .map(it -> it.key() + " " + new String(it.value().toArray(), UTF_8))
+        .containsExactly(job + " 8388608 " + BUCKET + " 00000000000000a1");
+  }
+
+  @Test
+  void aRetryTakesAnOverwritePolicyOnlyIfTheJobHasNone() {
+    makeBuckets();
+    JobId job = fail(ANNA, BUCKET, 8 * MIB).id();
+    var policy = Overwrite.of(Overwrite.Mode.UNCHANGED).orCutoff(3);
+    var retry = new IfReplaceable<>(policy, new CatalogCommand.RetryJob(job));
+
+    Job retried = (Job) run(retry);
+
+    assertThat(EntryCodec.requiredFormat(retry)).isEqualTo(FeatureFormat.RELEASE_08);
+    assertThat(ask(new CatalogQuery.GetJob(job)).spec().options().overwrite()).contains(policy);
+    assertThat(retried.protecting(Overwrite.of(Overwrite.Mode.UNCHANGED).orCutoff(9)))
+        .isSameAs(retried);
   }
 
   @Test
