@@ -44,6 +44,7 @@ final class ReadBackupErasuresTest {
     shell.ok("run count mr://ward/old/result -o mr://ward/old/second-result");
     shell.ok("run sort mr://ward/bed/patient mr://ward/other -o mr://ward/old/mixed");
     shell.ok("run sort mr://ward/other -o mr://ward/old/unrelated");
+    shell.ok("run --each sort mr://ward/bed/patient mr://ward/other -o mr://ward/old/each/");
     shell.ok("cp ward/bed/patient ward/old/copy");
     shell.ok("cp ward/old/result ward/old/copy-of-result");
     String snapshot = shell.snapshot();
@@ -53,7 +54,7 @@ final class ReadBackupErasuresTest {
     // The erasure finds no job, so only the snapshot's own rows lead to the results.
     assertThat(shell.ok("erase --yes ward/bed/")).doesNotContain("it read");
 
-    assertExtracts(snapshot, "old/mixed", "old/unrelated", "other");
+    assertExtracts(snapshot, "old/each/other", "old/mixed", "old/unrelated", "other");
   }
 
   @Test

@@ -326,6 +326,11 @@ class Version(NamedTuple):
         return ((file.number(2) >> 1) ^ -(file.number(2) & 1)) * 10**9 + file.number(3)
 
 
+class Job(NamedTuple):
+    inputs: list[bytes]
+    companions: int
+
+
 class Snapshot:
     """The buckets and file versions of one snapshot."""
 
@@ -340,7 +345,7 @@ class Snapshot:
         self.marks: Marks = {}
         self.unfinished_erasures: list[int] = []
         self.buckets: dict[int, str] = {}
-        self.job_inputs: dict[bytes, list[bytes]] = {}
+        self.jobs: dict[bytes, Job] = {}
         self.is_whole = True
         for row in target.rows(self.info["general"]):
             if row:
@@ -360,7 +365,7 @@ class Snapshot:
             settings = job[2][1][3][3]
             inputs = [Message(each)[3].id() for each in job[2].fields.get(2, [])]
             if inputs and not (21 in settings or 70 in settings or 3 in job[20]):
-                self.job_inputs[job[1].id()] = inputs
+                self.jobs[job[1].id()] = Job(inputs, len(settings.fields.get(40, [])))
 
     def versions(self) -> Iterator[Version | None]:
         """Yields all versions, each file's newest first, and None wherever some are lost."""
@@ -372,6 +377,14 @@ class Snapshot:
             number = int.from_bytes(key[:8], "big")
             bucket = self.buckets.get(number, f"unnamed-{number}")
             yield Version(bucket, key[8:-9].decode(), Message(value))
+
+    def inputs(self, version: Version) -> list[bytes]:
+        """Returns the IDs of the versions from which a job computed this one, if they are known."""
+        job = self.jobs.get(version.row[10].id(), Job([], 0))
+        for entry in map(Message, version.row.fields.get(9, [])):
+            if entry.data(1) == b"millrace-each" and (each := re.match(rb"input=(\d+)", entry.data(2))):
+                return job.inputs[int(each[1]) :][: 1 + job.companions]
+        return job.inputs
 
     def data_key(self, version: Version) -> bytes:
         key = version.row[8]
@@ -427,17 +440,10 @@ class Erasures:
             {m: at for m, at in self.recorded(snapshot.target).items() if applied.get(m, -1) < at},
             {m: at for m, at in snapshot.marks.items() if at >= begun},
         )
-        self.jobs: set[bytes] = set()
-        while self.marks:
-            erased = {v.row.id() for v in snapshot.versions() if v and self.cover(v)}
-            jobs = {
-                job
-                for job, inputs in snapshot.job_inputs.items()
-                if all(i in erased or mark(f"version {i.hex()}") in self.marks for i in inputs)
-            }
-            if jobs == self.jobs:
-                break
-            self.jobs = jobs
+        # Each pass finds the results of the versions that the previous pass found.
+        self.erased: set[bytes] = set()
+        while self.marks and (found := {v.row.id() for v in snapshot.versions() if v and self.cover(v)}) != self.erased:
+            self.erased = found
 
     @staticmethod
     def recorded(target: Target) -> Marks:
@@ -479,12 +485,14 @@ class Erasures:
             return True
         if at(spared(own)) >= max(at(data), 0) or any(at(spared(n)) >= stored for n in names):
             return False
+        inputs = self.snapshot.inputs(version)
         is_part = version.bucket == ".uploads" or ".parts/" in version.key
         return (
             (any(at(n) >= stored for n in names) and mark(f"moved {row.id().hex()}") not in self.marks)
             or data in self.marks
             or family(row.id()) in self.marks
-            or (10 in row and (family(row[10].id()) in self.marks or row[10].id() in self.jobs))
+            or (10 in row and family(row[10].id()) in self.marks)
+            or (bool(inputs) and all(i in self.erased or mark(f"version {i.hex()}") in self.marks for i in inputs))
             or (12 in row and first in self.marks)
             or (is_part and mark(f"parts {data_key}") in self.marks)
             or (version.bucket == ".inputs" and at(mark(f"input {row.number(4)}:{etag}")) >= stored)
@@ -621,7 +629,7 @@ class Extraction:
                 self.write(name, version)
         for name, version in links:
             self.write(name, version)
-        if self.only and not self.extracted + self.problems:
+        if self.only and not self.extracted + self.erased + self.problems:
             self.report(f"{self.only}: the snapshot has no such bucket, folder or file")
         print(
             f"snapshot {self.snapshot.info['id']}: {self.extracted} extracted,",
@@ -674,6 +682,8 @@ def main() -> int:
         parser.error("give either DESTINATION or --list")
     if not any((options.folder / name).exists() for name in ("millrace-backup", "snapshots", "copies")):
         parser.error(f"{options.folder} is not a Millrace backup: give the folder that has 'snapshots'")
+    if options.destination and options.destination.resolve().is_relative_to(options.folder.resolve()):
+        parser.error("DESTINATION is inside the backup: choose a folder outside it")
     text = getpass.getpass("Recovery key: ") if sys.stdin.isatty() else sys.stdin.buffer.read(4096).decode("latin-1")
     try:
         target = Target(options.folder, parse_recovery_key(text))
