@@ -27,6 +27,14 @@ public final class JobNotes {
     return note.startsWith(INCOMPLETE) || note.startsWith(EARLIER + INCOMPLETE);
   }
 
+  /// Returns a job's warnings that its result may be incomplete.
+  public static List<String> incompleteWarnings(JobInfo job) {
+    return job.provenance().stream()
+        .flatMap(from -> from.notes().stream())
+        .filter(JobNotes::warnsOfIncompleteResult)
+        .toList();
+  }
+
   /// Returns the hidden note that records which inputs a job skipped as up to date, or empty if
   /// they are too many. See decision 270.
   public static Optional<String> ofSkipped(Collection<InputGroup> inputs) {

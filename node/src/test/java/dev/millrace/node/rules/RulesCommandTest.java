@@ -42,6 +42,21 @@ final class RulesCommandTest {
 
   @Test
   @Tag("needs:sandbox")
+  void aResultThatMayBeIncompleteIsReportedUntilItIsRecomputed() throws IOException {
+    Files.writeString(folder.resolve("a"), "Too many open files\n");
+    run(0, "mb lab");
+    run(0, "put a lab/in/a");
+    run(0, "rules add r mr://lab/in/ -o mr://lab/out/ --exec cat>&2");
+
+    assertThat(run(0, "rules wait r")).contains("1 of its results may be incomplete");
+    assertThat(run(0, "explain lab/out/a")).contains("the result may be incomplete");
+
+    run(0, "rules edit r --exec cat");
+    assertThat(run(0, "rules wait r")).doesNotContain("may be incomplete");
+  }
+
+  @Test
+  @Tag("needs:sandbox")
   void anEditWarnsAboutExactlyTheOptionsThatItDrops() {
     run(0, "mb lab");
     run(0, "rules add r mr://lab/in/ -o mr://lab/out/ --exec cat --unpack --env A=1 --env B=*");

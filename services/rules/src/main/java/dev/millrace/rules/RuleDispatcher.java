@@ -10,6 +10,7 @@ import dev.millrace.client.access.Caller;
 import dev.millrace.content.QuotaCheck;
 import dev.millrace.model.JobId;
 import dev.millrace.model.JobInfo;
+import dev.millrace.model.JobNotes;
 import dev.millrace.model.JobState;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.quota.Quota;
@@ -81,6 +82,10 @@ record RuleDispatcher(
     List<TrackedFile> files = trackedFiles.files(job.id());
     Map<ObjectKey, ErrorMessage> failures =
         files.isEmpty() ? Map.of() : action.failures(job, files);
+    Optional<String> warning =
+        parts.records().isFormatEnabled(FeatureFormat.RELEASE_08)
+            ? JobNotes.incompleteWarnings(job).stream().findFirst()
+            : Optional.empty();
     recordOutcomes(
         job.id(),
         files,
@@ -90,7 +95,8 @@ record RuleDispatcher(
             return file.failed(parts.records().storable(failure));
           }
           if (job.state() == JobState.SUCCEEDED) {
-            return finished(file);
+            TrackedFile done = finished(file);
+            return warning.map(done::withWarning).orElse(done);
           }
           // If no input is to blame for the job's failure, count a setback. Otherwise another file
           // made the job fail, so requeue this one without a setback. Its next job will find out

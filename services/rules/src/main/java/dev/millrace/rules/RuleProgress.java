@@ -76,6 +76,10 @@ record RuleProgress(
   /// quota. These files are also counted under their state, `INCOMPLETE`.
   private static final String WAITING_FOR_QUOTA = "NO_ROOM";
 
+  /// An extra key in `counts`, from data format 14 on, for the `DONE` files whose result may be
+  /// incomplete.
+  private static final String WITH_WARNING = "WARNING";
+
   /// A job to which the rule has assigned files, and whether it has been submitted yet.
   record Batch(JobId job, boolean submitted) {}
 
@@ -102,6 +106,10 @@ record RuleProgress(
     return counts.getOrDefault(WAITING_FOR_QUOTA, 0L) > 0;
   }
 
+  long warningCount() {
+    return counts.getOrDefault(WITH_WARNING, 0L);
+  }
+
   /// Updates the counts for a file's record that is being added (`countChange` is 1) or removed
   /// (-1). A change of state removes the old record and adds the new one.
   RuleProgress plus(TrackedFile file, int countChange) {
@@ -110,6 +118,9 @@ record RuleProgress(
     next.merge(state.name(), (long) countChange, Long::sum);
     if (file.isWaitingForQuota()) {
       next.merge(WAITING_FOR_QUOTA, (long) countChange, Long::sum);
+    }
+    if (file.hasWarning()) {
+      next.merge(WITH_WARNING, (long) countChange, Long::sum);
     }
     boolean outcome = state == TrackedFile.State.DONE || state == TrackedFile.State.FAILED;
     return edit(it -> {

@@ -105,6 +105,11 @@ record RuleViews(RuleParts parts) {
   /// Returns a remark to show with the rule's status. `leavesResults` is true if the rule has
   /// skipped an analysis result that it found among its input files.
   private static Optional<String> note(RuleProgress progress, boolean moving) {
+    if (progress.warningCount() > 0) {
+      return Optional.of(
+          progress.warningCount()
+              + " of its results may be incomplete because of a limit: run 'millrace explain' on a result to see the limit, and raise it by editing the rule");
+    }
     if (progress.recomputing().isPresent()) {
       return Optional.of("it is recomputing the results of an earlier version of Millrace");
     }

@@ -40,7 +40,8 @@ import java.util.function.Consumer;
 /// @param output the path of an analysis result, relative to the rule's output folder; empty until
 ///   it is known
 /// @param job the job that is processing the file or last did so; cleared when the file is queued
-/// @param reason why the file is `INCOMPLETE` or `FAILED`
+/// @param reason why the file is `INCOMPLETE` or `FAILED`, or a warning about the result of a
+///   `DONE` file
 /// @param setbacks how many of its jobs have failed without identifying an input as the cause. It
 ///   limits how often the file is retried, and is reset to 0 when, for example, the file changes
 /// @param version the version that the rule last saw, used to detect moves
@@ -202,6 +203,14 @@ record TrackedFile(
 
   TrackedFile done() {
     return to(State.DONE, job, "", setbacks);
+  }
+
+  TrackedFile withWarning(String warning) {
+    return edit(it -> it.reason = Text.printable(warning, REASON_CHARACTERS));
+  }
+
+  boolean hasWarning() {
+    return state == State.DONE && !reason.isEmpty();
   }
 
   TrackedFile failed(String why) {

@@ -10,6 +10,7 @@ import dev.millrace.cli.show.Printable;
 import dev.millrace.cli.show.ProvenanceViews;
 import dev.millrace.client.Explanation;
 import dev.millrace.model.JobInfo;
+import dev.millrace.model.JobNotes;
 import dev.millrace.model.image.ImageInfo;
 import java.time.ZoneId;
 import java.util.Optional;
@@ -48,6 +49,7 @@ public final class ExplainCommand implements Command {
     ZoneId zone = session.zone();
     JobInfo computed = explanation.computed();
     session.field("computed", ProvenanceViews.times(computed, zone));
+    JobNotes.incompleteWarnings(computed).forEach(warning -> session.field("warning", warning));
     // If the job reused another job's result, also show when it delivered that result.
     if (!computed.id().equals(explanation.job().id())) {
       session.field("given", Printable.time(explanation.job().endedMillis(), zone));
