@@ -39,10 +39,6 @@
     <resources>
       <resource>
         <directory>src/main/resources</directory>
-        <!-- A symbolic link, for tools that read only this folder. Maven copies the page below. -->
-        <excludes>
-          <exclude>**/backup-format.md</exclude>
-        </excludes>
       </resource>
       <resource>
         <!-- Each backup target gets a copy of this page. -->
