@@ -31,7 +31,6 @@ final class JobIndexTest extends AbstractResultsTest {
   private static final Optional<String> ANNA = Optional.of("anna");
   private static final CatalogQuery.CountJobs COUNT = new CatalogQuery.CountJobs(Optional.empty());
 
-  private int format = FeatureFormat.newest();
   private int rowsRead;
 
   @Override
