@@ -65,7 +65,7 @@ final class ResultsInBrowserTest extends AbstractConsoleTest {
       jane.see("Use the same input");
       jane.checkBothWidths("edit-job");
       jane.press("Start job");
-      jane.see("Existing files");
+      jane.see("Files that will be replaced (1)");
       jane.checkBothWidths("replace-result");
       jane.press("Start job");
       jane.follow("Show in Files");
