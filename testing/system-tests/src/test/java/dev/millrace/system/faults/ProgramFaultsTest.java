@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 /// job's explanation and its log must say where. Nothing may be published or left behind.
 @Tag("full")
 @Tag("needs:procps")
+@Tag("optimized")
 final class ProgramFaultsTest extends AbstractRunsTest {
   private static final int LOG_BYTES = 64 << 10;
   private static final int STOP_SECONDS = 10;
