@@ -47,8 +47,8 @@ final class ScratchSpace implements AutoCloseable {
   @GuardedBy("this")
   private boolean closed;
 
-  @GuardedBy("this")
-  private boolean wasFull;
+  /// Read without the lock, so that a slow disk can't delay the checks of the command's limits.
+  private volatile boolean wasFull;
 
   @GuardedBy("this")
   private Optional<MillraceException> failure = Optional.empty();
@@ -68,7 +68,7 @@ final class ScratchSpace implements AutoCloseable {
     return Math.min(freeBlocks * BLOCK_BYTES, disk.freeBytes());
   }
 
-  synchronized boolean wasFull() {
+  boolean wasFull() {
     return wasFull;
   }
 
