@@ -13,6 +13,7 @@ import dev.millrace.model.JobVersions;
 import dev.millrace.model.Stored;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.catalog.FeedOrigin;
 import dev.millrace.model.catalog.Precondition;
 import dev.millrace.model.catalog.RecordChange;
 import dev.millrace.model.cluster.Lease;
@@ -84,6 +85,11 @@ final class BalancerRightsTest {
           new CatalogCommand.WithRecords<>(List.of(RecordChange.delete("user", "a")), retry);
       assertFails(
           ErrorCode.ACCESS_DENIED, () -> catalog.execute(new CatalogCommand.Fenced<>(2, withUser)));
+      FeedOrigin anna = FeedOrigin.NONE.by("anna", /* clientAddress= */ "");
+      var withOrigin = anna.attachAsBalancer(retry);
+      assertThat(FeedOrigin.of(withOrigin)).isEqualTo(anna);
+      assertFails(
+          ErrorCode.NO_SUCH_JOB, () -> catalog.execute(new CatalogCommand.Fenced<>(2, withOrigin)));
     }
     assertThat(List.of(Service.CATALOG, Service.KEYS, Service.LEASES))
         .noneMatch(service -> service.admits(Set.of(Role.BALANCER)));

@@ -23,6 +23,7 @@ public record FeedOrigin(String principal, String address, Optional<FeedEntry.Ty
   public static final FeedOrigin NONE = new FeedOrigin("", "", Optional.empty());
 
   private static final String KIND = "feed-origin";
+  private static final String BALANCER_KIND = "job-origin";
   private static final ScopedValue<FeedOrigin> CURRENT = ScopedValue.newInstance();
 
   public static FeedOrigin current() {
@@ -50,11 +51,21 @@ public record FeedOrigin(String principal, String address, Optional<FeedEntry.Ty
   /// Returns the command with this origin attached. The two kinds of command that can't be wrapped
   /// in `WithRecords` are returned unchanged.
   public <R> CatalogCommand<R> attachTo(CatalogCommand<R> command) {
+    return attach(KIND, command);
+  }
+
+  /// Like [#attachTo], for a balancer (job scheduler). Masters, including those of earlier
+  /// releases, let a balancer change only the records whose kind begins with `job`.
+  public <R> CatalogCommand<R> attachAsBalancer(CatalogCommand<R> command) {
+    return attach(BALANCER_KIND, command);
+  }
+
+  private <R> CatalogCommand<R> attach(String kind, CatalogCommand<R> command) {
     String text = String.join("\n", creation.map(Enum::name).orElse(""), address, principal);
     List<RecordChange> changes =
         List.of(
-            RecordChange.put(KIND, "", Bytes.copyOf(text.getBytes(UTF_8))),
-            RecordChange.delete(KIND, ""));
+            RecordChange.put(kind, "", Bytes.copyOf(text.getBytes(UTF_8))),
+            RecordChange.delete(kind, ""));
     return switch (command) {
       case CatalogCommand.ChangeRecords _, CatalogCommand.Fenced<R> _ -> command;
       case CatalogCommand.WithRecords<R> with ->
@@ -70,7 +81,7 @@ public record FeedOrigin(String principal, String address, Optional<FeedEntry.Ty
     return switch (command) {
       case CatalogCommand.WithRecords<?> with ->
           with.changes().stream()
-              .filter(change -> change.kind().equals(KIND))
+              .filter(change -> change.kind().equals(KIND) || change.kind().equals(BALANCER_KIND))
               .flatMap(change -> change.value().stream())
               .findFirst()
               .map(of(with.command())::withAttached)

@@ -196,8 +196,8 @@ public final class OutputPublisher {
 
   /// Executes a command that doesn't identify a job, and tells the audit log whose change it is.
   private void executeFor(Optional<JobOwner> owner, CatalogCommand<?> command) {
-    catalog.execute(
-        FeedOrigin.NONE.by(AuditBatch.userOf(owner), /* clientAddress= */ "").attachTo(command));
+    FeedOrigin origin = FeedOrigin.NONE.by(AuditBatch.userOf(owner), /* clientAddress= */ "");
+    catalog.execute(origin.attachAsBalancer(command));
   }
 
   private Object lock(JobSpec spec) {
