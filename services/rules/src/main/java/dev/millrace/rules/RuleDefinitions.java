@@ -84,6 +84,9 @@ record RuleDefinitions(RuleParts parts) {
     if (rule.job().filter(job -> job.program().settings().needsRelease06()).isPresent()) {
       parts.records().requireFormat(FeatureFormat.RELEASE_06);
     }
+    if (rule.job().filter(job -> job.program().isUnsplitCommand()).isPresent()) {
+      parts.records().requireFormat(FeatureFormat.RELEASE_08);
+    }
     parts.action(rule, owner).requireRunnable();
     return rule;
   }
