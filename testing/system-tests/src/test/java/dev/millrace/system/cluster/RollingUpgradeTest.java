@@ -79,6 +79,7 @@ final class RollingUpgradeTest {
         assertThat(presentCli.run("audit", "verify").out()).contains("intact");
         assertFullSandboxIsRequired(presentCli);
         assertNoClobberWorks(presentCli);
+        assertUnsplitCommandWorks(presentCli);
         load.awaitProgress();
         assertThat(load.verify()).isEmpty();
       }
@@ -130,8 +131,8 @@ final class RollingUpgradeTest {
 
   /// A leader of the release finishes at its own format. One that knows a newer format refuses.
   private static void assertFormatStays(Cluster cluster) throws Exception {
-    assertThat(runWithNoClobber(cluster.cli(), "moves/early").status())
-        .as("an option that the release would ignore")
+    assertThat(runUnsplit(cluster.cli(), "moves/early").status())
+        .as("an option that the release doesn't know")
         .isNotZero();
     assertThat(cluster.cli().run("stat", "moves/early").status()).isNotZero();
     Cli.Result finish = cluster.cli().run("upgrade", "finish");
@@ -140,6 +141,17 @@ final class RollingUpgradeTest {
             finish.status() == 0
                 ? "format " + ReleasedBuild.FORMAT
                 : "(knows|supports) format " + FeatureFormat.newest());
+  }
+
+  private static void assertUnsplitCommandWorks(Cli cli) throws Exception {
+    Cli.Result run = runUnsplit(cli, "moves/size");
+    assertThat(run.status()).as(run.err()).isZero();
+    shell(cli, "\"$MILLRACE\" cat moves/size | cmp - <(wc -c < files/large)");
+  }
+
+  private static Cli.Result runUnsplit(Cli cli, String output) throws Exception {
+    return cli.run(
+        "run", "--split", "none", "--exec", "wc -c", "mr://lab/large", "-o", "mr://" + output);
   }
 
   private static void assertNoClobberWorks(Cli cli) throws Exception {
