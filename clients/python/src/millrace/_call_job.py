@@ -24,9 +24,9 @@ from ._stored_files import reference, with_field
 # The longest time until a cancelled call is stopped, and the shortest between two looks at a job of many runs.
 _POLL_MILLIS = 1000
 _PAUSE_SECONDS = 0.1
-# A task is set aside when its program has failed this often.
 # The other notes of a job that stores no files concern the runner, and not its calls.
 _NOTES_ABOUT_RESULTS = "the result may be incomplete", "the image's entry point"
+# A task is set aside when its program has failed this often.
 _TRIES = 2
 # The clocks of a gateway and of a master may differ.
 _CLOCK_MILLIS = 3_600_000

@@ -183,12 +183,13 @@ final class EraseCommandsTest {
   }
 
   @Test
-  void mvNamesMvWholeAtAFullQuotaWhichAsksBeforeItJoinsHistories() {
+  void mvWorksAtAFullQuotaAndMvWholeAsksBeforeItJoinsHistories() {
     run(0, "rm ward/in/b.csv");
     run(0, "quota ward --size 100B");
-    assertThat(run(1, "mv ward/in/a.csv ward/c.csv")).contains("quota", "'mv --whole'");
-    assertThat(run(1, "mv -r ward/in/ ward/out/")).contains("quota", "'mv --whole'");
-    run(0, "mv --whole ward/in/a.csv ward/c.csv");
+    assertThat(run(1, "cp ward/in/a.csv ward/copy.csv")).contains("quota");
+    run(0, "mv ward/in/a.csv ward/new/a.csv");
+    run(0, "mv -r ward/new/ ward/out/");
+    run(0, "mv --whole ward/out/a.csv ward/c.csv");
     assertThat(run(1, "mv --whole ward/c.csv ward/in/b.csv"))
         .contains("will be merged at ward/in/b.csv", "add --yes");
     run(0, "mv --whole --yes ward/c.csv ward/in/b.csv");
