@@ -62,7 +62,7 @@ final class ShareLinksTest {
     String url = share("ward/scans/" + NAME, 2, "");
     Answer page = stranger.get(url, BROWSER);
     assertThat(page.text()).contains("<b>\"x\"", "2 of 2").doesNotContain("ward");
-    Answer whole = stranger.get(page.one("a.button").attr("href"), BROWSER);
+    Answer whole = stranger.get(page.one("a.button:contains(Download)").attr("href"), BROWSER);
     assertThat(whole.body()).isEqualTo("0123456789");
     assertThat(whole.header("Content-Disposition")).startsWith("attachment");
     assertThat(stranger.get(url, "If-None-Match", whole.header("ETag")).status()).isEqualTo(304);
@@ -98,7 +98,8 @@ final class ShareLinksTest {
         stranger.post(url, "password", "sésame: open").header("Set-Cookie").split(";", 2)[0];
     String[] unlocked = {"Accept", "text/html", "Cookie", cookie};
     Answer scans = stranger.get(stranger.get(url, unlocked).one("a.file").attr("href"), unlocked);
-    assertThat(stranger.get(scans.one("a.file").attr("href"), unlocked).body())
+    Answer file = stranger.get(scans.one("a.file").attr("href"), unlocked);
+    assertThat(stranger.get(file.one("a.button:contains(Download)").attr("href"), unlocked).body())
         .isEqualTo("0123456789");
   }
 

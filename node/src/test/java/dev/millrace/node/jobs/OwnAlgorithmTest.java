@@ -89,7 +89,10 @@ final class OwnAlgorithmTest {
   /// Analyses a new file in the console, and returns its page.
   private static Answer analyse(ConsoleUser user, String bucket, String file, String content) {
     console.put(bucket, file, content);
-    user.post("/analyses/" + bucket + "/start", "file", file, "template", bucket);
+    Answer answer = user.post("/analyses/" + bucket + "/start", "file", file, "template", bucket);
+    if (answer.text().contains("Earlier results")) {
+      user.submit(answer.one("form"));
+    }
     new Analyses(console.node(), VolunteerUse.NONE)
         .list(bucket + "/")
         .forEach(one -> Lab.ended(console.node(), console.node().jobs().progress(one.job())));
