@@ -279,23 +279,18 @@ public final class JobAdmission {
       return List.of();
     }
     List<ObjectRef> requested = request.inputs().subList(from, to);
-    List<ObjectRef> pinned =
-        requested.stream().filter(input -> input.version().isPresent()).toList();
-    lookUp(pinned, input -> Failures.emptyOn(Failures.USER_ERRORS, () -> find(input)))
-        .flatMap(Optional::stream)
-        .forEach(found -> {
-          var _ = versionCache.add(requireReadable(found, request.program(), call));
-        });
-    List<ObjectRef> unversioned =
-        requested.stream().filter(input -> input.version().isEmpty()).toList();
-    Iterator<ObjectRef> resolved =
-        lookUp(unversioned, input -> requireReadable(find(input), request.program(), call))
-            .map(versionCache::add)
+    Iterator<Optional<ObjectRef>> resolved =
+        lookUp(requested, this::findUnlessPinnedAndMissing)
+            .map(found ->
+                found.map(it -> versionCache.add(requireReadable(it, request.program(), call))))
             .toList()
             .iterator();
     List<ObjectRef> refs =
         requested.stream()
-            .map(input -> input.version().isPresent() ? input : resolved.next())
+            .map(input -> {
+              Optional<ObjectRef> found = resolved.next();
+              return input.version().isPresent() ? input : found.orElseThrow();
+            })
             .toList();
     return List.of(new InputParts.Exact(refs, request.labels().subList(from, to)));
   }
@@ -394,6 +389,12 @@ public final class JobAdmission {
 
   private StoredVersion find(ObjectRef input) {
     return JobSources.findFollowingMoves(catalog, input, JobSources::input);
+  }
+
+  private Optional<StoredVersion> findUnlessPinnedAndMissing(ObjectRef input) {
+    return input.version().isPresent()
+        ? Failures.emptyOn(Failures.USER_ERRORS, () -> find(input))
+        : Optional.of(find(input));
   }
 
   /// Refuses a symbolic link as the input of a new job, unless the program receives it as a link,
