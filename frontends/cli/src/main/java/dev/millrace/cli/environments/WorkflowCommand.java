@@ -100,8 +100,8 @@ public final class WorkflowCommand implements Command {
             "Set a variable in every step. Without a value, pass on this shell's variable",
             "--env")
         .values(
-            "RULE[,RULE…]",
-            "Run these Snakemake rules on this PC, for example because they download files. A * matches any text",
+            "LIST",
+            "Run these comma-separated Snakemake rules on this PC, for example because they download files. A * matches any text",
             LOCAL_RULES)
         .value(
             "DIR",
