@@ -159,6 +159,7 @@ class AnswersTest {
             + "\"bucket\":\"data\",\"key\":\"new\"}",
         "DELETE /api/v1/objects/data?key=new",
         "POST /api/v1/restore/data?key=new&version=" + job + "&current=" + job,
+        "POST /api/v1/folder-renames/data?from=x/&to=y/",
         "OPTIONS /api/v1/uploads",
         "POST /api/v1/uploads",
         "GET /api/v1/uploads/id",

@@ -78,6 +78,10 @@ final class VersionIndexesTest extends AbstractResultsTest {
                 && folder.startsWith(move.to())) {
               String old = move.from() + folder.substring(move.to().length());
               time.isEqualTo(timesBefore.getOrDefault(old, timesBefore.get(folder)));
+            } else if (command instanceof ObjectCommand.Move move
+                && move.keys().getFirst().to().value().equals(folder)
+                && !namesBefore.containsKey(folder)) {
+              time.isPositive(); // A new, empty folder has the time that its marker brings along.
             } else if (!names.equals(namesBefore.get(folder))) {
               time.isGreaterThan(newest);
             } else if (refused || !(command instanceof ObjectCommand<?>)) {
