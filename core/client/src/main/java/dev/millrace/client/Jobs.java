@@ -364,7 +364,7 @@ public interface Jobs {
   }
 
   /// Cancels a job, so that none of its output is published. Does nothing if the job has already
-  /// ended.
+  /// ended, except that a failed step loses the output that it kept for a retry.
   JobProgress cancel(JobId id);
 
   /// The cores and memory that each running worker offers to commands.

@@ -556,7 +556,7 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
       End end = End.of(JobState.CANCELLED, JobViews.cancelled(id));
       return JobViews.progressFromRecord(catalog.execute(end.command(id, JobHistory.NONE)), 0);
     }
-    return stored.discardKeptOutput(progress);
+    return stored.discardStepOutput(progress);
   }
 
   @Override

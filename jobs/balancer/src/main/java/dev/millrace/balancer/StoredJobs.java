@@ -89,9 +89,10 @@ record StoredJobs(Catalog catalog) {
             .orElse(progress);
   }
 
-  /// Discards any output that a failed job has kept for a retry. Other jobs stay as they are.
-  JobProgress discardKeptOutput(JobProgress progress) {
-    return progress.job().state() == JobState.FAILED
+  /// Discards the output that a failed step has kept. Other jobs keep theirs, because `millrace
+  /// run` cancels every job that has failed, and `retry --failed` must still work afterwards.
+  JobProgress discardStepOutput(JobProgress progress) {
+    return progress.job().state() == JobState.FAILED && progress.job().spec().program().isStep()
         ? progress.with(JobInfo.of(catalog.execute(KeptOutput.discard(progress.job().id()))))
         : progress;
   }

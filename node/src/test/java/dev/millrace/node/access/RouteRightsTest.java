@@ -183,6 +183,7 @@ final class RouteRightsTest {
           "POST /jobs/{job}/retry",
           "POST /jobs/{job}/again",
           "DELETE /jobs/{job}",
+          "DELETE /jobs/{job}/kept-output",
           "GET /profile?user={user}",
           "GET /profile/quota?user={user}",
           "GET /quotas/{bucket}",

@@ -65,7 +65,7 @@ public final class QuotaOperations {
     }
   }
 
-  /// The output that a failed job keeps for a retry. Cancelling the job discards it.
+  /// The output that a failed job keeps for a retry, until [#DISCARD_OUTPUT] discards it.
   ///
   /// @param bucket where the job would have stored its output
   public record KeptJobOutput(JobId job, BucketName bucket, long sizeBytes) {}
@@ -115,6 +115,8 @@ public final class QuotaOperations {
 
   /// Selects a bucket's unfinished uploads that have received no data for `idleMillis`.
   public record AbortUploads(BucketName bucket, long idleMillis) {}
+
+  public record OfJob(JobId job) {}
 
   public record AbortedUploads(long uploads, long sizeBytes) {}
 
@@ -168,8 +170,24 @@ public final class QuotaOperations {
           AbortedUploads.class,
           "Aborts a bucket's idle multipart and resumable uploads");
 
+  public static final Operation<OfJob, None> DISCARD_OUTPUT =
+      Operation.of(
+          "discard-kept-output",
+          "DELETE /jobs/{job}/kept-output",
+          SIGNED_IN,
+          OfJob.class,
+          None.class,
+          "Cancels a job, and discards any output that it keeps for a retry");
+
   static final List<Operation<?, ?>> ALL =
-      List.of(LIST_USAGE, GET_BUCKET, SET_BUCKET, GET_ACCOUNT, SET_ACCOUNT, ABORT_UPLOADS);
+      List.of(
+          LIST_USAGE,
+          GET_BUCKET,
+          SET_BUCKET,
+          GET_ACCOUNT,
+          SET_ACCOUNT,
+          ABORT_UPLOADS,
+          DISCARD_OUTPUT);
 
   private QuotaOperations() {}
 }

@@ -7,6 +7,7 @@ import dev.millrace.cli.command.Session;
 import dev.millrace.cli.command.Syntax;
 import dev.millrace.cli.show.JsonViews;
 import dev.millrace.cli.show.Table;
+import dev.millrace.client.operation.QuotaOperations;
 import dev.millrace.client.operation.WorkflowOperations;
 import dev.millrace.client.operation.WorkflowOperations.Run;
 import dev.millrace.client.operation.WorkflowOperations.RunId;
@@ -66,12 +67,15 @@ public final class CancelCommand implements Command {
 
   private static JobProgress cancel(JobId id, Session session) {
     Optional<Long> keptBytes = session.jobs().progress(id).job().keptBytes();
-    JobProgress cancelled = session.jobs().cancel(id);
-    if (keptBytes.isPresent() && !session.json()) {
+    if (keptBytes.isEmpty()) {
+      return session.jobs().cancel(id);
+    }
+    session.call(QuotaOperations.DISCARD_OUTPUT, new QuotaOperations.OfJob(id));
+    if (!session.json()) {
       session.printNotice(
           "job %s: discarded the %s of output that it kept for a retry"
               .formatted(id, ByteUnits.format(keptBytes.get())));
     }
-    return cancelled;
+    return session.jobs().progress(id);
   }
 }

@@ -5,6 +5,7 @@ import dev.millrace.base.Failures;
 import dev.millrace.client.Explanation;
 import dev.millrace.client.Jobs;
 import dev.millrace.client.Jobs.JobRequest;
+import dev.millrace.client.operation.QuotaOperations;
 import dev.millrace.console.frame.Confirmation;
 import dev.millrace.console.frame.ConsoleRequest;
 import dev.millrace.console.frame.Routes;
@@ -112,12 +113,14 @@ public final class JobActions {
   }
 
   private static void cancel(ConsoleRequest request) {
-    boolean kept = request.jobs().progress(JobPages.id(request)).job().keptBytes().isPresent();
-    var job = new JobSummary(request.jobs().cancel(JobPages.id(request)), Optional.empty());
-    if (kept) {
-      request.done("Discarded the kept output.", job.url());
+    JobId id = JobPages.id(request);
+    var before = new JobSummary(request.jobs().progress(id), Optional.empty());
+    if (before.job().keptBytes().isPresent()) {
+      request.call(QuotaOperations.DISCARD_OUTPUT, new QuotaOperations.OfJob(id));
+      request.done("Discarded the kept output.", before.url());
       return;
     }
+    var job = new JobSummary(request.jobs().cancel(id), Optional.empty());
     JobState state = job.job().state();
     boolean tooLate = state == JobState.SUCCEEDED || state == JobState.FAILED;
     request.done(tooLate ? "The job had already ended." : "Cancelled the job.", job.url());
