@@ -43,13 +43,13 @@ final class GoldenCallsTest {
   private static final Pattern UNSET =
       Pattern.compile(
           ", (?:owner=Optional.empty|recordStart=, recordLines=0|volunteers=NONE"
-              + "|format=0|(?:nullVersion|restores)=false|(?:notes|removals)=\\[]|"
+              + "|format=0|folderMillis=\\{}|(?:nullVersion|restores)=false|(?:notes|removals)=\\[]|"
               + Pattern.quote("details=" + ObjectDetails.NONE)
               + "|"
               + Pattern.quote("settings=" + BucketSettings.VERSIONED)
               + "|"
               + Pattern.quote("usage=" + ResourceUsage.NONE)
-              + "|volunteers=VolunteerWork\\[pieces=0, unchecked=0]|(?:volunteer|evidence|origin|sandbox|overwrite|step|asOf|run|errorInfo)=Optional.empty)");
+              + "|volunteers=VolunteerWork\\[pieces=0, unchecked=0]|(?:volunteer|evidence|origin|sandbox|overwrite|step|asOf|run|errorInfo|shared)=Optional.empty)");
 
   /// @param text the value as text, so that the test detects two exchanged fields of the same type
   private record Golden(String hex, String text) {
