@@ -59,6 +59,9 @@ sealed interface FileEvent {
     MARKER_DUE,
     /// The file is a database, and its journal is present and stored.
     JOURNAL_STORED,
+    /// An outdated journal stays stored for now, because the store still has the database that it
+    /// belongs to, and the changed database is not in the folder.
+    DATABASE_ABSENT,
     /// The file may have disappeared by accident.
     HOLD,
     /// The user has confirmed that the file was removed on purpose.

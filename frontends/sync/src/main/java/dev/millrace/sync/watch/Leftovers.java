@@ -102,6 +102,10 @@ record Leftovers(WatchOptions options, WatchedFiles files, UploadHistory history
           && candidates.stream()
               .anyMatch(other -> replaces(other, stored, upload, versions, store.stop()))) {
         delete(path, stored, store, onDeletion);
+      } else if (stored != null
+          && files.get(path).isOutdatedJournal()
+          && candidates.stream().noneMatch(other -> files.get(other).isPresent())) {
+        files.apply(path, FileEvent.Plain.DATABASE_ABSENT);
       } else {
         files.apply(path, FileEvent.Plain.KEEP);
       }

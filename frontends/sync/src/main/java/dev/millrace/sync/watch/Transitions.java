@@ -31,7 +31,7 @@ import java.util.Optional;
 /// | `Missing` | `Leftover` | it stays away, and is temporary or an outdated journal |
 /// | `Missing`, `Gone` | `Held` | its drive is absent, or too many files are missing |
 /// | `Missing` | `Gone` | it stays away otherwise |
-/// | `Gone`, `Held` | `Leftover` | it is a journal, and its database changes |
+/// | `Gone`, `Held` | `Leftover` | it is a journal, and its changed database is uploaded |
 /// | `Leftover` | `Gone` | its stored copy is deleted, or must be kept |
 /// | `Held` | `Gone` | the user confirms that it was removed on purpose |
 ///
@@ -99,6 +99,7 @@ record Transitions(long settleNanos) {
           state.isPresent() && now - settledAt(state) >= 0 ? settledWithJournal(state) : state;
       case Plain.HOLD -> state.isOutdatedJournal() ? state : absent(state, new Held());
       case Plain.CONFIRM -> state.phase() instanceof Held ? gone(state, Gone.CONFIRMED) : state;
+      case Plain.DATABASE_ABSENT -> gone(state, Gone.ORDINARY);
       case Plain.KEEP ->
           gone(
               state.mapUpload(it -> it.withOutdatedDatabase(Optional.empty())),
@@ -231,10 +232,13 @@ record Transitions(long settleNanos) {
   }
 
   private static FileState databaseChanged(FileState state, String etag, long now) {
-    if (state.upload().isEmpty() || state.isOutdatedJournal()) {
+    if (state.upload().isEmpty()) {
       return state;
     }
-    FileState outdated = state.mapUpload(it -> it.withOutdatedDatabase(Optional.of(etag)));
+    FileState outdated =
+        state.isOutdatedJournal()
+            ? state
+            : state.mapUpload(it -> it.withOutdatedDatabase(Optional.of(etag)));
     return state.phase() instanceof Gone || state.phase() instanceof Held
         ? leftover(outdated, now)
         : outdated;

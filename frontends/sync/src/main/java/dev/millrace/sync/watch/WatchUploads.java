@@ -13,6 +13,7 @@ import dev.millrace.sync.Parallel;
 import dev.millrace.sync.SpecialFileNames;
 import dev.millrace.sync.watch.UploadDecision.Renewal;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -150,7 +151,13 @@ final class WatchUploads {
               .orElse(UploadRecord.Copy.NONE);
       files.apply(path, new FileEvent.Sending(original, previous));
     }
-    List<String> journals = outdatedJournals(path, state, original);
+    List<String> journals = new ArrayList<>(outdatedJournals(path, state, original));
+    if (upload.isPresent() && current.filter(upload.get()::matches).isEmpty()) {
+      // The recovery that lost the database may have brought back its outdated journal.
+      SpecialFileNames.journalsOf(path).stream()
+          .filter(name -> files.get(name).isOutdatedJournal())
+          .forEach(journals::add);
+    }
     String etag = current.map(Listed::etag).or(() -> upload.map(it -> it.copy().etag())).orElse("");
     journals.forEach(journal -> files.apply(journal, new FileEvent.DatabaseChanged(etag)));
     if (sending || !journals.isEmpty()) {

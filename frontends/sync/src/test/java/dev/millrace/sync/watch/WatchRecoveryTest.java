@@ -139,6 +139,27 @@ final class WatchRecoveryTest {
   }
 
   @Test
+  void aJournalThatARecoveryBringsBackIsDeletedOnceItsDatabaseReturns() throws IOException {
+    var watch = new WatchFixture(folder);
+    watch.writeAll("other", "r.db", "r.db-wal");
+    watch.steps(3);
+    var backup = watch.store.backUp();
+    watch.write("r.db", "all rows");
+    watch.remove("r.db-wal");
+    watch.steps(4);
+    Files.move(watch.dir.resolve("r.db"), folder.resolve("away"));
+    watch.store.restore(backup);
+    watch.steps(16);
+    assertThat(watch.stored()).contains("r.db", "r.db-wal");
+
+    Files.move(folder.resolve("away"), watch.dir.resolve("r.db"));
+    watch.steps(8);
+
+    assertThat(watch.stored()).containsExactly("other", "r.db");
+    assertThat(watch.stored("r.db")).isEqualTo("all rows");
+  }
+
+  @Test
   void theHistoryOfTheLastReleaseIsUnderstood() throws IOException {
     var watch = new WatchFixture(folder);
     watch.store.old = true;

@@ -60,6 +60,7 @@ final class VersionIndexesTest extends AbstractResultsTest {
       CatalogCommand<?> command = anyCommand();
       Map<String, Set<String>> namesBefore = names();
       Map<String, Long> timesBefore = times();
+      List<Listed> filesBefore = list(false);
 
       boolean refused = runInFullBucketFirst(command) instanceof ErrorCode;
 
@@ -78,10 +79,8 @@ final class VersionIndexesTest extends AbstractResultsTest {
                 && folder.startsWith(move.to())) {
               String old = move.from() + folder.substring(move.to().length());
               time.isEqualTo(timesBefore.getOrDefault(old, timesBefore.get(folder)));
-            } else if (command instanceof ObjectCommand.Move move
-                && move.keys().getFirst().to().value().equals(folder)
-                && !namesBefore.containsKey(folder)) {
-              time.isPositive(); // A new, empty folder has the time that its marker brings along.
+            } else if (names.isEmpty() && !filesBefore.containsAll(marker(folder))) {
+              time.isPositive(); // An empty folder takes the time that a new marker brings along.
             } else if (!names.equals(namesBefore.get(folder))) {
               time.isGreaterThan(newest);
             } else if (refused || !(command instanceof ObjectCommand<?>)) {
@@ -188,6 +187,10 @@ final class VersionIndexesTest extends AbstractResultsTest {
     return ask(new CatalogQuery.ListObjects(
             new ListRequest(BUCKET, "", "", allVersions, Optional.empty(), 1000)))
         .entries();
+  }
+
+  private List<Listed> marker(String folder) {
+    return list(false).stream().filter(file -> file.key().value().equals(folder)).toList();
   }
 
   /// The visible names in each folder, which don't include its marker.
