@@ -20,7 +20,8 @@ lock_folder=$root/node/.build-lock
 is_stale() {
   [ ! -e "$built/stamp" ] ||
     [ -n "$(find "$root"/pom.xml "$root"/.mvn "$root"/deploy "$root"/*/pom.xml "$root"/*/*/pom.xml \
-      "$root"/*/src/main "$root"/*/*/src/main -newer "$built/stamp" 2> /dev/null)" ]
+      "$root"/*/src/main "$root"/*/*/src/main "$root"/docs/design/backup-format.md \
+      -newer "$built/stamp" 2> /dev/null)" ]
 }
 
 # True when Maven has run since the last `adopt_jars`. When the folder is not writable, Millrace runs
