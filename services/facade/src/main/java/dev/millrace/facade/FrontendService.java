@@ -72,7 +72,6 @@ import dev.millrace.rights.accounts.GrantMoves;
 import dev.millrace.rights.accounts.PasswordThrottle;
 import dev.millrace.rights.accounts.Passwords;
 import dev.millrace.rights.guard.Guard;
-import dev.millrace.rights.guard.KeptOutputs;
 import dev.millrace.rights.quotas.Quotas;
 import dev.millrace.rights.review.AccessReviews;
 import dev.millrace.rights.review.CredentialReset;
@@ -233,7 +232,6 @@ public final class FrontendService implements Access, AutoCloseable {
             shared);
     erasures.addTo(handlers);
     new Quotas(parts.catalog(), accounts::user, s3, audit, parts.clock()).addTo(handlers);
-    new KeptOutputs(parts.catalog(), guard).addTo(handlers);
     this.volunteers = new VolunteerAdmin(parts.catalog(), audit, publicUrl, parts.clock(), random);
     volunteers.addTo(handlers);
   }

@@ -8,7 +8,7 @@ import dev.millrace.client.Files;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
-import java.lang.reflect.Proxy;
+import java.lang.reflect.Proxy; // NOLINT: every method of this fake fails in the same way
 import org.junit.jupiter.api.Test;
 
 final class ReferenceCopierTest {

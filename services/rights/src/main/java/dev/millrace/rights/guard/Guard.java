@@ -61,6 +61,7 @@ public final class Guard implements PermissionCheck {
   private final IdSource ids;
   private final StoredQuotas quotas;
   private final JobOwners owners;
+  private final KeptOutputs keptOutputs;
   private final AuditDetailsLookup detailsLookup;
   private final DenyCheck denials;
   private final Predicate<Caller> mayDestroy;
@@ -85,6 +86,7 @@ public final class Guard implements PermissionCheck {
     this.detailsLookup = new AuditDetailsLookup(catalog);
     this.quotas = new StoredQuotas(catalog);
     this.owners = new JobOwners(backend::jobs);
+    this.keptOutputs = new KeptOutputs(catalog, this);
   }
 
   /// Whether a caller has a permission on an object key: as an administrator, through a grant, or
@@ -253,6 +255,7 @@ public final class Guard implements PermissionCheck {
 
   public void addTo(Handlers handlers) {
     handlers.add(HealthOperations.HEALTH, (_, _) -> HealthSummary.of(backend.admin()));
+    keptOutputs.addTo(handlers);
   }
 
   private AuditTrail trail(Caller caller) {

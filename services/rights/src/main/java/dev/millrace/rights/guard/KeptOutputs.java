@@ -9,8 +9,8 @@ import dev.millrace.records.Handlers;
 import dev.millrace.wire.catalog.KeptOutput;
 
 /// Lets the owner of a failed job discard the output that it keeps for a retry. Thread-safe.
-public record KeptOutputs(Catalog catalog, Guard guard) {
-  public void addTo(Handlers handlers) {
+record KeptOutputs(Catalog catalog, Guard guard) {
+  void addTo(Handlers handlers) {
     handlers.add(QuotaOperations.DISCARD_OUTPUT, this::discard);
   }
 
