@@ -54,7 +54,6 @@ final class UsageCounterTest extends AbstractResultsTest {
   private static final ErrorCode REFUSED = ErrorCode.QUOTA_EXCEEDED;
 
   private final QuotaRecords records = new QuotaRecords(this::ask);
-  private int format = FeatureFormat.newest();
 
   @Override
   Object run(CatalogCommand<?> command) {
