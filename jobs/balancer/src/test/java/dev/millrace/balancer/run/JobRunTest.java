@@ -153,6 +153,11 @@ final class JobRunTest {
     };
   }
 
+  private static JobRun accepted(List<Piece> pieces) {
+    return new JobRun(
+        job(JobState.ACCEPTED), new Combine.ConcatenateInOrder(), pieces, List.of(), 0);
+  }
+
   private static TaskResult result(Piece piece) {
     return result(0, piece);
   }
@@ -437,8 +442,7 @@ final class JobRunTest {
     for (int i = 0; i < 200; i++) {
       pieces.add(new Piece(i, i, 1));
     }
-    JobRun run =
-        new JobRun(job(JobState.ACCEPTED), new Combine.ConcatenateInOrder(), pieces, List.of(), 0);
+    JobRun run = accepted(pieces);
     long now = 5;
     for (int i = 0; i < UnrecordedResults.MAX_BATCH_TASKS; i++) {
       assertThat(run.nextAction(now)).isEqualTo(new CatalogAction.Await());
@@ -459,8 +463,7 @@ final class JobRunTest {
   @Test
   void aReaderGetsAPieceOnlyWhenItIsRecordedAndDoesNotWaitForABatch() {
     List<Piece> pieces = List.of(new Piece(0, 0, 1), new Piece(1, 1, 1));
-    JobRun run =
-        new JobRun(job(JobState.ACCEPTED), new Combine.ConcatenateInOrder(), pieces, List.of(), 0);
+    JobRun run = accepted(pieces);
     run.started(0, 0);
     assertThat(run.expedite(0)).isFalse();
     run.finished(result(pieces.getFirst()), 0);
@@ -474,8 +477,7 @@ final class JobRunTest {
   @Test
   void aPieceThatFailsForAWhileIsTriedLaterAndNotForEver() {
     List<Piece> pieces = List.of(new Piece(0, 0, 1));
-    JobRun run =
-        new JobRun(job(JobState.ACCEPTED), new Combine.ConcatenateInOrder(), pieces, List.of(), 0);
+    JobRun run = accepted(pieces);
     long now = 0;
     for (int tries = 1; tries <= FailureRule.MAX_LOST_TRIES; tries++) {
       run.started(0, now);
@@ -495,8 +497,7 @@ final class JobRunTest {
   @Test
   void aPieceWhoseProgramFailsIsTriedTwiceAndSetAsideWhileTheOthersGoOn() {
     List<Piece> pieces = List.of(new Piece(0, 0, 1), new Piece(1, 1, 1), new Piece(2, 2, 1));
-    JobRun run =
-        new JobRun(job(JobState.ACCEPTED), new Combine.ConcatenateInOrder(), pieces, List.of(), 0);
+    JobRun run = accepted(pieces);
     for (int tries = 1; tries <= FailureRule.PROGRAM_TRIES; tries++) {
       assertThat(run.stage().currentTry(0)).isEqualTo(new Try(tries, 1));
       run.started(0, 0);
@@ -526,13 +527,7 @@ final class JobRunTest {
 
   @Test
   void whatEarlierJobsTookIsAnEstimateFromTheStart() {
-    JobRun run =
-        new JobRun(
-            job(JobState.ACCEPTED),
-            new Combine.ConcatenateInOrder(),
-            List.of(new Piece(0, 0, 900), new Piece(1, 900, 900)),
-            List.of(),
-            0);
+    JobRun run = accepted(List.of(new Piece(0, 0, 900), new Piece(1, 900, 900)));
     assertThat(run.progress(0, 2).remaining()).isEmpty();
     run.expect(new Pace(100, 1_000_000_000L));
     assertThat(run.progress(0, 2).remaining()).contains(new Remaining(9000, 9000, 9000));
@@ -540,13 +535,7 @@ final class JobRunTest {
 
   @Test
   void aTaskThatReadsNothingForAMinuteIsNamed() {
-    JobRun run =
-        new JobRun(
-            job(JobState.ACCEPTED),
-            new Combine.ConcatenateInOrder(),
-            List.of(new Piece(0, 0, 9), new Piece(1, 9, 9)),
-            List.of(),
-            0);
+    JobRun run = accepted(List.of(new Piece(0, 0, 9), new Piece(1, 9, 9)));
     long minute = StageRun.STALL_NANOS;
     run.started(0, 0);
     run.started(1, 0);
@@ -565,8 +554,7 @@ final class JobRunTest {
   @Test
   void aPieceThatHitsALimitIsTriedOnceMoreWithTwiceAsMuch() {
     List<Piece> pieces = List.of(new Piece(0, 0, 1));
-    JobRun run =
-        new JobRun(job(JobState.ACCEPTED), new Combine.ConcatenateInOrder(), pieces, List.of(), 0);
+    JobRun run = accepted(pieces);
     run.started(0, 0);
     fail(run, pieces.getFirst(), ErrorCode.LIMIT_HIT, "memory", 0);
     assertThat(run.stage().currentTry(0)).isEqualTo(new Try(2, FailureRule.RETRY_LIMIT_FACTOR));
@@ -581,8 +569,7 @@ final class JobRunTest {
     for (int i = 0; i < 100; i++) {
       pieces.add(new Piece(i, i, 1));
     }
-    JobRun run =
-        new JobRun(job(JobState.ACCEPTED), new Combine.ConcatenateInOrder(), pieces, List.of(), 0);
+    JobRun run = accepted(pieces);
     int started = 0;
     for (Optional<Piece> next = run.next(0); next.isPresent(); next = run.next(0)) {
       run.started(next.get().task(), 0);

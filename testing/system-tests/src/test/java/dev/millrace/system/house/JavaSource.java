@@ -29,9 +29,13 @@ final class JavaSource {
   private static final Pattern GROUP =
       Pattern.compile("^(core|store|jobs|services|frontends|process|testing)/");
   private static final Pattern EXCUSE = Pattern.compile("// NOLINT: \\S.{9,}");
+  private static final Pattern NOT_CODE =
+      Pattern.compile(
+          "//[^\\n]*|/\\*.*?\\*/|^(?:import|package) [^;]*;", Pattern.DOTALL | Pattern.MULTILINE);
 
   private final String path;
   private final String module;
+  private final String text;
   private final String bare;
   private final List<String> lines;
   private final CompilationUnitTree unit;
@@ -41,6 +45,7 @@ final class JavaSource {
       String path, String text, CompilationUnitTree unit, SourcePositions positions) {
     this.path = path;
     this.module = GROUP.matcher(path).replaceFirst("").split("/", 2)[0];
+    this.text = text;
     this.lines = text.lines().toList();
     this.unit = unit;
     this.positions = positions;
@@ -108,6 +113,13 @@ final class JavaSource {
 
   List<String> lines() {
     return lines;
+  }
+
+  /// The number of lines, not counting blank lines, comments, imports and the package declaration.
+  int codeLineCount() {
+    char[] code = text.toCharArray();
+    NOT_CODE.matcher(bare).results().forEach(m -> Arrays.fill(code, m.start(), m.end(), ' '));
+    return (int) new String(code).lines().filter(line -> !line.isBlank()).count();
   }
 
   String bare() {

@@ -13,7 +13,9 @@ import org.jspecify.annotations.Nullable;
 /// Limits the size of files, methods and parameter lists. The constructors of records are exempt,
 /// because their parameters are the fields of the record.
 final class SizeRule implements JavaRule {
-  static final int FILE_LINES = 600;
+  /// The most lines of code in a file, as [JavaSource#codeLineCount] counts them.
+  static final int FILE_LINES = 500;
+
   static final int METHOD_LINES = 80;
   static final int PARAMETERS = 7;
 
@@ -25,11 +27,11 @@ final class SizeRule implements JavaRule {
   @Override
   public List<Violation> violations(JavaSource source) {
     List<Violation> found = new ArrayList<>();
-    int lineCount = source.lines().size();
+    int lineCount = source.codeLineCount();
     if (lineCount > FILE_LINES) {
       found.add(
           new Violation(
-              source.path(), lineCount, "a file of " + lineCount + " lines", "split it by duty"));
+              source.path(), 1, "a file of " + lineCount + " lines of code", "split it by duty"));
     }
     new Scanner(source, found).scan(source.unit(), null);
     return found;

@@ -23,9 +23,17 @@ final class TidyRulesTest {
 
   @Test
   void longFilesAreFound() {
-    String lines = "// line\n".repeat(SizeRule.FILE_LINES);
-    assertThat(found(new SizeRule(), MAIN, lines)).isEmpty();
-    assertThat(found(new SizeRule(), MAIN, lines + "// line\n")).hasSize(1);
+    String head = "package a;\nimport b.C;\n/* one\ntwo */\nclass A {\n";
+    String fields = "  /// A field.\n  int a; // why\n\n".repeat(SizeRule.FILE_LINES - 2);
+    assertThat(found(new SizeRule(), MAIN, head + fields + "}")).isEmpty();
+    assertThat(found(new SizeRule(), MAIN, head + fields + "  int b;\n}")).hasSize(1);
+  }
+
+  @Test
+  void aTextBlockCountsAsCodeWhateverItContains() {
+    String block = "import a;\n// b\n".repeat(SizeRule.FILE_LINES / 2);
+    String sample = "class A { String a = \"\"\"\n" + block + "\"\"\"; }";
+    assertThat(found(new SizeRule(), MAIN, sample)).hasSize(1);
   }
 
   @Test
