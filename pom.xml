@@ -39,6 +39,7 @@
     <module>store/cluster</module>
     <module>store/mount</module>
     <module>store/content</module>
+    <module>testing/testkit/engine</module>
     <module>store/storage</module>
     <module>store/recovery</module>
     <module>jobs/program</module>
@@ -176,6 +177,7 @@
       <dependency><groupId>dev.millrace</groupId><artifactId>millrace-net</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.millrace</groupId><artifactId>millrace-testkit</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.millrace</groupId><artifactId>millrace-testkit-base</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.millrace</groupId><artifactId>millrace-testkit-engine</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.millrace</groupId><artifactId>millrace-erasure</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.millrace</groupId><artifactId>millrace-tables</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.millrace</groupId><artifactId>millrace-volumes</artifactId><version>${project.version}</version></dependency>

@@ -23,12 +23,12 @@
     </dependency>
     <dependency>
       <groupId>dev.millrace</groupId>
-      <artifactId>millrace-content</artifactId>
+      <artifactId>millrace-testkit-engine</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>dev.millrace</groupId>
-      <artifactId>millrace-cluster</artifactId>
+      <artifactId>millrace-content</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

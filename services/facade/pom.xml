@@ -79,7 +79,7 @@
     </dependency>
     <dependency>
       <groupId>dev.millrace</groupId>
-      <artifactId>millrace-cluster</artifactId>
+      <artifactId>millrace-testkit-engine</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

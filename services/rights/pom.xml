@@ -29,5 +29,10 @@
       <artifactId>millrace-testkit</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>dev.millrace</groupId>
+      <artifactId>millrace-testkit-engine</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

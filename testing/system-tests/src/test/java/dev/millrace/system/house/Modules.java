@@ -80,7 +80,7 @@ final class Modules {
                   "cli",
                   "home",
                   "monitor")),
-          Map.entry("testkit", Set.of("catalog")),
+          Map.entry("testkit", Set.of("catalog", "cluster", "content")),
           Map.entry("bench", Set.of("node")));
 
   private Modules() {}
