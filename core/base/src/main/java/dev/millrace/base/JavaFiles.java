@@ -1,16 +1,21 @@
 package dev.millrace.base;
 
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/// The files that a sandboxed JVM needs from this process's Java installation and class path.
+/// Files of this process's Java installation and class path, such as those that a sandboxed JVM
+/// needs.
 public final class JavaFiles {
   /// The runtime's files are listed individually, because distributions replace some of them with
   /// links to folders that the sandbox hides.
@@ -57,6 +62,15 @@ public final class JavaFiles {
       }
     }
     return files;
+  }
+
+  /// The text of a UTF-8 resource in the package of `owner`.
+  public static String resourceText(Class<?> owner, String name) {
+    try (InputStream in = Objects.requireNonNull(owner.getResourceAsStream(name), name)) {
+      return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   /// The jar or folder from which a class was loaded.

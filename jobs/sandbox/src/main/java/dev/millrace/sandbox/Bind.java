@@ -3,6 +3,7 @@ package dev.millrace.sandbox;
 import dev.millrace.base.Check;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
+import dev.millrace.sandbox.files.ImageFiles;
 import java.nio.file.Path;
 
 /// A bind mount: a file or folder of this machine that a program in a container image ([ImageRoot])
@@ -31,7 +32,7 @@ public record Bind(Path host, String inside, boolean folder, boolean writable) {
     }
   }
 
-  Path path() {
+  public Path path() {
     return Path.of(inside);
   }
 }

@@ -10,7 +10,7 @@ import java.util.Optional;
 public record CommandRun(Optional<String> job, Optional<CommandWrapper> wrapper) {
   /// Returns `request` with the wrapper's shell script around its command, for a sandbox that is
   /// used only once.
-  SandboxRequest wrapped(SandboxRequest request) {
+  public SandboxRequest wrapped(SandboxRequest request) {
     return wrapper.map(steps -> steps.wrap(request)).orElse(request);
   }
 }

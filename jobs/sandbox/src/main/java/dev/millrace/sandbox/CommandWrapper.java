@@ -1,13 +1,14 @@
 package dev.millrace.sandbox;
 
+import dev.millrace.sandbox.files.HostTools;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
 /// Adds the follow-up work to a command whose result is its standard output: waiting for its
-/// [BackgroundProcesses], and listing the files that it left in its working folder. A shell script
-/// does this work. In a [ReusableSandbox], the script is the sandbox's first process. In other
+/// `BackgroundProcesses`, and listing the files that it left in its working folder. A shell script
+/// does this work. In a `ReusableSandbox`, the script is the sandbox's first process. In other
 /// sandboxes, it is a shell that wraps the command.
 ///
 /// The script reports to the worker on standard error. Each report is a zero byte, [#MARK], a file
@@ -19,11 +20,18 @@ import java.util.stream.Collectors;
 public record CommandWrapper(List<Integer> okStatuses, int maxNames) {
   public static final String MARK = "millrace-left:";
 
+  /// Almost 25 days. The unusual number also identifies the `sleep` among the processes.
+  public static final String HOLD_SECONDS = "2147483";
+
+  /// The shell command that keeps the sandbox alive until it is killed. It expands to `/bin/sleep`,
+  /// except in a container image, where the variable selects a copy of the host's `sleep`.
+  private static final String HOLD =
+      "${" + HostTools.PREFIX_VARIABLE + ":-/bin/}sleep " + HOLD_SECONDS;
+
   /// Defines the shell function `_settle`, which returns when the command's background processes
   /// are done. It returns at once if the only processes are the script and the sandbox's first
-  /// process. Otherwise it sends a report with an empty name on descriptor 3, and runs
-  /// `BackgroundProcesses.HOLD`, a very long `sleep`. The worker kills that `sleep` when the
-  /// background processes are done.
+  /// process. Otherwise it sends a report with an empty name on descriptor 3, and runs [#HOLD], a
+  /// very long `sleep`. The worker kills that `sleep` when the background processes are done.
   public static final String AWAIT_BACKGROUND_FUNCTION =
       """
       _settle() {
@@ -31,7 +39,7 @@ public record CommandWrapper(List<Integer> okStatuses, int maxNames) {
         [ $# = 2 ] || (printf '\\0%s\\0' >&3; exec %s)
       } 2> /dev/null
       """
-          .formatted(MARK, BackgroundProcesses.HOLD);
+          .formatted(MARK, HOLD);
 
   /// Defines `_list_files` for the working folder and its subfolder `out`. That subfolder exists
   /// before the command starts, so only the files in it are reported.
@@ -59,8 +67,8 @@ public record CommandWrapper(List<Integer> okStatuses, int maxNames) {
 
   /// The shell definitions that `init.sh`, the first process of a reusable sandbox, needs for the
   /// same work.
-  static final String INIT_SCRIPT_DEFINITIONS =
-      LIST_FILES + "mark='" + MARK + "' hold=\"" + BackgroundProcesses.HOLD + "\"\n";
+  public static final String INIT_SCRIPT_DEFINITIONS =
+      LIST_FILES + "mark='" + MARK + "' hold=\"" + HOLD + "\"\n";
 
   public CommandWrapper {
     okStatuses = List.copyOf(okStatuses);
@@ -97,7 +105,7 @@ public record CommandWrapper(List<Integer> okStatuses, int maxNames) {
 
   /// Returns the script's two arguments: the accepted statuses, each surrounded by spaces, and the
   /// maximum number of files to report.
-  List<String> arguments() {
+  public List<String> arguments() {
     return List.of(
         okStatuses.stream().map(String::valueOf).collect(Collectors.joining(" ", " 0 ", " ")),
         Integer.toString(maxNames));

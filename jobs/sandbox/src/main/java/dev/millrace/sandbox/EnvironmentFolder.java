@@ -59,12 +59,12 @@ public record EnvironmentFolder(Path host, List<Path> prefixes, Access access) {
     }
   }
 
-  boolean writable() {
+  public boolean writable() {
     return access != Access.READ;
   }
 
   /// Whether mounting the environment would overlap `folder`, a folder of the machine.
-  boolean overlaps(Path folder) {
+  public boolean overlaps(Path folder) {
     return Stream.concat(prefixes.stream(), Stream.of(Path.of(INSIDE)))
         .anyMatch(mountPoint -> mountPoint.startsWith(folder) || folder.startsWith(mountPoint));
   }

@@ -2,6 +2,8 @@ package dev.millrace.sandbox;
 
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
+import dev.millrace.sandbox.files.HostView;
+import dev.millrace.sandbox.files.ImageFiles;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.List;
@@ -16,7 +18,7 @@ import java.util.List;
 ///   where a link could redirect its mount point
 /// @param workingFolder the program's working directory. It is created if the image lacks it,
 ///   unless it is inside a bind
-/// @param supervisor a command of [HostTools] that runs the program, or an empty list. It receives
+/// @param supervisor a command of `HostTools` that runs the program, or an empty list. It receives
 ///   the program's command line as further arguments, and doesn't have the program's variables
 /// @param writableFolders the folders of the image, such as its volumes, that the program may
 ///   change. Their paths must not contain links. The changes are kept in memory until it ends
@@ -29,8 +31,6 @@ public record ImageRoot(
     List<String> supervisor,
     List<Path> writableFolders,
     List<Bind> environments) {
-  static final String SCRATCH = "/tmp";
-
   private static final int MAX_BINDS = 256;
 
   /// The `host` of a root without an image. No path exists below it.
@@ -67,7 +67,7 @@ public record ImageRoot(
 
   /// Creates a root without binds, in which the program starts in its scratch folder.
   public ImageRoot(Path host) {
-    this(host, List.of(), SCRATCH, List.of(), List.of(), List.of());
+    this(host, List.of(), ImageFiles.SCRATCH, List.of(), List.of(), List.of());
   }
 
   /// Returns a root without an image, which shows the system files that all sandboxed programs see.
@@ -84,7 +84,7 @@ public record ImageRoot(
   }
 
   /// Whether a bind is at, above or below a path.
-  boolean overlaps(Path path) {
+  public boolean overlaps(Path path) {
     return binds.stream()
         .map(Bind::path)
         .anyMatch(point -> point.startsWith(path) || path.startsWith(point));
@@ -108,12 +108,12 @@ public record ImageRoot(
 
   /// Whether the program works in its scratch folder and has `/out`, like a program without an
   /// image.
-  boolean usesDefaultLayout() {
-    return binds.isEmpty() && workingFolder.equals(SCRATCH);
+  public boolean usesDefaultLayout() {
+    return binds.isEmpty() && workingFolder.equals(ImageFiles.SCRATCH);
   }
 
-  boolean replacesScratch() {
-    return binds.stream().anyMatch(bind -> bind.inside().equals(SCRATCH));
+  public boolean replacesScratch() {
+    return binds.stream().anyMatch(bind -> bind.inside().equals(ImageFiles.SCRATCH));
   }
 
   static Path normalPath(String what, String text) {

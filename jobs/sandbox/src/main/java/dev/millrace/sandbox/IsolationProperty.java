@@ -2,7 +2,7 @@ package dev.millrace.sandbox;
 
 /// The properties that the sandbox's self-test checks, in the order in which a report lists them.
 /// Some are optional, such as `REUSE`, and which are tested depends on the sandbox level.
-enum IsolationProperty {
+public enum IsolationProperty {
   BUBBLEWRAP("bubblewrap", ""),
   NAMESPACES("namespaces", ""),
   NETWORK("network", "network"),
@@ -28,13 +28,13 @@ enum IsolationProperty {
   }
 
   /// The name shown to users.
-  String title() {
+  public String title() {
     return title;
   }
 
   /// The property's name in the output of the self-test script (`look.sh` or `look-restricted.sh`),
   /// or an empty string if it is tested elsewhere.
-  String selfTestKey() {
+  public String selfTestKey() {
     return key;
   }
 }

@@ -27,7 +27,7 @@ public interface RunningProgram extends AutoCloseable {
   /// Waits for the background processes of a shell command. Returns early if the program ends.
   ///
   /// When the command has finished, its wrapper script pauses by running
-  /// [BackgroundProcesses#HOLD]. This method waits until the script has reached that point, and
+  /// `BackgroundProcesses.HOLD`. This method waits until the script has reached that point, and
   /// until all other processes have exited or are idle. It then lets the script continue.
   ///
   /// @param outputIsBlocked whether the caller is currently holding up the program's standard
@@ -82,7 +82,7 @@ public interface RunningProgram extends AutoCloseable {
   /// not count towards the time limit.
   ///
   /// @throws dev.millrace.base.MillraceException UNAVAILABLE when this machine has no cgroup
-  ///   freezer, unless the program's limits are polled ([PolledGroup])
+  ///   freezer, unless the program's limits are polled (`PolledGroup`)
   void pause();
 
   void resume();

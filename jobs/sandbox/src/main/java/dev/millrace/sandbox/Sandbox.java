@@ -10,7 +10,7 @@ import java.util.Optional;
 public interface Sandbox {
   /// Returns the result of the sandbox's self-test on this machine. The first call runs the test,
   /// which takes about a second. A passing ("complete") report is cached until an explicit retest
-  /// ([BubblewrapSandbox#retest]). A failing one is cached for ten seconds, so that a repair takes
+  /// (`BubblewrapSandbox.retest`). A failing one is cached for ten seconds, so that a repair takes
   /// effect without a restart.
   SandboxReport report();
 
@@ -44,7 +44,7 @@ public interface Sandbox {
   Path readOnlyFolderParent();
 
   /// Creates an empty folder for an [EnvironmentFolder]. It belongs to the user that programs run
-  /// as, and no other user can reach it. The caller removes it with [Folders#remove], or else it is
+  /// as, and no other user can reach it. The caller removes it with `Folders.remove`, or else it is
   /// removed when the sandbox closes.
   ///
   /// @throws dev.millrace.base.MillraceException IO_ERROR

@@ -44,7 +44,7 @@ public record SandboxLimits(
   }
 
   /// The number of cores, rounded up.
-  int wholeCores() {
+  public int wholeCores() {
     return (int) Math.ceil(cores);
   }
 

@@ -34,23 +34,23 @@ public record SandboxReport(SandboxLevel level, List<Property> properties) {
   /// @param remedy what to do when the property doesn't hold, possibly on several lines; empty when
   ///   it holds
   public record Property(String name, boolean holds, boolean needed, String detail, String remedy) {
-    static Property held(String name, String detail) {
+    public static Property held(String name, String detail) {
       return new Property(name, true, true, detail, "");
     }
 
-    static Property missing(String name, String detail, String remedy) {
+    public static Property missing(String name, String detail, String remedy) {
       return new Property(name, false, true, detail, remedy);
     }
 
     /// A missing property that does not prevent programs from running.
-    static Property missingOptional(String name, String detail, String remedy) {
+    public static Property missingOptional(String name, String detail, String remedy) {
       return new Property(name, false, false, detail, remedy);
     }
   }
 
   /// The report of a test that could not continue after `missing`. The `passed` properties hold,
   /// and the rest was not tested.
-  static SandboxReport stoppedAt(List<Property> passed, Property missing) {
+  public static SandboxReport stoppedAt(List<Property> passed, Property missing) {
     List<Property> all = new ArrayList<>(passed);
     all.add(missing);
     for (IsolationProperty isolationProperty : IsolationProperty.values()) {
@@ -84,7 +84,7 @@ public record SandboxReport(SandboxLevel level, List<Property> properties) {
     }
   }
 
-  boolean holds(IsolationProperty isolationProperty) {
+  public boolean holds(IsolationProperty isolationProperty) {
     return properties.stream()
         .anyMatch(
             property -> property.holds() && property.name().equals(isolationProperty.title()));

@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 /// A request to run one program in the sandbox.
 ///
 /// The command and the variables may use sandbox paths such as `/program/run.sh`. On a machine
-/// without Linux namespaces, those paths don't exist, so [RealPaths] replaces them with real ones.
+/// without Linux namespaces, those paths don't exist, so `RealPaths` replaces them with real ones.
 ///
 /// @param command the program and its arguments. The program is a path inside the sandbox, or a
 ///   name that is found in `/usr/local/bin` or `/usr/bin`. Other users of this machine can see the
@@ -163,7 +163,7 @@ public record SandboxRequest(
   }
 
   /// Returns this request with another command, and with only the standard variables.
-  SandboxRequest withCommandAndDefaultVariables(List<String> otherCommand) {
+  public SandboxRequest withCommandAndDefaultVariables(List<String> otherCommand) {
     return new SandboxRequest(
         otherCommand, Map.of(), files, limits, trust, folders, software, image);
   }

@@ -1,13 +1,19 @@
 /// Runs untrusted programs in isolation from everything else on this machine, as far as the
 /// machine's facilities allow. `docs/sandbox.md` explains what the sandbox guarantees.
 ///
-/// Start with the `Sandbox` interface and its implementation, `BubblewrapSandbox`. On first use,
-/// `SelfTest` tries to break out of the best sandbox that the machine offers, and programs are
-/// refused if that shows a gap. A `SandboxRequest` is then started by `BubblewrapStarter` in
-/// bubblewrap, or by `LandlockStarter` on a machine without namespaces. The resulting
-/// `SupervisedProcess` enforces the limits through a `Cgroup`, and makes sure that no process
-/// survives. Runs of the same job can share a `ReusableSandbox`, but only while `SandboxState`
-/// shows that they have left nothing behind.
+/// This package has the interface and its values. Start with `Sandbox`: it takes a `SandboxRequest`
+/// and returns a `RunningProgram`, which finishes with a `SandboxEnd`. A `SandboxReport` lists
+/// which isolation properties hold on this machine.
+///
+/// The subpackages are listed so that each uses only those after it:
+///
+/// - `runtime` implements `Sandbox`: it tests the machine, and starts programs.
+/// - `supervision` watches a started program, and stops it at a limit.
+/// - `cgroup` limits and measures resources with cgroups.
+/// - `files` prepares the files that programs see.
+/// - `seccomp` builds the system call filters.
+/// - `os` wraps `/proc`, the C library and child processes.
+/// - `launcher` is the helper JVM for machines without namespaces.
 @NullMarked
 package dev.millrace.sandbox;
 

@@ -14,43 +14,45 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /// Runs programs in a sandbox to their end.
-final class Runs {
+public final class Runs {
   /// Small limits, so a test that goes wrong does little harm.
-  static final SandboxLimits LIMITS = new SandboxLimits(128L << 20, 32, 2, 16L << 20, 60_000);
+  public static final SandboxLimits LIMITS =
+      new SandboxLimits(128L << 20, 32, 2, 16L << 20, 60_000);
 
   private Runs() {}
 
   /// What a program printed and how it ended.
-  record Outcome(SandboxEnd end, String out, String err, long cpuNanos, long memoryPeakBytes) {}
+  public record Outcome(
+      SandboxEnd end, String out, String err, long cpuNanos, long memoryPeakBytes) {}
 
-  static SandboxRequest request(List<String> command, SandboxLimits limits) {
+  public static SandboxRequest request(List<String> command, SandboxLimits limits) {
     return new SandboxRequest(
         command, Map.of(), List.of(), limits, false, List.of(), Optional.empty());
   }
 
   /// A run of a job that may share a sandbox, and has no wrapper.
-  static CommandRun of(String job) {
+  public static CommandRun of(String job) {
     return new CommandRun(Optional.of(job), Optional.empty());
   }
 
   /// A shell's script.
-  static SandboxRequest script(String script) {
+  public static SandboxRequest script(String script) {
     return script(script, LIMITS);
   }
 
-  static SandboxRequest script(String script, SandboxLimits limits) {
+  public static SandboxRequest script(String script, SandboxLimits limits) {
     return request(List.of("sh", "-c", script), limits);
   }
 
-  static Outcome run(Sandbox sandbox, SandboxRequest request) {
+  public static Outcome run(Sandbox sandbox, SandboxRequest request) {
     return run(sandbox, request, "");
   }
 
-  static Outcome run(Sandbox sandbox, SandboxRequest request, String input) {
+  public static Outcome run(Sandbox sandbox, SandboxRequest request, String input) {
     return finish(sandbox.start(request), input);
   }
 
-  static Outcome finish(RunningProgram running, String input) {
+  public static Outcome finish(RunningProgram running, String input) {
     try (running) {
       CompletableFuture<String> err =
           CompletableFuture.supplyAsync(() -> text(running.stderr()), Thread.ofPlatform()::start);
@@ -67,20 +69,20 @@ final class Runs {
     }
   }
 
-  static Outcome run(Sandbox sandbox, String script) {
+  public static Outcome run(Sandbox sandbox, String script) {
     return run(sandbox, script(script));
   }
 
   /// Writes a file for a program.
   ///
   /// @param mode such as `rwxr-xr-x`
-  static Path file(Path file, String mode, String content) throws IOException {
+  public static Path file(Path file, String mode, String content) throws IOException {
     Files.writeString(file, content);
     Files.setPosixFilePermissions(file, PosixFilePermissions.fromString(mode));
     return file;
   }
 
-  static String text(InputStream in) {
+  public static String text(InputStream in) {
     try {
       return new String(in.readAllBytes(), StandardCharsets.UTF_8);
     } catch (IOException e) {

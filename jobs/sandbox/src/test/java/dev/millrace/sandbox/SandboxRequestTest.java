@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
+import dev.millrace.sandbox.runtime.Sandboxes;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;

@@ -2,13 +2,13 @@ package dev.millrace.bench;
 
 import dev.millrace.base.ByteUnits;
 import dev.millrace.base.Clock;
-import dev.millrace.sandbox.BubblewrapSandbox;
 import dev.millrace.sandbox.DiskScratch;
 import dev.millrace.sandbox.RunningProgram;
 import dev.millrace.sandbox.SandboxEnd;
 import dev.millrace.sandbox.SandboxLimits;
 import dev.millrace.sandbox.SandboxRequest;
-import dev.millrace.sandbox.SharedFolders;
+import dev.millrace.sandbox.files.SharedFolders;
+import dev.millrace.sandbox.runtime.BubblewrapSandbox;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.millrace.base.Clock;
 import dev.millrace.model.ByteRange;
-import dev.millrace.sandbox.BubblewrapSandbox;
 import dev.millrace.sandbox.DiskScratch;
-import dev.millrace.sandbox.SharedFolders;
+import dev.millrace.sandbox.files.SharedFolders;
+import dev.millrace.sandbox.runtime.BubblewrapSandbox;
 import dev.millrace.testkit.Seeds;
 import java.awt.image.BufferedImage;
 import java.io.ByteArrayInputStream;

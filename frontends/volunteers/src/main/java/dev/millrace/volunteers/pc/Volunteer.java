@@ -14,7 +14,7 @@ import dev.millrace.http.tls.Fingerprint;
 import dev.millrace.model.VolunteerLimits;
 import dev.millrace.program.Instructions;
 import dev.millrace.rights.volunteers.VolunteerRecords.GatewayAddress;
-import dev.millrace.sandbox.ProcessCgroup;
+import dev.millrace.sandbox.cgroup.ProcessCgroup;
 import dev.millrace.volunteers.packet.Packet;
 import dev.millrace.worker.slice.CpuTime;
 import dev.millrace.worker.slice.SliceGate;

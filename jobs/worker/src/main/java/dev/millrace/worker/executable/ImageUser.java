@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.millrace.model.image.ImageSettings;
 import dev.millrace.program.StoredFile;
-import dev.millrace.sandbox.ImageFiles;
+import dev.millrace.sandbox.files.ImageFiles;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.InvalidPathException;

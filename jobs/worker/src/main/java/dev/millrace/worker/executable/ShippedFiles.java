@@ -7,7 +7,7 @@ import dev.millrace.base.FolderTree;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.Program.Shipped;
 import dev.millrace.program.StoredFile;
-import dev.millrace.sandbox.Folders;
+import dev.millrace.sandbox.os.Folders;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;

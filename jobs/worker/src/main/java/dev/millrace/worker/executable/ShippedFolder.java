@@ -5,7 +5,7 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import dev.millrace.model.Program.Shipped;
-import dev.millrace.sandbox.Folders;
+import dev.millrace.sandbox.os.Folders;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

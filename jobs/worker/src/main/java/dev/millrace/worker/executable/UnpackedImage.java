@@ -2,9 +2,9 @@ package dev.millrace.worker.executable;
 
 import dev.millrace.base.Text;
 import dev.millrace.model.image.ImageSettings;
-import dev.millrace.sandbox.ImageFiles;
 import dev.millrace.sandbox.ImageRoot;
 import dev.millrace.sandbox.SandboxRequest;
+import dev.millrace.sandbox.files.ImageFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;

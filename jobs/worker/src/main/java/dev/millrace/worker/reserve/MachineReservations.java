@@ -7,7 +7,7 @@ import dev.millrace.model.TaskLimits;
 import dev.millrace.model.task.ResourceClaim;
 import dev.millrace.model.task.Resources;
 import dev.millrace.net.Registration;
-import dev.millrace.sandbox.MachineSize;
+import dev.millrace.sandbox.cgroup.MachineSize;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

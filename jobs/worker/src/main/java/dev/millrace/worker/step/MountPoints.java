@@ -1,6 +1,6 @@
 package dev.millrace.worker.step;
 
-import dev.millrace.sandbox.ImageFiles;
+import dev.millrace.sandbox.files.ImageFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -6,7 +6,7 @@ import dev.millrace.model.ObjectRef;
 import dev.millrace.model.Step;
 import dev.millrace.program.TaskContext;
 import dev.millrace.sandbox.Bind;
-import dev.millrace.sandbox.ImageFiles;
+import dev.millrace.sandbox.files.ImageFiles;
 import dev.millrace.worker.executable.Environments;
 import dev.millrace.worker.executable.StepCall;
 import dev.millrace.worker.executable.UnpackedImage;

@@ -1,7 +1,7 @@
 package dev.millrace.worker.view;
 
 import dev.millrace.program.TaskContext;
-import dev.millrace.sandbox.Folders;
+import dev.millrace.sandbox.os.Folders;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,7 +4,7 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.program.StoredFile;
 import dev.millrace.program.TaskContext;
-import dev.millrace.sandbox.Folders;
+import dev.millrace.sandbox.os.Folders;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;

@@ -1,13 +1,13 @@
 package dev.millrace.worker.executable;
 
 import dev.millrace.base.Clock;
-import dev.millrace.sandbox.BubblewrapSandbox;
 import dev.millrace.sandbox.DiskScratch;
 import dev.millrace.sandbox.RunningProgram;
 import dev.millrace.sandbox.Sandbox;
 import dev.millrace.sandbox.SandboxReport;
 import dev.millrace.sandbox.SandboxRequest;
-import dev.millrace.sandbox.SharedFolders;
+import dev.millrace.sandbox.files.SharedFolders;
+import dev.millrace.sandbox.runtime.BubblewrapSandbox;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

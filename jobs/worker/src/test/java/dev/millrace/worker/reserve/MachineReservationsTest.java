@@ -6,7 +6,7 @@ import dev.millrace.base.ByteUnits;
 import dev.millrace.model.TaskLimits;
 import dev.millrace.model.task.ResourceClaim;
 import dev.millrace.model.task.Resources;
-import dev.millrace.sandbox.MachineSize;
+import dev.millrace.sandbox.cgroup.MachineSize;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collections;

@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.millrace.base.Clock;
-import dev.millrace.sandbox.BubblewrapSandbox;
 import dev.millrace.sandbox.RunningProgram;
 import dev.millrace.sandbox.SandboxEnd;
 import dev.millrace.sandbox.SandboxLimits;
 import dev.millrace.sandbox.SandboxRequest;
-import dev.millrace.sandbox.SharedFolders;
+import dev.millrace.sandbox.files.SharedFolders;
+import dev.millrace.sandbox.runtime.BubblewrapSandbox;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -1,5 +1,0 @@
-/// Gives the worker's tests a sandbox below the machine's own level.
-@NullMarked
-package dev.millrace.sandbox;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,7 @@
+package dev.millrace.sandbox.runtime;
+
+import org.junit.jupiter.api.Tag;
+
+/// Programs in real sandboxes.
+@Tag("needs:sandbox")
+final class BubblewrapSandboxContractTest extends AbstractSandboxTest {}
