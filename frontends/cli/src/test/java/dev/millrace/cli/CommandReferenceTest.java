@@ -1,13 +1,19 @@
 package dev.millrace.cli;
 
+import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.joining;
+import static java.util.stream.Collectors.toList;
 
 import dev.millrace.cli.command.Syntax;
 import dev.millrace.cli.help.CommandPage;
 import dev.millrace.cli.help.OptionLine;
 import dev.millrace.testkit.GeneratedPage;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /// Makes `docs/reference/commands.md` from the commands' own descriptions.
@@ -28,6 +34,7 @@ final class CommandReferenceTest {
       """;
 
   private final StringBuilder page = new StringBuilder(INTRODUCTION);
+  private final Map<String, String> firstUsers = new HashMap<>();
 
   @Test
   void theReferencePageIsUpToDate() throws IOException {
@@ -39,7 +46,7 @@ final class CommandReferenceTest {
       page.append("| %s | %s |\n".formatted(category.title(), links));
     }
     page.append("\n## Options for all commands\n");
-    options(Syntax.commonOptionLines());
+    table(Syntax.commonOptionLines());
     for (Commands.Category category : Commands.CATEGORIES) {
       page.append("\n## ").append(category.title()).append('\n');
       category.commands().forEach(command -> command(CommandPages.syntax(command.name()).page()));
@@ -56,14 +63,42 @@ final class CommandReferenceTest {
     for (String group :
         command.options().stream().map(OptionLine::group).distinct().sorted().toList()) {
       page.append(group.isEmpty() ? "" : "\n" + text(group) + ":\n");
-      options(command.options().stream().filter(option -> option.group().equals(group)).toList());
+      options(
+          command.name(),
+          command.options().stream().filter(option -> option.group().equals(group)).toList());
     }
     if (!command.examples().isEmpty()) {
       page.append("\n```sh\n").append(String.join("\n", command.examples())).append("\n```\n");
     }
   }
 
-  private void options(List<OptionLine> options) {
+  /// Lists a command's options. If it shares several with an earlier command, it links to that one.
+  private void options(String command, List<OptionLine> options) {
+    List<OptionLine> own = new ArrayList<>(options);
+    Map<String, List<OptionLine>> byFirstUser =
+        options.stream()
+            .collect(
+                groupingBy(
+                    option ->
+                        firstUsers.computeIfAbsent(
+                            option.label() + option.explanation(), _ -> command),
+                    LinkedHashMap::new,
+                    toList()));
+    byFirstUser.entrySet().removeIf(it -> it.getKey().equals(command) || it.getValue().size() < 2);
+    byFirstUser.values().forEach(own::removeAll);
+    if (!own.isEmpty()) {
+      table(own);
+    }
+    byFirstUser.forEach(
+        (first, shared) ->
+            page.append(
+                "\nAs for [%1$s](#millrace-%1$s): %2$s.\n"
+                    .formatted(
+                        first,
+                        shared.stream().map(it -> "`" + it.label() + "`").collect(joining(", ")))));
+  }
+
+  private void table(List<OptionLine> options) {
     page.append("\n| option | meaning |\n|---|---|\n");
     for (OptionLine option : options) {
       String label = option.label().replace("|", "\\|");

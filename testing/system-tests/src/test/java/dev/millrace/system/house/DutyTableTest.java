@@ -1,5 +1,8 @@
 package dev.millrace.system.house;
 
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.joining;
+import static java.util.stream.Collectors.mapping;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.net.duty.Duty;
@@ -7,43 +10,53 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.stream.Collectors;
+import java.util.LinkedHashMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/// The table in `docs/design/background-tasks.md` is generated from [Duty].
+/// The tables in `docs/design/background-tasks.md` are generated from [Duty].
 final class DutyTableTest {
-  private static final String HEAD =
-      "| duty | where | every | overdue after | while paused | what it does |\n|---|---|---|---|---|---|\n";
+  private static final String HEAD = "\n| duty | every | what it does |\n|---|---|---|\n";
+  private static final String FIRST_LINE = "\nOn the leader:\n";
+  private static final String LINE_AFTER = "\n`DutyTableTest` generates";
+
+  /// The page states this timeout once, and the tables only the exceptions.
+  private static final Duration USUAL_TIMEOUT = Duration.ofMinutes(2);
 
   @Test
-  void theTableIsThatOfTheCode() throws IOException {
+  void theTablesAreThoseOfTheCode() throws IOException {
     Path page = Repository.here().root().resolve("docs/design/background-tasks.md");
-    String table =
-        Stream.of(Duty.values())
-            .map(DutyTableTest::row)
-            .collect(Collectors.joining("", HEAD, "\n"));
+    StringBuilder tables = new StringBuilder();
+    Stream.of(Duty.values())
+        .collect(
+            groupingBy(
+                duty -> duty.scope().description(),
+                LinkedHashMap::new,
+                mapping(DutyTableTest::row, joining("", HEAD, ""))))
+        .forEach((place, table) -> tables.append("\nOn " + place + ":\n" + table));
+    String text = Files.readString(page);
+    String expected =
+        text.substring(0, text.indexOf(FIRST_LINE))
+            + tables
+            + text.substring(text.indexOf(LINE_AFTER));
     if (Boolean.getBoolean("millrace.write-docs")) {
-      String text = Files.readString(page);
-      int start = text.indexOf(HEAD);
-      Files.writeString(
-          page, text.substring(0, start) + table + text.substring(text.indexOf("\n\n", start) + 2));
+      Files.writeString(page, expected);
     }
-    assertThat(Files.readString(page).contains(table))
+    assertThat(Files.readString(page))
         .withFailMessage(
             "docs/design/background-tasks.md is outdated: rerun with -Dmillrace.write-docs=true")
-        .isTrue();
+        .isEqualTo(expected);
   }
 
   private static String row(Duty duty) {
-    return "| `%s` | %s | %s | %s | %s | %s |\n"
+    Duration timeout = duty.progressTimeout();
+    return "| `%s` | %s | %s%s%s |\n"
         .formatted(
             duty.label(),
-            duty.scope().description(),
             words(duty.period()),
-            words(duty.progressTimeout()),
-            duty.waitsInPause() ? "waits" : "runs",
-            duty.purpose());
+            duty.purpose(),
+            duty.waitsInPause() ? "; waits while paused" : "",
+            timeout.equals(USUAL_TIMEOUT) ? "" : "; overdue after " + words(timeout));
   }
 
   private static String words(Duration period) {
