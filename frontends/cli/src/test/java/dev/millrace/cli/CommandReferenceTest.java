@@ -89,13 +89,12 @@ final class CommandReferenceTest {
     if (!own.isEmpty()) {
       table(own);
     }
-    byFirstUser.forEach(
-        (first, shared) ->
-            page.append(
-                "\nAs for [%1$s](#millrace-%1$s): %2$s.\n"
-                    .formatted(
-                        first,
-                        shared.stream().map(it -> "`" + it.label() + "`").collect(joining(", ")))));
+    byFirstUser.forEach((first, shared) ->
+        page.append(
+            "\nAs for [%1$s](#millrace-%1$s): %2$s.\n"
+                .formatted(
+                    first,
+                    shared.stream().map(it -> "`" + it.label() + "`").collect(joining(", ")))));
   }
 
   private void table(List<OptionLine> options) {
