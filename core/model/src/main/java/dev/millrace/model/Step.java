@@ -15,7 +15,6 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// One step of a workflow: a command that runs in a container image, as with `docker run`, or else
@@ -206,8 +205,7 @@ public record Step(
   /// @param image the stored file of a container image. Without one, the step sees the worker's
   ///   system programs
   public Program.Executable program(Optional<ObjectRef> image) {
-    String line =
-        words(entrypoint, arguments).map(ShellWords::quoted).collect(Collectors.joining(" "));
+    String line = ShellWords.line(words(entrypoint, arguments).toList());
     if (line.codePointCount(0, line.length()) > SHOWN_CHARS) {
       line = line.substring(0, line.offsetByCodePoints(0, SHOWN_CHARS)) + "...";
     }

@@ -1,5 +1,6 @@
 package dev.millrace.tables;
 
+import dev.millrace.base.ShellWords;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -23,7 +24,8 @@ public record FormatQuestion(String id, String question, List<Choice> choices) {
         + choices.stream()
             .map(choice ->
                 "--answer %s (%s)"
-                    .formatted(quoted(scope + id + "=" + choice.value()), choice.meaning()))
+                    .formatted(
+                        ShellWords.quoted(scope + id + "=" + choice.value()), choice.meaning()))
             .collect(Collectors.joining(" or "));
   }
 
@@ -37,12 +39,9 @@ public record FormatQuestion(String id, String question, List<Choice> choices) {
             || choices.stream()
                 .anyMatch(choice -> choice.value().equals(TimeFormat.DAY_FIRST.word()));
     return safeForAllFiles
-        ? message() + ". For this file alone, write " + quoted(file + ":" + id + "=VALUE")
+        ? message()
+            + ". For this file alone, write "
+            + ShellWords.quoted(file + ":" + id + "=VALUE")
         : message(file + ":") + ". A name with * answers for several files";
-  }
-
-  /// Quotes a word for the shell, if necessary.
-  public static String quoted(String word) {
-    return word.matches("[\\w.:/=+-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
   }
 }

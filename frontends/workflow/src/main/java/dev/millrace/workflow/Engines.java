@@ -61,8 +61,8 @@ final class Engines {
       for (String name : engine.programs()) {
         run.findProgram(name)
             .flatMap(this::withHooks)
-            .ifPresent(
-                words -> run.standIns().addProgram(name, "exec " + quoted(words) + " \"$@\""));
+            .ifPresent(words ->
+                run.standIns().addProgram(name, "exec " + ShellWords.literals(words) + " \"$@\""));
       }
     }
     return variables;
@@ -70,10 +70,6 @@ final class Engines {
 
   private static String prepend(String list, String first) {
     return first + ":" + list;
-  }
-
-  private static String quoted(List<String> words) {
-    return String.join(" ", words.stream().map(ShellWords::quoted).toList());
   }
 
   /// Returns the command that starts a Python program with our hooks, if the program would skip

@@ -86,7 +86,7 @@ final class Nextflow implements Engine {
                     [ "${2-}" = %1$s ] || set -- -c %1$s "$@"
                     exec %2$s "$@"
                     """
-                        .formatted(config, ShellWords.quoted(real.toString()))));
+                        .formatted(config, ShellWords.literal(real.toString()))));
   }
 
   @Override

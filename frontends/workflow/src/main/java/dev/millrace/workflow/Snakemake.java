@@ -57,7 +57,7 @@ final class Snakemake implements Engine {
     HOOKS.forEach(run.standIns()::install);
     run.standIns().install(PLUGIN);
     run.standIns().addProgram("millrace-snakemake", SnakemakeJobs.SUBMIT_SCRIPT);
-    String ownStartup = "[[ ! -f %1$s ]] || . %1$s\n".formatted(ShellWords.quoted(ownStartup()));
+    String ownStartup = "[[ ! -f %1$s ]] || . %1$s\n".formatted(ShellWords.literal(ownStartup()));
     this.shellStartup =
         run.standIns().write("shell.sh", ownStartup + StandIns.resource("snakemake-shell.sh"));
     this.usedSources = run.standIns().write("snakemake/sources", "");

@@ -245,7 +245,7 @@ final class SnakemakeJobs {
         "export %s=%s %s=%d\n"
             .formatted(
                 NAME_VARIABLE,
-                ShellWords.quoted(job.name()),
+                ShellWords.literal(job.name()),
                 MEMORY_VARIABLE,
                 SnakemakeSteps.memoryBytes(job));
     if (!job.hasImage() && run.settings().defaultImage().isEmpty()) {
@@ -259,7 +259,7 @@ final class SnakemakeJobs {
       if (job.hasBenchmark()) {
         folder.writeText(Path.of(script + ".usage"), "");
         variables +=
-            "export %s=%s\n".formatted(USAGE_VARIABLE, ShellWords.quoted(script + ".usage"));
+            "export %s=%s\n".formatted(USAGE_VARIABLE, ShellWords.literal(script + ".usage"));
       }
     }
     folder.writeText(Path.of(script + ".sh"), variables);

@@ -1,5 +1,6 @@
 package dev.millrace.monitor;
 
+import dev.millrace.base.ShellWords;
 import dev.millrace.cli.command.Supervision.LocalRequest;
 import dev.millrace.cli.command.Terminal;
 import dev.millrace.home.HomeFiles;
@@ -9,7 +10,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -111,19 +111,18 @@ final class LocalProcesses implements AutoCloseable {
     // variables: the sibling's machine, its own machine, and the lease that permits the restart.
     String restart =
         "echo \"$MILLRACE_MACHINE by $MILLRACE_RESTARTER, lease $MILLRACE_LEASE\" >> %1$s/restarts; sh %1$s/\"$MILLRACE_MACHINE\"/start &"
-            .formatted(quoted(folder));
+            .formatted(ShellWords.literal(folder.toString()));
     String command =
-        launcher
-            .withSettings(Map.of("monitor.restart-command", restart))
-            .withSettings(request.settings())
-            .command(Monitor.NAME, home, arguments)
-            .stream()
-            .map(LocalProcesses::quoted)
-            .collect(Collectors.joining(" "));
+        ShellWords.literals(
+            launcher
+                .withSettings(Map.of("monitor.restart-command", restart))
+                .withSettings(request.settings())
+                .command(Monitor.NAME, home, arguments));
     HomeFiles.makePrivateFolder(home);
     Path script = home.resolve("start");
     HomeFiles.writeAtomically(
-        script, "exec " + command + " >> " + quoted(output.file()) + " 2>&1\n");
+        script,
+        "exec " + command + " >> " + ShellWords.literal(output.file().toString()) + " 2>&1\n");
     return output.start(List.of("/bin/sh", script.toString()), launcher.variables()).toHandle();
   }
 
@@ -133,10 +132,6 @@ final class LocalProcesses implements AutoCloseable {
 
   Optional<ProcessHandle> monitor(String machine) {
     return Processes.findLockHolder(monitorFolder(machine), Monitor.NAME);
-  }
-
-  private static String quoted(Object word) {
-    return "'" + word.toString().replace("'", "'\\''") + "'";
   }
 
   /// Stops all processes. Restarted processes aren't children of this one, so they are found

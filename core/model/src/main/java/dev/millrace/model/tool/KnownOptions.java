@@ -1,5 +1,6 @@
 package dev.millrace.model.tool;
 
+import dev.millrace.base.ShellWords;
 import dev.millrace.model.InstructionInfo;
 import dev.millrace.plugin.Option;
 import dev.millrace.plugin.Option.Value;
@@ -228,7 +229,7 @@ public final class KnownOptions {
         .append(option)
         .append("' is not built in: the tool itself has it: run ")
         .append(ToolCommand.of(instruction, arguments, hasSeveralInputs));
-    rest.forEach(word -> line.append(' ').append(ToolCommand.quoted(word)));
+    rest.forEach(word -> line.append(' ').append(ShellWords.quoted(word)));
     return line.toString();
   }
 }

@@ -3,7 +3,6 @@ package dev.millrace.model.tool;
 import dev.millrace.base.ShellWords;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Collectors;
 
 /// Builds the `millrace run` options that run a standard tool, such as GNU `grep`, as a shell
 /// command instead of Millrace's built-in equivalent (an instruction).
@@ -24,18 +23,18 @@ public final class ToolCommand {
     if (instruction.equals("checksum")) {
       words.removeIf(DIGESTS::contains);
     }
-    String commandLine = words.stream().map(ToolCommand::quoted).collect(Collectors.joining(" "));
+    String commandLine = ShellWords.line(words);
     String splitWhole = " --split whole";
     return switch (instruction) {
       // Status 1 of grep means that it found nothing.
-      case "grep" -> "--exec " + quoted(commandLine + " || [ $? -eq 1 ]") + splitWhole;
-      case "split" -> "--exec " + quoted(commandLine + " -") + " --files" + splitWhole;
+      case "grep" -> "--exec " + ShellWords.quoted(commandLine + " || [ $? -eq 1 ]") + splitWhole;
+      case "split" -> "--exec " + ShellWords.quoted(commandLine + " -") + " --files" + splitWhole;
       case "sort" ->
           "--exec "
-              + quoted(commandLine)
+              + ShellWords.quoted(commandLine)
               + splitWhole
-              + (hasSeveralInputs ? " --reduce " + quoted(commandLine) : "");
-      default -> "--exec " + quoted(commandLine) + splitWhole;
+              + (hasSeveralInputs ? " --reduce " + ShellWords.quoted(commandLine) : "");
+      default -> "--exec " + ShellWords.quoted(commandLine) + splitWhole;
     };
   }
 
@@ -45,10 +44,5 @@ public final class ToolCommand {
       case "checksum" -> arguments.contains("md5") ? "md5sum" : "sha256sum";
       default -> instruction;
     };
-  }
-
-  /// Quotes a word for the shell.
-  public static String quoted(String word) {
-    return ShellWords.quoted(word);
   }
 }

@@ -2,6 +2,7 @@ package dev.millrace.cli.accounts;
 
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
+import dev.millrace.base.ShellWords;
 import dev.millrace.cli.command.Session;
 import dev.millrace.cli.show.Printable;
 import dev.millrace.client.operation.AccessOperations;
@@ -98,14 +99,9 @@ record RemainingAccess(
 
   private static void describe(AccessEntry entry, List<String> lines) {
     lines.add("  " + AccessCommand.describeEntry(entry));
-    // Quote the location for the shell if it contains special characters.
-    String place =
-        entry.place().matches("[\\w./-]+")
-            ? entry.place()
-            : "'" + entry.place().replace("'", "'\\''") + "'";
+    String place = ShellWords.quoted(entry.place());
     entry
         .id()
-        .ifPresent(id ->
-            lines.add("    to revoke it: millrace access " + Printable.of(place) + " --end " + id));
+        .ifPresent(id -> lines.add("    to revoke it: millrace access " + place + " --end " + id));
   }
 }

@@ -1,5 +1,6 @@
 package dev.millrace.cli.help;
 
+import dev.millrace.base.ShellWords;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -67,7 +68,7 @@ public final class ZshCompletion {
   /// @param specs one `name:description` for each name
   private void described(String what, List<String> specs) {
     script.append("_millrace_").append(what).append("() {\n  local -a all=(\n");
-    specs.forEach(spec -> script.append("    ").append(quoted(spec)).append('\n'));
+    specs.forEach(spec -> script.append("    ").append(ShellWords.literal(spec)).append('\n'));
     script.append("  )\n  _describe ").append(what).append(" all\n}\n");
   }
 
@@ -80,11 +81,11 @@ public final class ZshCompletion {
       script.append("    ").append(program.name()).append(") _arguments -s \"$common[@]\"");
       program
           .options()
-          .forEach(
-              option -> specs(option).forEach(spec -> script.append(' ').append(quoted(spec))));
+          .forEach(option ->
+              specs(option).forEach(spec -> script.append(' ').append(ShellWords.literal(spec))));
       if (!program.choices().isEmpty()) {
         String choices = String.join(" ", program.choices());
-        script.append(' ').append(quoted("1:argument:(" + choices + ")"));
+        script.append(' ').append(ShellWords.literal("1:argument:(" + choices + ")"));
       }
       script.append(" '*:input:_millrace_inputs' ;;\n");
     }
@@ -131,16 +132,21 @@ public final class ZshCompletion {
     if (!choices.isEmpty()) {
       script
           .append("        ")
-          .append(quoted("1:" + escaped(label) + ":(" + String.join(" ", choices) + ")"))
+          .append(
+              ShellWords.literal("1:" + escaped(label) + ":(" + String.join(" ", choices) + ")"))
           .append('\n');
     }
     if (choices.isEmpty() || !WordKind.of(label).isEmpty()) {
-      script.append("        ").append(quoted("*:" + escaped(label) + ":" + rest)).append('\n');
+      script
+          .append("        ")
+          .append(ShellWords.literal("*:" + escaped(label) + ":" + rest))
+          .append('\n');
     }
   }
 
   private void option(OptionLine option, String indent) {
-    specs(option).forEach(spec -> script.append(indent).append(quoted(spec)).append('\n'));
+    specs(option)
+        .forEach(spec -> script.append(indent).append(ShellWords.literal(spec)).append('\n'));
   }
 
   /// Returns an `_arguments` specification for each name of the option, such as:
@@ -203,9 +209,5 @@ public final class ZshCompletion {
             (code == '[' || code == ']' || code == ':' || code == '\\' ? "\\" : "")
                 + Character.toString(code))
         .collect(Collectors.joining());
-  }
-
-  private static String quoted(String text) {
-    return "'" + text.replace("'", "'\\''") + "'";
   }
 }

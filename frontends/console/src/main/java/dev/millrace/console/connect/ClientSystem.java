@@ -1,6 +1,9 @@
 package dev.millrace.console.connect;
 
+import dev.millrace.base.ShellWords;
+
 /// The operating system of a user's computer, with the syntax of its shell.
+
 public enum ClientSystem {
   WINDOWS("Windows", "PowerShell"),
   MACOS("macOS", "Terminal"),
@@ -28,9 +31,9 @@ public enum ClientSystem {
 
   /// Quotes text as one literal argument. PowerShell also treats curly quotes as quotes.
   String quote(String text) {
-    return "'"
-        + (this == WINDOWS ? text.replaceAll("['‘’‚‛]", "$0$0") : text.replace("'", "'\\''"))
-        + "'";
+    return this == WINDOWS
+        ? "'" + text.replaceAll("['‘’‚‛]", "$0$0") + "'"
+        : ShellWords.literal(text);
   }
 
   /// Whether a quoted argument reaches `millrace` unchanged. On Windows, clients before 0.7.0 are

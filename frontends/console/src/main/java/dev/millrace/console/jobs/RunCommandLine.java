@@ -1,5 +1,6 @@
 package dev.millrace.console.jobs;
 
+import dev.millrace.base.ShellWords;
 import dev.millrace.client.Explanation;
 import dev.millrace.model.JobOptions;
 import dev.millrace.model.JobSpec;
@@ -10,7 +11,6 @@ import dev.millrace.model.Program;
 import dev.millrace.model.Program.Cut;
 import dev.millrace.model.ProgramSettings;
 import dev.millrace.model.VolunteerUse;
-import dev.millrace.model.tool.ToolCommand;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -195,13 +195,12 @@ public record RunCommandLine(String text, String caveat) {
     return file.bucket().system() ? input.label() : Location.SCHEME + Location.of(file);
   }
 
-  /// Quotes a word for a shell. If its only control characters are line breaks, they are kept as
-  /// they are, inside single quotes. Any other word goes to `ToolCommand.quoted`, which escapes
-  /// control characters. That includes tabs, because a pasted tab would trigger completion.
+  /// Quotes a word for a shell, but keeps the line breaks of a script. A word with any other
+  /// control character is escaped, because a pasted tab, for example, would trigger completion.
   private static String quoted(String word) {
     return word.contains("\n")
             && word.chars().noneMatch(c -> c != '\n' && Character.isISOControl(c))
-        ? "'" + word.replace("'", "'\\''") + "'"
-        : ToolCommand.quoted(word);
+        ? ShellWords.literal(word)
+        : ShellWords.quoted(word);
   }
 }

@@ -8,8 +8,8 @@ import dev.millrace.analysis.report.Report;
 import dev.millrace.analysis.report.Warning;
 import dev.millrace.analysis.template.Template;
 import dev.millrace.analysis.template.Units;
+import dev.millrace.base.ShellWords;
 import dev.millrace.tables.DateText;
-import dev.millrace.tables.FormatQuestion;
 import dev.millrace.tables.Numbers;
 import dev.millrace.tables.Table;
 import dev.millrace.tables.TimeFormat;
@@ -185,7 +185,7 @@ record BeatSourceColumns(TableScan scan, Timing timing, Consumer<Warning> warnin
       warnings.accept(
           Warning.other(
               "no column is known as a lead of an ECG: to find beats, name one, as in --answer "
-                  + FormatQuestion.quoted(
+                  + ShellWords.quoted(
                       "algorithm.lead="
                           + name((candidates.isEmpty() ? numeric : candidates).getFirst()))));
     }

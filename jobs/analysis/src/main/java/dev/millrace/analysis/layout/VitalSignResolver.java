@@ -9,8 +9,8 @@ import dev.millrace.analysis.template.OptionalSigns;
 import dev.millrace.analysis.template.OxygenUnit;
 import dev.millrace.analysis.template.Template;
 import dev.millrace.analysis.template.Units;
+import dev.millrace.base.ShellWords;
 import dev.millrace.tables.CsvWriter;
-import dev.millrace.tables.FormatQuestion;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -148,7 +148,7 @@ record VitalSignResolver(Template template, Consumer<Warning> warnings) {
                   unusual
                       ? ", although most of its values are very low for a person"
                       : Report.INFERRED_BY_VALUES_PHRASE,
-                  FormatQuestion.quoted("columns." + heading.name() + "=" + Template.NONE));
+                  ShellWords.quoted("columns." + heading.name() + "=" + Template.NONE));
       warnings.accept(unusual ? Warning.other(text) : Warning.inferred(heading.name(), text));
     }
     if (profile.hasValueAndQuality()) {

@@ -1,5 +1,6 @@
 package dev.millrace.sandbox.runtime;
 
+import dev.millrace.base.ShellWords;
 import dev.millrace.sandbox.CommandWrapper;
 import dev.millrace.sandbox.EnvironmentFolder;
 import dev.millrace.sandbox.SandboxLimits;
@@ -14,7 +15,6 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /// Builds the shell scripts that start a user's program. Each start (an *attempt*) begins with a
 /// shell, which joins the cgroups and later replaces itself with the program. The limits therefore
@@ -118,20 +118,21 @@ final class StartScript {
         "exec "
             + BwrapOptions.STATUS_DESCRIPTOR
             + "> "
-            + quoted(files.status().toString())
+            + ShellWords.literal(files.status().toString())
             + " "
             + BwrapOptions.OPTIONS_DESCRIPTOR
             + "< "
-            + quoted(files.options().toString())
+            + ShellWords.literal(files.options().toString())
             + " "
             + BwrapOptions.FILTER_DESCRIPTOR
             + "< "
-            + quoted(files.filter().toString())
+            + ShellWords.literal(files.filter().toString())
             + IntStream.range(0, inputs.size())
-                .mapToObj(i -> " " + (FIRST_INPUT + i) + "< " + quoted(inputs.get(i).toString()))
+                .mapToObj(i ->
+                    " " + (FIRST_INPUT + i) + "< " + ShellWords.literal(inputs.get(i).toString()))
                 .collect(Collectors.joining()),
         processLimits(request),
-        "exec " + quoted(command.stream()),
+        "exec " + ShellWords.literals(command),
         "");
   }
 
@@ -140,10 +141,10 @@ final class StartScript {
       SandboxRequest request, Path folder, Map<String, String> environment, List<String> command) {
     return String.join(
         "\n",
-        "cd " + quoted(folder.toString()) + " || exit 97",
+        "cd " + ShellWords.literal(folder.toString()) + " || exit 97",
         processLimits(request),
         export(environment),
-        "exec " + quoted(command.stream()),
+        "exec " + ShellWords.literals(command),
         "");
   }
 
@@ -167,8 +168,10 @@ final class StartScript {
   /// Returns an `export` command for the variables, or the no-op `:` if there are none.
   private static String export(Map<String, String> environment) {
     return (environment.isEmpty() ? ":" : "export ")
-        + quoted(
-            environment.entrySet().stream().map(entry -> entry.getKey() + "=" + entry.getValue()));
+        + ShellWords.literals(
+            environment.entrySet().stream()
+                .map(entry -> entry.getKey() + "=" + entry.getValue())
+                .toList());
   }
 
   /// Returns the line that tells `init.sh`, the first process of a reusable sandbox, to run one
@@ -190,9 +193,9 @@ final class StartScript {
     return "begin; ("
         + prologue
         + "; run "
-        + quoted(command.stream())
+        + ShellWords.literals(command)
         + "); finish $? "
-        + quoted(wrapper.stream().flatMap(steps -> steps.arguments().stream()))
+        + ShellWords.literals(wrapper.map(CommandWrapper::arguments).orElse(List.of()))
         + "\n";
   }
 
@@ -218,14 +221,5 @@ final class StartScript {
     words.add(Integer.toString(cgroupJoinFiles.size()));
     cgroupJoinFiles.forEach(file -> words.add(file.toString()));
     return words;
-  }
-
-  private static String quoted(Stream<String> words) {
-    return words.map(StartScript::quoted).collect(Collectors.joining(" "));
-  }
-
-  /// The word, quoted for a shell.
-  private static String quoted(String word) {
-    return "'" + word.replace("'", "'\\''") + "'";
   }
 }

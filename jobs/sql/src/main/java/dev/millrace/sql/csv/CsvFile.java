@@ -2,11 +2,11 @@ package dev.millrace.sql.csv;
 
 import static java.util.stream.Collectors.joining;
 
+import dev.millrace.base.ShellWords;
 import dev.millrace.sql.Answers;
 import dev.millrace.sql.Answers.Question;
 import dev.millrace.tables.AmbiguousFileException;
 import dev.millrace.tables.Dialect;
-import dev.millrace.tables.FormatQuestion;
 import dev.millrace.tables.Rows;
 import dev.millrace.tables.Source;
 import dev.millrace.tables.TableFile;
@@ -108,7 +108,7 @@ final class CsvFile {
       throw ambiguityError(
           "several sheets have rows",
           e.questions().getFirst().choices().stream()
-              .map(sheet -> FormatQuestion.quoted("sheet=" + sheet.value()))
+              .map(sheet -> ShellWords.quoted("sheet=" + sheet.value()))
               .collect(joining(" or ")));
     }
   }

@@ -4,10 +4,10 @@ import static java.util.stream.Collectors.counting;
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.toSet;
 
+import dev.millrace.base.ShellWords;
 import dev.millrace.model.KeyPaths;
 import dev.millrace.sql.Answers;
 import dev.millrace.sql.StoredName;
-import dev.millrace.tables.FormatQuestion;
 import dev.millrace.tables.Source;
 import dev.millrace.tables.UnreadableTableException;
 import java.io.IOException;
@@ -179,7 +179,7 @@ record TableFiles(StoredName name, Answers answers, Consumer<String> notes) {
   /// Returns the advice that tells the user how to skip a file.
   static String skipAdvice(String label) {
     return "add --answer "
-        + FormatQuestion.quoted(KeyPaths.name(label) + ":file=skip")
+        + ShellWords.quoted(KeyPaths.name(label) + ":file=skip")
         + " (leave it out)";
   }
 }

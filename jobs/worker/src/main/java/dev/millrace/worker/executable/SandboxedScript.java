@@ -5,6 +5,7 @@ import dev.millrace.base.ByteUnits;
 import dev.millrace.base.Bytes;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
+import dev.millrace.base.ShellWords;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.program.Script;
 import dev.millrace.program.TaskContext;
@@ -43,13 +44,11 @@ record SandboxedScript(
   /// is 1), the error is thrown, so that the task is retried with higher limits.
   @Override
   public Result run(String interpreter, InputStream input, TaskContext context) {
-    // The sandbox exposes the script as `$MILLRACE_WITH/BUCKET/KEY`. The path is escaped for use
-    // between single quotes in the shell command.
-    String path = (file.bucket() + "/" + file.key()).replace("'", "'\\''");
+    String path = ShellWords.literal(file.bucket() + "/" + file.key());
     var files = new CollectedFiles();
     try {
       shell.runForFiles(
-          interpreter + " \"$MILLRACE_WITH\"/'" + path + "'",
+          interpreter + " \"$MILLRACE_WITH\"/" + path,
           "",
           stdin -> feed(input, stdin),
           files::begin,

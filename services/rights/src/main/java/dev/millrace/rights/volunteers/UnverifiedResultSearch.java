@@ -7,6 +7,7 @@ import static dev.millrace.rights.volunteers.UncheckedJobs.SOURCES;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Failures;
+import dev.millrace.base.ShellWords;
 import dev.millrace.base.Text;
 import dev.millrace.model.Job;
 import dev.millrace.model.JobId;
@@ -16,7 +17,6 @@ import dev.millrace.model.catalog.Page;
 import dev.millrace.model.catalog.RecordChange;
 import dev.millrace.model.cluster.LedgerReport;
 import dev.millrace.model.cluster.Problem;
-import dev.millrace.model.tool.ToolCommand;
 import dev.millrace.net.Catalog;
 import dev.millrace.records.Records;
 import dev.millrace.records.Row;
@@ -226,7 +226,7 @@ public final class UnverifiedResultSearch {
                     ? " used unverified output from "
                     : " from release 0.2 used unverified output, possibly from ")
                 + describeVolunteer(search),
-            "compute it again with: millrace verify --replace " + ToolCommand.quoted(name),
+            "compute it again with: millrace verify --replace " + ShellWords.quoted(name),
             /* reminder= */ false));
   }
 
