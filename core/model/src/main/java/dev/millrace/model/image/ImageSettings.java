@@ -1,10 +1,12 @@
 package dev.millrace.model.image;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.millrace.base.ByteUnits;
 import dev.millrace.base.MillraceException;
+import dev.millrace.base.tar.TarEntry;
+import dev.millrace.base.tar.TarException;
+import dev.millrace.base.tar.TarReader;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -53,10 +55,6 @@ public record ImageSettings(
   /// The field with which the encoded settings must begin.
   private static final String FORMAT = "format=1\0";
 
-  private static final int TAR_HEADER_BYTES = 512;
-  private static final int TAR_SIZE_OFFSET = 124;
-  private static final int TAR_SIZE_DIGITS = 11;
-
   public ImageSettings {
     variables = Collections.unmodifiableMap(new LinkedHashMap<>(variables));
     entrypoint = List.copyOf(entrypoint);
@@ -72,20 +70,19 @@ public record ImageSettings(
   public static Optional<ImageSettings> inArchive(byte[] head) {
     // A read error is a failure only once the first entry's name has shown that this is an image.
     boolean image = false;
-    try (InputStream tar = new GZIPInputStream(new ByteArrayInputStream(head))) {
-      String header = new String(tar.readNBytes(TAR_HEADER_BYTES), US_ASCII);
-      image = header.length() == TAR_HEADER_BYTES && header.startsWith(ENTRY + "\0");
-      if (!image) {
+    try (InputStream content = new GZIPInputStream(new ByteArrayInputStream(head))) {
+      var tar = new TarReader(content, TarReader.Dialect.DOCKER);
+      TarEntry first = tar.next();
+      image = first != null && first.name().equals(ENTRY);
+      if (first == null || !image) {
         return Optional.empty();
       }
-      long size = entrySize(header);
-      byte[] encoded = tar.readNBytes(Math.clamp(size, 0, MAX_BYTES));
-      if (encoded.length != size) {
+      if (first.sizeBytes() > MAX_BYTES) {
         throw unreadable();
       }
-      return Optional.of(decode(encoded));
-    } catch (IOException | NumberFormatException _) {
-      if (image) {
+      return Optional.of(decode(tar.readAllBytes()));
+    } catch (IOException e) {
+      if (image || (e instanceof TarException bad && bad.entryName().equals(ENTRY))) {
         throw unreadable();
       }
       return Optional.empty();
@@ -98,22 +95,14 @@ public record ImageSettings(
   ///   has recognized
   /// @throws IOException if the archive has no configuration
   public static byte[] configInArchive(byte[] head) throws IOException {
-    try (InputStream tar = new GZIPInputStream(new ByteArrayInputStream(head))) {
-      long settingsBytes = entrySize(new String(tar.readNBytes(TAR_HEADER_BYTES), US_ASCII));
-      tar.skipNBytes(Math.ceilDiv(settingsBytes, TAR_HEADER_BYTES) * TAR_HEADER_BYTES);
-      String header = new String(tar.readNBytes(TAR_HEADER_BYTES), US_ASCII);
-      if (header.length() < TAR_HEADER_BYTES || !header.startsWith(CONFIG_ENTRY + "\0")) {
+    try (InputStream content = new GZIPInputStream(new ByteArrayInputStream(head))) {
+      var tar = new TarReader(content, TarReader.Dialect.DOCKER);
+      TarEntry second = tar.next() == null ? null : tar.next();
+      if (second == null || !second.name().equals(CONFIG_ENTRY)) {
         throw new IOException("the image has no configuration");
       }
-      return tar.readNBytes(Math.clamp(entrySize(header), 0, MAX_CONFIG_BYTES));
-    } catch (NumberFormatException e) {
-      throw new IOException("the size of the image's configuration is damaged", e);
+      return tar.readNBytes(MAX_CONFIG_BYTES);
     }
-  }
-
-  /// A tar header starts with the entry's name, and stores the entry's size in octal.
-  private static long entrySize(String header) {
-    return Long.parseLong(header, TAR_SIZE_OFFSET, TAR_SIZE_OFFSET + TAR_SIZE_DIGITS, 8);
   }
 
   /// Encodes the settings, or fails with INVALID_ARGUMENT if they are too long or contain a NUL.

@@ -5,6 +5,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.millrace.base.ByteUnits;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
+import dev.millrace.base.tar.TarEntry;
+import dev.millrace.base.tar.TarEntry.EntryType;
+import dev.millrace.base.tar.TarException;
+import dev.millrace.base.tar.TarReader;
 import dev.millrace.local.StopSignal;
 import dev.millrace.workflow.images.Compression;
 import java.io.IOException;
@@ -15,8 +19,6 @@ import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
-import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
-import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 
 /// Inspects the files of an environment (a conda environment or Python venv that commands can run
 /// in), and rejects one that no worker could run. Call [#checkArchive] for a packed environment.
@@ -52,17 +54,23 @@ final class EnvironmentCheck {
   static void checkArchive(String source, Path file, StopSignal stop) throws IOException {
     EnvironmentCheck check = new EnvironmentCheck(source);
     try (InputStream bytes = Files.newInputStream(file)) {
-      try (var tar = new TarArchiveInputStream(Compression.decompress(bytes))) {
-        for (TarArchiveEntry entry; (entry = tar.getNextEntry()) != null; ) {
+      try (InputStream content = Compression.decompress(bytes)) {
+        var tar = new TarReader(content, TarReader.Dialect.GNU);
+        for (TarEntry entry; (entry = tar.next()) != null; ) {
           stop.check();
-          String name = entry.getName().replaceFirst("^\\./", "");
+          String name = entry.path() + (entry.type() == EntryType.FOLDER ? "/" : "");
           check.refuseRootFileSystem(name);
           check.requireUnpackable(name, entry);
           check.add(name, tar);
         }
       } catch (IOException | IllegalArgumentException e) {
+        String why =
+            e instanceof TarException bad && bad.kind() != TarException.Kind.NOT_A_HEADER
+                ? bad.getMessage()
+                : "it is not a complete tar archive (uncompressed, gzip, zstd or bzip2)";
         throw check.refused(
-            "it is not a complete tar archive (uncompressed, gzip, zstd or bzip2): specify the environment's folder, pack it with conda-pack, or save an image with 'docker save'");
+            why
+                + ": specify the environment's folder, pack it with conda-pack, or save an image with 'docker save'");
       }
     }
     check.finish();
@@ -80,13 +88,13 @@ final class EnvironmentCheck {
 
   /// Rejects an entry that `tar` would fail to unpack on a worker, so that a broken archive never
   /// replaces a working version.
-  private void requireUnpackable(String name, TarArchiveEntry entry) {
+  private void requireUnpackable(String name, TarEntry entry) {
     // An entry lies outside if its path has a `..` segment, or passes through an escaping link.
     boolean outside = ("/" + name + "/").contains("/../");
     for (int end = name.indexOf('/'); end >= 0; end = name.indexOf('/', end + 1)) {
       outside |= escapingLinks.contains(name.substring(0, end));
     }
-    if (outside || entry.isCharacterDevice() || entry.isBlockDevice()) {
+    if (outside || entry.type() == EntryType.DEVICE) {
       throw refused(
           "its entry '"
               + Text.printable(name)
@@ -94,7 +102,7 @@ final class EnvironmentCheck {
               + ": specify the environment's folder, or pack it with conda-pack");
     }
     // A link may escape if its target is absolute or has a `..` segment.
-    if (entry.isSymbolicLink() && entry.getLinkName().matches("(?s)/.*|(.*/)?\\.\\.(/.*)?")) {
+    if (entry.type() == EntryType.SYMLINK && entry.target().matches("(?s)/.*|(.*/)?\\.\\.(/.*)?")) {
       escapingLinks.add(name);
     }
   }

@@ -2,6 +2,7 @@ package dev.millrace.workflow.images;
 
 import dev.millrace.base.ByteUnits;
 import dev.millrace.base.Text;
+import dev.millrace.base.tar.TarReader;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -11,7 +12,6 @@ import java.util.zip.Deflater;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 import org.apache.commons.compress.archivers.tar.TarConstants;
-import org.apache.commons.compress.archivers.tar.TarUtils;
 import org.apache.commons.compress.compressors.bzip2.BZip2CompressorInputStream;
 import org.apache.commons.compress.compressors.zstandard.ZstdCompressorInputStream;
 
@@ -32,19 +32,11 @@ public enum Compression {
     if (hex.startsWith("1f8b")) {
       return GZIP;
     }
-    if (hex.startsWith("425a68") && !isTarHeader(head)) { // A file name can start with "BZh" too.
+    if (hex.startsWith("425a68") && !TarReader.isHeader(head)) { // "BZh" can begin a file name.
       return BZIP2;
     }
     // A zstd stream may start with a skippable frame.
     return hex.startsWith("28b52ffd") || hex.startsWith("2a4d18", 2) ? ZSTD : NONE;
-  }
-
-  static boolean isTarHeader(byte[] block) {
-    try {
-      return block.length == TarConstants.DEFAULT_RCDSIZE && TarUtils.verifyCheckSum(block);
-    } catch (IllegalArgumentException _) {
-      return false;
-    }
   }
 
   /// Returns the uncompressed content of an archive. Closing the result closes `archive`.

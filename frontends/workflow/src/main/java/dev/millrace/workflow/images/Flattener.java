@@ -5,10 +5,13 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import dev.millrace.base.BlockInput;
 import dev.millrace.base.ByteUnits;
 import dev.millrace.base.Digests;
+import dev.millrace.base.tar.TarEntry;
+import dev.millrace.base.tar.TarEntry.EntryType;
+import dev.millrace.base.tar.TarException;
+import dev.millrace.base.tar.TarReader;
+import dev.millrace.base.tar.TarReader.Dialect;
 import dev.millrace.model.image.ImageSettings;
 import dev.millrace.workflow.images.LayerTree.Inode;
-import dev.millrace.workflow.images.TarScanner.Entry;
-import dev.millrace.workflow.images.TarScanner.EntryType;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -55,7 +58,7 @@ final class Flattener {
 
   /// Handles one entry of a layer. `position` is the entry's index within that layer.
   private interface EntryAction {
-    void accept(Entry entry, int position, TarScanner content) throws IOException;
+    void accept(TarEntry entry, int position, TarReader content) throws IOException;
   }
 
   /// A file and all its paths. The first path gets the content, and the others become hard links.
@@ -205,7 +208,7 @@ final class Flattener {
             if (file != null) {
               String first = file.paths().getFirst();
               tar.putArchiveEntry(header(first, file.inode(), entry.sizeBytes()));
-              content.copyTo(tar);
+              content.transferTo(tar);
               tar.closeArchiveEntry();
               // The file's other paths become hard links to the first.
               var link =
@@ -235,7 +238,7 @@ final class Flattener {
           case SYMLINK -> TarConstants.LF_SYMLINK;
           case HARD_LINK -> TarConstants.LF_LINK;
           case FILE -> TarConstants.LF_NORMAL;
-          case SPECIAL -> throw new IllegalStateException("bug: devices are never written");
+          case DEVICE, PIPE -> throw new IllegalStateException("bug: devices are never written");
         };
     var header = new TarArchiveEntry(folder ? path + "/" : path, flag);
     header.setMode((inode.mode() & PERMISSIONS) | (folder ? 0700 : 0400));
@@ -250,9 +253,9 @@ final class Flattener {
   /// Passes each entry of a layer to `action`, and then verifies the layer.
   private void scan(int index, EntryAction action) throws IOException {
     try (var layer = new LayerInput(layers.get(index))) {
-      var scanner = new TarScanner(layer);
+      var scanner = new TarReader(layer, Dialect.DOCKER);
       int position = 0;
-      for (Entry entry; (entry = scanner.next()) != null; ) {
+      for (TarEntry entry; (entry = scanner.next()) != null; ) {
         // Check the entry's declared size before reading it. The cap prevents an overflow.
         checkSize(uncompressedBytes + Math.min(entry.sizeBytes(), MAX_BYTES));
         action.accept(entry, position++, scanner);
@@ -260,6 +263,8 @@ final class Flattener {
       layer.verify(config.layerDigests().get(index));
     } catch (EOFException _) {
       throw ImageErrors.damaged("layer " + (index + 1) + " ends in the middle of a file");
+    } catch (TarException e) {
+      throw ImageErrors.of(e);
     }
   }
 

@@ -1,10 +1,12 @@
 package dev.millrace.workflow.images;
 
 import dev.millrace.base.Bytes;
+import dev.millrace.base.tar.TarEntry;
+import dev.millrace.base.tar.TarReader;
+import dev.millrace.base.tar.TarReader.Dialect;
 import dev.millrace.model.image.ImageInfo;
 import dev.millrace.model.image.ImageReference;
 import dev.millrace.model.image.ImageSettings;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.LinkedHashMap;
@@ -59,19 +61,17 @@ public record ImageConfig(
   /// @return nothing if this is not a stored image, or if it ends before the configuration does
   public static Optional<ImageConfig> readFromStoredImage(InputStream archive) {
     try (InputStream content = Compression.decompress(archive)) {
-      var tar = new TarScanner(content);
+      var tar = new TarReader(content, Dialect.DOCKER);
       // A stored image starts with these two entries. The loop stops on the second one.
       for (String name : List.of(ImageSettings.ENTRY, ImageSettings.CONFIG_ENTRY)) {
-        TarScanner.Entry entry = tar.next();
+        TarEntry entry = tar.next();
         if (entry == null
             || !entry.name().equals(name)
             || entry.sizeBytes() > Blob.MAX_JSON_BYTES) {
           return Optional.empty();
         }
       }
-      var bytes = new ByteArrayOutputStream();
-      tar.copyTo(bytes);
-      return Optional.of(parse(bytes.toByteArray()));
+      return Optional.of(parse(tar.readAllBytes()));
     } catch (IOException _) {
       return Optional.empty();
     }

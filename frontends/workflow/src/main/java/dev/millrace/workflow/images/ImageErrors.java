@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
+import dev.millrace.base.tar.TarException;
 
 /// The errors for images that can't be stored. [ImageImport] prefixes them with the image's name.
 final class ImageErrors {
@@ -29,6 +30,14 @@ final class ImageErrors {
     return MillraceException.invalid(
         "the image's entry %s %s: rebuild the image without it"
             .formatted(quoted(new String(name.getBytes(ISO_8859_1), UTF_8)), problem));
+  }
+
+  static MillraceException of(TarException e) {
+    return switch (e.kind()) {
+      case NOT_A_HEADER -> damaged("expected a tar archive: uncompressed, gzip, zstd or bzip2");
+      case BAD_HEADER -> damaged(e.reason());
+      case BAD_ENTRY -> entry(e.entryName(), e.reason());
+    };
   }
 
   static MillraceException sif() {

@@ -1,8 +1,11 @@
 package dev.millrace.workflow.images;
 
 import dev.millrace.base.BlockInput;
-import dev.millrace.workflow.images.TarScanner.Entry;
-import dev.millrace.workflow.images.TarScanner.EntryType;
+import dev.millrace.base.tar.TarEntry;
+import dev.millrace.base.tar.TarEntry.EntryType;
+import dev.millrace.base.tar.TarException;
+import dev.millrace.base.tar.TarReader;
+import dev.millrace.base.tar.TarReader.Dialect;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -53,10 +56,10 @@ interface ImageFiles {
   static ImageFiles inArchive(RandomAccess archive, long sizeBytes) throws IOException {
     Map<String, Blob> files = new HashMap<>();
     Map<String, String> links = new HashMap<>();
-    var tar = new TarScanner(slice(archive, 0, sizeBytes));
+    var tar = new TarReader(slice(archive, 0, sizeBytes), Dialect.DOCKER);
     try {
       int members = 0;
-      for (Entry entry; (entry = tar.next()) != null; ) {
+      for (TarEntry entry; (entry = tar.next()) != null; ) {
         if (++members > MAX_MEMBERS) {
           throw ImageErrors.tooLarge("more than " + MAX_MEMBERS + " members in its archive");
         }
@@ -77,6 +80,8 @@ interface ImageFiles {
       }
     } catch (EOFException _) {
       throw ImageErrors.damaged("the archive ends in the middle of a file");
+    } catch (TarException e) {
+      throw ImageErrors.of(e);
     }
     return wanted -> {
       String name = normalized(wanted);

@@ -9,6 +9,9 @@ import dev.millrace.base.Failures;
 import dev.millrace.base.FolderTree;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
+import dev.millrace.base.tar.TarEntry;
+import dev.millrace.base.tar.TarReader;
+import dev.millrace.base.tar.TarReader.Dialect;
 import dev.millrace.client.Millrace;
 import dev.millrace.client.operation.ResourceOperations;
 import dev.millrace.client.operation.ResourceOperations.LoadList;
@@ -18,7 +21,6 @@ import dev.millrace.model.image.ImageInfo;
 import dev.millrace.model.image.ImageReference;
 import dev.millrace.model.image.ImageSettings;
 import dev.millrace.workflow.images.ImageIndex.Image;
-import dev.millrace.workflow.images.TarScanner.Entry;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -111,11 +113,10 @@ public final class ImageImport {
       return true;
     }
     boolean hasManifest = false;
-    TarScanner tar = null;
     try (InputStream file = Files.newInputStream(path);
         InputStream content = Compression.decompress(file)) {
-      tar = new TarScanner(content);
-      for (Entry entry; (entry = tar.next()) != null; ) {
+      var tar = new TarReader(content, Dialect.DOCKER);
+      for (TarEntry entry; (entry = tar.next()) != null; ) {
         feedback.checkStop();
         String name = entry.name().replaceFirst("^\\./", "");
         // Stop at the first entry that settles the question. A top-level `bin/` means a conda
@@ -133,9 +134,7 @@ public final class ImageImport {
     } catch (IOException | MillraceException _) {
       feedback.checkStop(); // Ignore other failures: reading the file later reports them better.
     }
-    // Treat an archive with an oversized tar header as an image, so that it is rejected safely. The
-    // reader for conda archives would load that header into memory.
-    return hasManifest || (tar != null && tar.foundOversizedHeader());
+    return hasManifest;
   }
 
   private static boolean isSif(Path file) throws IOException {

@@ -1,8 +1,8 @@
 package dev.millrace.workflow.images;
 
+import dev.millrace.base.tar.TarEntry;
+import dev.millrace.base.tar.TarEntry.EntryType;
 import dev.millrace.model.image.ImageSettings;
-import dev.millrace.workflow.images.TarScanner.Entry;
-import dev.millrace.workflow.images.TarScanner.EntryType;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -87,7 +87,7 @@ final class LayerTree {
   /// Applies the next entry.
   ///
   /// @param position the number of entries before this one in its layer
-  void apply(Entry entry, int layer, int position) {
+  void apply(TarEntry entry, int layer, int position) {
     countEntry();
     List<String> path = resolveParents(entry, entry.name());
     if (path.isEmpty()) {
@@ -126,7 +126,7 @@ final class LayerTree {
     }
   }
 
-  private void applyWhiteout(Entry entry, @Nullable Node folder, String name, int layer) {
+  private void applyWhiteout(TarEntry entry, @Nullable Node folder, String name, int layer) {
     String hidden = name.substring(WHITEOUT.length());
     if (hidden.isEmpty() || hidden.equals(".") || hidden.equals("..")) {
       throw ImageErrors.entry(entry.name(), "is not a valid whiteout");
@@ -151,7 +151,7 @@ final class LayerTree {
     }
   }
 
-  private Inode linkedInode(Entry link) {
+  private Inode linkedInode(TarEntry link) {
     Node target = find(resolveParents(link, link.target()));
     if (target == null || target.inode.type() == EntryType.FOLDER) {
       throw ImageErrors.entry(link.name(), "is a hard link to a folder or to a missing file");
@@ -189,7 +189,7 @@ final class LayerTree {
   /// The second moves names one at a time from `pending` to `resolved`. When a name is a link, the
   /// names of its target are pushed onto the front of `pending` instead. A `..` in a link's target
   /// stops at the root, as it would in the container.
-  private List<String> resolveParents(Entry entry, String path) {
+  private List<String> resolveParents(TarEntry entry, String path) {
     Deque<String> pending = new ArrayDeque<>();
     for (String name : split(entry, path)) {
       if (!name.equals("..")) {
@@ -228,7 +228,7 @@ final class LayerTree {
     return resolved;
   }
 
-  private List<String> split(Entry entry, String path) {
+  private List<String> split(TarEntry entry, String path) {
     if (path.length() > MAX_PATH_BYTES) {
       throw tooLong(entry);
     }
@@ -244,7 +244,7 @@ final class LayerTree {
     return names;
   }
 
-  private void checkLengths(Entry entry, List<String> path) {
+  private void checkLengths(TarEntry entry, List<String> path) {
     int length = path.stream().mapToInt(name -> name.length() + 1).sum();
     if (length > MAX_PATH_BYTES
         || entry.target().length() > MAX_PATH_BYTES
@@ -261,7 +261,7 @@ final class LayerTree {
     }
   }
 
-  private static RuntimeException tooLong(Entry entry) {
+  private static RuntimeException tooLong(TarEntry entry) {
     return ImageErrors.entry(entry.name(), "has a path that is too long or too deeply nested");
   }
 

@@ -8,11 +8,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.millrace.base.MillraceException;
+import dev.millrace.base.tar.TarEntry;
+import dev.millrace.base.tar.TarEntry.EntryType;
 import dev.millrace.model.image.ImageSettings;
 import dev.millrace.testkit.TestImages;
 import dev.millrace.testkit.TestTar;
-import dev.millrace.workflow.images.TarScanner.Entry;
-import dev.millrace.workflow.images.TarScanner.EntryType;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.Collections;
@@ -198,7 +198,7 @@ final class FlattenerTest {
   @Test
   void entriesAreCountedEvenIfTheyReplaceEachOther() {
     var tree = new LayerTree();
-    var entry = new Entry("a", EntryType.FILE, 0644, 0, "", 0);
+    var entry = new TarEntry("a", EntryType.FILE, 0644, 0, "", 0);
     for (int i = 0; i < LayerTree.MAX_ENTRIES; i++) {
       tree.apply(entry, 0, i);
     }

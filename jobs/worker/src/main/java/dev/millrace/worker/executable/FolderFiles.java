@@ -5,10 +5,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.millrace.base.ByteUnits;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
+import dev.millrace.base.RawText;
 import dev.millrace.base.Text;
+import dev.millrace.base.tar.TarEntry;
+import dev.millrace.base.tar.TarReader;
 import dev.millrace.program.RunNotes;
 import dev.millrace.sandbox.CommandWrapper;
-import dev.millrace.worker.executable.TarReader.Entry;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -117,9 +119,9 @@ final class FolderFiles implements ProgramRun.Sink {
   public void readFrom(InputStream stdout) throws IOException {
     try {
       refuseSocket(stdout);
-      TarReader archive = new TarReader(stdout);
-      for (Optional<Entry> next = archive.next(); next.isPresent(); next = archive.next()) {
-        addEntry(next.get(), archive);
+      TarReader archive = new TarReader(stdout, TarReader.Dialect.PAX);
+      for (TarEntry entry; (entry = archive.next()) != null; ) {
+        addEntry(entry, archive);
       }
       readError = Optional.empty();
     } catch (IOException e) {
@@ -158,25 +160,26 @@ final class FolderFiles implements ProgramRun.Sink {
     }
   }
 
-  private void addEntry(Entry entry, TarReader archive) throws IOException {
-    switch (entry.kind()) {
+  private void addEntry(TarEntry entry, TarReader archive) throws IOException {
+    switch (entry.type()) {
       case FOLDER -> {}
       case FILE -> copy(entry, archive);
-      case SYMBOLIC_LINK -> throw notAFile(entry.name(), "a symbolic link");
-      case HARD_LINK -> throw notAFile(entry.name(), "a hard link");
-      case DEVICE -> throw notAFile(entry.name(), "a device");
-      case PIPE -> throw notAFile(entry.name(), "a named pipe");
+      case SYMLINK -> throw notAFile(entry.path(), "a symbolic link");
+      case HARD_LINK -> throw notAFile(entry.path(), "a hard link");
+      case DEVICE -> throw notAFile(entry.path(), "a device");
+      case PIPE -> throw notAFile(entry.path(), "a named pipe");
     }
   }
 
-  private void copy(Entry entry, TarReader archive) throws IOException {
-    if (!entry.unicode()) {
+  private void copy(TarEntry entry, TarReader archive) throws IOException {
+    String path = entry.path();
+    if (RawText.hasInvalidUtf8(path)) {
       throw new MillraceException(
           ErrorCode.INVALID_KEY,
           "%s: file '%s' of the result: its name is not UTF-8: rename it"
-              .formatted(runName, Text.printable(entry.name())));
+              .formatted(runName, Text.printable(path)));
     }
-    beginFile.accept(entry.name());
+    beginFile.accept(path);
     byte[] buffer = new byte[Math.clamp(entry.sizeBytes(), 1, BUFFER_BYTES)];
     for (int n = archive.read(buffer); n >= 0; n = archive.read(buffer)) {
       ProgramRun.write(output, buffer, n);
