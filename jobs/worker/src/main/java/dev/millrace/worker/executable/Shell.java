@@ -16,7 +16,6 @@ import dev.millrace.sandbox.ImageRoot;
 import dev.millrace.sandbox.ReadOnlyFile;
 import dev.millrace.sandbox.RunningProgram;
 import dev.millrace.sandbox.Sandbox;
-import dev.millrace.sandbox.SandboxEnd;
 import dev.millrace.sandbox.SandboxLimits;
 import dev.millrace.sandbox.SandboxRequest;
 import dev.millrace.sandbox.files.HostTools;
@@ -25,7 +24,6 @@ import dev.millrace.sandbox.runtime.RealPaths;
 import dev.millrace.worker.view.InputFile;
 import dev.millrace.worker.view.RunFiles;
 import java.io.OutputStream;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -33,10 +31,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /// Runs the shell commands of one job in sandboxes. It builds each command's variables and limits,
-/// and has [RunFailures] judge how it ended.
+/// and has [RunFailures] and [FailureHints] explain a failure.
 ///
 /// A *run* is one execution of a command, and *shipped* files are those sent with `--ship`. The
 /// *job's environment* is the stored software or container image that `--environment` selects. In
@@ -85,14 +82,6 @@ final class Shell {
   private final Sandbox sandbox;
   private final ShippedFiles files;
   private final Environments environments;
-
-  /// The paths at which the job's environment was originally created. Empty until a run has
-  /// unpacked the environment.
-  private volatile List<Path> environmentPrefixes = List.of();
-
-  /// The job's environment if it is a container image. Null until a run has unpacked it.
-  private volatile @Nullable UnpackedImage jobImage;
-
   private final List<Shipped> shipped;
   private final ProgramSettings settings;
   private final JobOptions options;
@@ -244,6 +233,8 @@ final class Shell {
     Optional<InputFile> input =
         feed instanceof InputByName(InputFile file) ? Optional.of(file) : Optional.empty();
     ProgramRun.Ended ended;
+    Optional<UnpackedImage> image;
+    Optional<EnvironmentFolder> software = Optional.empty();
     try (Environments.Hold environmentHold =
             settings.environmentArchive().map(it -> environments.hold(it, context)).orElse(null);
         RunFiles runFiles = viewer.show(input, context)) {
@@ -259,9 +250,7 @@ final class Shell {
       String line = guardSharedPaths(command, context);
       List<String> script =
           sendsFiles ? FolderFiles.bashArguments(line, settings.okStatuses()) : List.of();
-      Optional<UnpackedImage> image =
-          environmentHold == null ? Optional.empty() : environmentHold.image();
-      jobImage = image.orElse(null);
+      image = environmentHold == null ? Optional.empty() : environmentHold.image();
       RunNotes.report(
           image.flatMap(it -> it.skippedEntrypoint(command)).stream().toList(), context);
       SandboxRequest request =
@@ -271,7 +260,7 @@ final class Shell {
               .withFolders(runFiles.folders());
       if (environmentHold != null && image.isEmpty()) {
         request = request.withEnvironment(environmentHold.unpacked().folder());
-        environmentPrefixes = environmentHold.unpacked().folder().prefixes();
+        software = Optional.of(environmentHold.unpacked().folder());
         environmentHold
             .unpacked()
             .note()
@@ -297,7 +286,8 @@ final class Shell {
     // status against `--ok-status`, so the script's own status must be 0.
     var failures = new RunFailures(what, ended, options.limits(), limits, hasNamespaces());
     failures.requireSuccess(
-        sink instanceof FolderFiles ? ProgramSettings.NONE : settings, this::hint);
+        sink instanceof FolderFiles ? ProgramSettings.NONE : settings,
+        new FailureHints(sandbox, options.unsandboxed(), image, software));
     failures
         .requireNoRefusal(command)
         .forEach(note -> context.addToCounter(RunNotes.LIMIT + note, 1));
@@ -407,48 +397,5 @@ final class Shell {
 
   private boolean hasNamespaces() {
     return !options.unsandboxed() && sandbox.report().level().hasNamespaces();
-  }
-
-  /// Returns advice for a failed command that depends on the job's environment or sandbox.
-  ///
-  /// @param missing the name of a command that wasn't found
-  private Optional<String> hint(ProgramRun.Ended ended, Optional<String> missing) {
-    return (hasNamespaces() ? hintInImage(ended) : hintWithoutNamespaces(ended))
-        .or(() -> missing.flatMap(this::hiddenToolHint));
-  }
-
-  private Optional<String> hintInImage(ProgramRun.Ended ended) {
-    UnpackedImage image = jobImage;
-    if (image != null && ended.end().equals(new SandboxEnd.Exited(RunFailures.NOT_FOUND_STATUS))) {
-      return Optional.of(
-          "check the command's name: only the image's programs and shipped files are available"
-              + (image.entrypoint().isEmpty() ? "" : ", and its entry point isn't run"));
-    }
-    // NOLINT: a program reports only the C library's text, and this merely chooses a hint
-    if (image != null && ended.lastLine().contains("Read-only file system")) {
-      return Optional.of(
-          "the image is read-only: write to the working folder or /tmp, and try --env HOME=/tmp");
-    }
-    return Optional.empty();
-  }
-
-  private Optional<String> hintWithoutNamespaces(ProgramRun.Ended ended) {
-    boolean restricted =
-        !options.unsandboxed() && sandbox.report().level() == SandboxLevel.RESTRICTED;
-    return settings
-        .environmentArchive()
-        .flatMap(_ -> NamespaceHints.ofEnvironment(ended.errorTail(), environmentPrefixes))
-        .or(() -> NamespaceHints.of(ended.lastLine(), ended.errorTail(), restricted));
-  }
-
-  private Optional<String> hiddenToolHint(String command) {
-    if (options.unsandboxed()) {
-      return Optional.empty();
-    }
-    return sandbox
-        .findHiddenTool(command)
-        .map(tool ->
-            "this machine has %s, but the sandbox hides it: ship it with --ship, or let an administrator add its folder to compute.sandbox-folders"
-                .formatted(Text.printable(tool.toString())));
   }
 }

@@ -1,0 +1,54 @@
+package dev.millrace.worker.executable;
+
+import dev.millrace.base.SandboxLevel;
+import dev.millrace.base.Text;
+import dev.millrace.sandbox.EnvironmentFolder;
+import dev.millrace.sandbox.Sandbox;
+import dev.millrace.sandbox.SandboxEnd;
+import java.util.Optional;
+
+/// The advice for a failed shell command that depends on its sandbox or software environment.
+///
+/// @param environment the job's software environment, unless that is an image
+record FailureHints(
+    Sandbox sandbox,
+    boolean unsandboxed,
+    Optional<UnpackedImage> image,
+    Optional<EnvironmentFolder> environment)
+    implements RunFailures.Hints {
+  @Override
+  public Optional<String> find(ProgramRun.Ended ended, Optional<String> missing) {
+    boolean hasNamespaces = !unsandboxed && sandbox.report().level().hasNamespaces();
+    return (hasNamespaces ? image.flatMap(it -> inImage(it, ended)) : withoutNamespaces(ended))
+        .or(() -> unsandboxed ? Optional.empty() : missing.flatMap(this::forHiddenTool));
+  }
+
+  private static Optional<String> inImage(UnpackedImage image, ProgramRun.Ended ended) {
+    if (ended.end().equals(new SandboxEnd.Exited(RunFailures.NOT_FOUND_STATUS))) {
+      return Optional.of(
+          "check the command's name: only the image's programs and shipped files are available"
+              + (image.entrypoint().isEmpty() ? "" : ", and its entry point isn't run"));
+    }
+    // NOLINT: a program reports only the C library's text, and this merely chooses a hint
+    if (ended.lastLine().contains("Read-only file system")) {
+      return Optional.of(
+          "the image is read-only: write to the working folder or /tmp, and try --env HOME=/tmp");
+    }
+    return Optional.empty();
+  }
+
+  private Optional<String> withoutNamespaces(ProgramRun.Ended ended) {
+    boolean restricted = !unsandboxed && sandbox.report().level() == SandboxLevel.RESTRICTED;
+    return environment
+        .flatMap(it -> NamespaceHints.ofEnvironment(ended.errorTail(), it.prefixes()))
+        .or(() -> NamespaceHints.of(ended.lastLine(), ended.errorTail(), restricted));
+  }
+
+  private Optional<String> forHiddenTool(String command) {
+    return sandbox
+        .findHiddenTool(command)
+        .map(tool ->
+            "this machine has %s, but the sandbox hides it: ship it with --ship, or let an administrator add its folder to compute.sandbox-folders"
+                .formatted(Text.printable(tool.toString())));
+  }
+}
