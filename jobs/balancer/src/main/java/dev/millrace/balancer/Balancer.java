@@ -1,7 +1,5 @@
 package dev.millrace.balancer;
 
-import com.google.errorprone.annotations.concurrent.GuardedBy;
-import dev.millrace.balancer.ResumeRule.Refusal;
 import dev.millrace.balancer.admission.EachPlanner;
 import dev.millrace.balancer.admission.JobAdmission;
 import dev.millrace.balancer.admission.JobAdmission.Admitted;
@@ -20,9 +18,7 @@ import dev.millrace.balancer.schedule.OwnedProgram;
 import dev.millrace.balancer.schedule.ResultFinder;
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
-import dev.millrace.base.ErrorInfo;
 import dev.millrace.base.ErrorMessage;
-import dev.millrace.base.Failures;
 import dev.millrace.base.IdSource;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Waits;
@@ -37,13 +33,10 @@ import dev.millrace.model.JobId;
 import dev.millrace.model.JobProgress;
 import dev.millrace.model.JobSpread;
 import dev.millrace.model.JobState;
-import dev.millrace.model.NodeId;
 import dev.millrace.model.Overwrite;
 import dev.millrace.model.Program;
 import dev.millrace.model.Provenance;
 import dev.millrace.model.Sha256;
-import dev.millrace.model.TaskFailure;
-import dev.millrace.model.TaskResult;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.IfReplaceable;
@@ -66,19 +59,14 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The job scheduler, which accepts jobs and runs their tasks on the workers. A cluster has one
-/// primary balancer (decision 36). After a restart or a takeover, [#resumeAll] continues the
-/// unfinished jobs from their recorded tasks. In a cluster, a job that can't start for a temporary
-/// reason is *postponed* until [#resumePostponed] retries it. Thread-safe.
+/// primary balancer (decision 36). After a restart or a takeover, its [JobResumer] continues the
+/// unfinished jobs. Thread-safe.
 public final class Balancer implements PrimaryJobs, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Balancer.class);
-
-  /// How many of the newest jobs a new primary examines to learn what programs cost.
-  private static final int RECALLED_JOBS = 1000;
 
   /// How often callers that wait for a postponed job check it again.
   private static final Duration POSTPONED_PAUSE = Duration.ofMillis(250);
@@ -99,13 +87,7 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
   private final ResultFinder results;
   private final JobStarts starts = new JobStarts(); // The jobs that are starting or postponed.
   private final boolean inCluster;
-  private final ReentrantLock resumeLock = new ReentrantLock();
-
-  /// The argument for the `resumeAll` call that `resumeWhenAsked` deferred. Empty if none is due.
-  @GuardedBy("resumeLock")
-  private Optional<ResumeRule> pendingRule = Optional.empty();
-
-  private volatile ResumeRule rule = ResumeRule.ALL;
+  private final JobResumer resumer;
 
   /// @param workers must outlive the balancer, so close the balancer first
   /// @param epoch the epoch of the balancer's lease, or 0 on a standalone node
@@ -132,6 +114,8 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
     this.historicalCosts = new HistoricalCosts(catalog);
     this.live = new LiveJobs(catalog, workers, epoch, ids, clock);
     this.results = new ResultFinder(live, catalog);
+    this.resumer =
+        new JobResumer(catalog, live, admission, sandboxes, starts, historicalCosts, inCluster);
   }
 
   /// Lets jobs run on volunteers' PCs. Call it before the first job begins.
@@ -151,58 +135,18 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
   /// Continues the jobs that have not ended, and returns how many continue. A job fails instead,
   /// with the reason, if an input or its instruction no longer exists, or if `rule` refuses it.
   public int resumeAll(ResumeRule rule) {
-    this.rule = rule;
-    live.askWorkers(); // Resumed jobs adopt the task attempts that the workers still hold.
-    if (inCluster) {
-      stored
-          .find(JobFilter.ALL, Optional.empty(), StoredJobs.PAGE_JOBS)
-          .limit(RECALLED_JOBS)
-          .forEach(historicalCosts::add);
-    }
-    int resumed = stored.unfinished().mapToInt(job -> resumeOrPostpone(job.id()) ? 1 : 0).sum();
-    live.resumed();
-    rule.allJobsChecked();
-    return resumed;
+    return resumer.resumeAll(rule);
   }
 
   /// Retries the jobs that couldn't start, for example because no worker had their plug-in yet.
   public void resumePostponed() {
-    starts.postponed().forEach(this::resumeOrPostpone);
-  }
-
-  /// Resumes a job. In a cluster, a job that can't start now is postponed and doesn't block others.
-  private boolean resumeOrPostpone(JobId id) {
-    boolean wasPostponed = isPostponed(id);
-    try {
-      return starts.attempt(id, () -> resumeIfUnfinished(id));
-    } catch (MillraceException e) {
-      if (!inCluster) {
-        throw e;
-      }
-      if (!wasPostponed) {
-        LOG.warn("event=job-postponed job={} reason=\"{}\"", id, e.getMessage());
-      }
-      return false;
-    }
-  }
-
-  /// Starts a job that is recorded in the catalog, unless it is already running here or has ended.
-  private boolean resumeIfUnfinished(JobId id) {
-    Optional<Job> job = live.find(id).isPresent() ? Optional.empty() : findStoredJob(id);
-    boolean resumed = job.filter(it -> !it.state().ended() && resumeOrFail(it, rule)).isPresent();
-    starts.clearPostponed(id);
-    return resumed;
+    resumer.resumePostponed();
   }
 
   /// Builds the response to a repeated request whose job has already been accepted.
   private JobProgress progressOfAcceptedJob(JobId id) {
-    resumeIfUnfinished(id);
+    resumer.resumeIfUnfinished(id);
     return progress(id);
-  }
-
-  private Optional<Job> findStoredJob(JobId id) {
-    return Failures.emptyOn(
-        ErrorCode.NO_SUCH_JOB, () -> catalog.query(new CatalogQuery.GetJob(id)));
   }
 
   /// Whether the balancer has no job, and is not accepting one.
@@ -222,69 +166,7 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
 
   /// Defers `resumeAll` until a job is submitted or awaited. Showing or cancelling doesn't count.
   public void resumeWhenAsked(ResumeRule rule) {
-    resumeLock.lock();
-    try {
-      pendingRule = Optional.of(rule);
-    } finally {
-      resumeLock.unlock();
-    }
-  }
-
-  private void resumeIfDue() {
-    resumeLock.lock();
-    try {
-      if (pendingRule.isPresent()) {
-        ResumeRule found = pendingRule.get();
-        pendingRule = Optional.empty();
-        resumeAll(found);
-      }
-    } finally {
-      resumeLock.unlock();
-    }
-  }
-
-  /// Resumes a job, or marks it as failed if it can't be resumed. Returns whether it was resumed.
-  private boolean resumeOrFail(Job job, ResumeRule rule) {
-    List<TaskResult> done = tasks(job.id());
-    Optional<Refusal> refusal = rule.refusal(job, done.size());
-    Optional<ErrorMessage> failure =
-        refusal
-            .map(it -> ErrorMessage.of(ErrorCode.JOB_FAILED, it.why()))
-            .or(() -> tryResume(job, done));
-    if (failure.isEmpty()) {
-      LOG.info("event=job-resumed job={} tasks={}", job.id(), done.size());
-      return true;
-    }
-    // If the job may have crashed a node, its finished tasks are kept so that it can be retried.
-    Optional<NodeId> suspect = refusal.flatMap(Refusal::suspectAt);
-    boolean retryable = suspect.isPresent() && !done.isEmpty();
-    ErrorMessage why = failure.get().with(ErrorInfo.RETRY_FAILED, retryable);
-    List<TaskFailure> tasks =
-        suspect.stream()
-            .map(node ->
-                JobViews.suspectedCrashFailure(done, admission.inputBytes(job.spec()), node, why))
-            .toList();
-    End end = new End(JobState.FAILED, why, tasks, retryable);
-    catalog.execute(end.command(job.id(), JobHistory.NONE));
-    LOG.info("event=job-not-resumed job={} reason=\"{}\"", job.id(), why.text());
-    return false;
-  }
-
-  /// Tries to resume a job, and returns the reason if that is impossible.
-  private Optional<ErrorMessage> tryResume(Job job, List<TaskResult> done) {
-    try {
-      sandboxes.recheck(job.spec());
-      live.begin(job, admission.readmit(job), done);
-      return Optional.empty();
-    } catch (MillraceException e) {
-      if (e.code().kind() != ErrorCode.Kind.USER) {
-        throw e;
-      }
-      return Optional.of(ErrorMessage.of(e));
-    } catch (IllegalStateException e) {
-      LOG.error("event=job-does-not-fit job={}", job.id(), e);
-      return Optional.of(JobViews.programChanged(job.id()));
-    }
+    resumer.resumeWhenAsked(rule);
   }
 
   @Override
@@ -295,7 +177,7 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
   @Override
   public JobProgress submit(JobId id, JobRequest request) {
     return starts.attempt(
-        id, () -> findStoredJob(id).isPresent() ? progressOfAcceptedJob(id) : accept(id, request));
+        id, () -> stored.find(id).isPresent() ? progressOfAcceptedJob(id) : accept(id, request));
   }
 
   /// Accepts a job. While a cluster upgrades from 0.1, automatic splitting fails as UNSUPPORTED. It
@@ -318,7 +200,7 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
   }
 
   private JobProgress validateAndStart(JobId id, JobRequest submitted) {
-    resumeIfDue();
+    resumer.resumeIfDue();
     live.checkCapacity();
     JobRequest request = sandboxes.assign(submitted);
     ValidatedRequest valid = admission.validate(id, request);
@@ -415,8 +297,8 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
 
   @Override
   public JobProgress await(JobId id, long revision, Duration atMost) {
-    resumeIfDue();
-    if (atMost.isPositive() && isPostponed(id)) {
+    resumer.resumeIfDue();
+    if (atMost.isPositive() && resumer.isPostponed(id)) {
       Waits.pause("job " + id, Collections.min(List.of(atMost, POSTPONED_PAUSE)));
     }
     return SandboxAdmission.withWarning(
@@ -433,8 +315,8 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
   /// Returns the next part of a job's result, waiting for up to one second for it to be ready.
   /// `task` is the first task whose output the reader lacks. Fails in the same way as [#output].
   public ResultUpdate result(JobId id, int task) {
-    resumeIfDue();
-    if (isPostponed(id)) {
+    resumer.resumeIfDue();
+    if (resumer.isPostponed(id)) {
       Waits.pause("job " + id, POSTPONED_PAUSE);
       return new ResultUpdate.Pieces(List.of());
     }
@@ -453,10 +335,6 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
                 0,
                 why,
                 Optional.empty()));
-  }
-
-  private boolean isPostponed(JobId id) {
-    return inCluster && starts.whyPostponed(id).isPresent();
   }
 
   @Override
@@ -530,23 +408,19 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
   }
 
   private JobProgress restart(JobId id, Overwrite policy) {
-    resumeIfDue();
+    resumer.resumeIfDue();
     live.checkCapacity();
     Job failed = catalog.query(new CatalogQuery.GetJob(id));
     live.checkRoomForFiles(failed.spec().program());
     sandboxes.recheck(failed.spec());
     Admitted admitted = admission.readmit(failed); // first, so a failure changes nothing
     Job job = catalog.execute(IfReplaceable.of(policy, new CatalogCommand.RetryJob(id)));
-    return SandboxAdmission.withWarning(live.begin(job, admitted, tasks(id)));
-  }
-
-  private List<TaskResult> tasks(JobId id) {
-    return CatalogQuery.GetTasks.all(catalog::query, id).toList();
+    return SandboxAdmission.withWarning(live.begin(job, admitted, stored.tasks(id)));
   }
 
   @Override
   public JobProgress cancel(JobId id) {
-    return isPostponed(id) ? starts.attempt(id, () -> stop(id)) : stop(id);
+    return resumer.isPostponed(id) ? starts.attempt(id, () -> stop(id)) : stop(id);
   }
 
   private JobProgress stop(JobId id) {
@@ -579,13 +453,6 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
   public void close() {
     live.close();
     programs.close();
-    resumeLock.lock();
-    try {
-      if (pendingRule.isEmpty()) {
-        rule.stoppedNormally(live.unfinished());
-      }
-    } finally {
-      resumeLock.unlock();
-    }
+    resumer.stoppedNormally();
   }
 }

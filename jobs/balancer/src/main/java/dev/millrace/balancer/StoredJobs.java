@@ -13,10 +13,12 @@ import dev.millrace.model.JobProgress;
 import dev.millrace.model.JobState;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.StoredVersion;
+import dev.millrace.model.TaskResult;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.Page;
 import dev.millrace.net.Catalog;
 import dev.millrace.wire.catalog.KeptOutput;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -36,6 +38,16 @@ record StoredJobs(Catalog catalog) {
                 new CatalogQuery.FindJobs(
                     indexed(filter), last.map(Job::id).or(() -> before), pageJobs)))
         .filter(job -> filter.matches(job.spec(), job.state()));
+  }
+
+  Optional<Job> find(JobId id) {
+    return Failures.emptyOn(
+        ErrorCode.NO_SUCH_JOB, () -> catalog.query(new CatalogQuery.GetJob(id)));
+  }
+
+  /// The results of a job's finished tasks.
+  List<TaskResult> tasks(JobId id) {
+    return CatalogQuery.GetTasks.all(catalog::query, id).toList();
   }
 
   Stream<Job> unfinished() {

@@ -5,8 +5,8 @@
 /// is validated by `JobAdmission`. If `ResultReuse` finds an earlier result, that result is used.
 /// Otherwise the job is committed to the catalog and handed to `LiveJobs`, which runs it and
 /// publishes its result. `ResultStream` streams the result to readers, and `JobCleanup` cleans up
-/// later. Jobs and their finished tasks are recorded in the catalog, so a new balancer can resume
-/// them.
+/// later. Jobs and their finished tasks are recorded in the catalog, so a new balancer's
+/// `JobResumer` can continue them.
 @NullMarked
 package dev.millrace.balancer;
 
