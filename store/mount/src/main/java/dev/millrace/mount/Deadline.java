@@ -21,8 +21,7 @@ import java.util.function.Function;
 /// store. The program can't be killed while it waits for the reply, so no call may wait forever.
 ///
 /// Each call runs on its own thread. After a timeout, that thread is *abandoned*: it keeps running,
-/// but its result is ignored. It isn't interrupted, because Java closes a file channel when a
-/// thread that uses it is interrupted, and the file could belong to a node running in this process.
+/// but its result is ignored.
 public final class Deadline implements AutoCloseable {
   /// The maximum number of calls in progress, including abandoned calls that haven't returned.
   private static final int MAX_CALLS = 1024;

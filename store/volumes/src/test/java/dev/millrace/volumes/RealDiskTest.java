@@ -18,7 +18,10 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -198,6 +201,42 @@ final class RealDiskTest {
       assertThat(Thread.interrupted()).isTrue();
       Chunks.append(store, Chunks.of(1, 2, 5_000));
       assertThat(store.usage().chunks()).isEqualTo(2);
+    }
+  }
+
+  /// An interrupt in the middle of a read or write closes the channel that all callers share.
+  @Test
+  void interruptsDuringCallsHarmNeitherTheCallerNorOthers() throws Exception {
+    List<EncryptedChunk> chunks =
+        IntStream.range(0, 60)
+            .mapToObj(i -> Chunks.of(1, i, i % 2 == 0 ? 5_000 : 400_000))
+            .toList();
+    try (DiskStore store = open("disk")) {
+      List<FutureTask<Boolean>> calls = new ArrayList<>();
+      List<Thread> threads = new ArrayList<>();
+      for (int i = 0; i < 4; i++) {
+        List<EncryptedChunk> own = chunks.subList(15 * i, 15 * (i + 1));
+        calls.add(new FutureTask<>(() -> own.forEach(chunk -> appendAndRead(store, chunk)), true));
+        threads.add((i % 2 == 0 ? Thread.ofVirtual() : Thread.ofPlatform()).start(calls.getLast()));
+      }
+      while (!calls.stream().allMatch(FutureTask::isDone)) {
+        threads.subList(0, 3).forEach(Thread::interrupt); // The fourth only shares the files.
+        // NOLINT: the pause only spaces out the interrupts, so that calls can make progress
+        LockSupport.parkNanos(200_000);
+      }
+      for (FutureTask<Boolean> call : calls) {
+        assertThat(call.get()).isTrue();
+      }
+    }
+    try (DiskStore store = open("disk")) {
+      chunks.forEach(it -> assertThat(Chunks.read(store, it)).isEqualTo(Chunks.encrypted(it)));
+    }
+  }
+
+  private static void appendAndRead(DiskStore store, EncryptedChunk chunk) {
+    Chunks.append(store, chunk);
+    for (int i = 0; i < 10; i++) {
+      assertThat(Chunks.read(store, chunk)).isEqualTo(Chunks.encrypted(chunk));
     }
   }
 }

@@ -37,10 +37,6 @@ import org.slf4j.LoggerFactory;
 ///
 /// Directives and events are numbered within a *session*, so that each is applied exactly once. A
 /// new session begins whenever the balancer gives up on the host's workers.
-///
-/// The threads are never interrupted. A request that is addressed to this same node runs directly
-/// on the calling thread, and may read a storage volume. An interrupt would then close that
-/// volume's file channel for all its users.
 final class HostConnection implements Registration {
   /// A batch that is not acknowledged in this time is sent again.
   private static final Duration ACKNOWLEDGEMENT_TIMEOUT = Duration.ofSeconds(1);

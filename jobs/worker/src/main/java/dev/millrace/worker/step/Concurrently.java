@@ -9,8 +9,8 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// Overlaps many calls that wait for the store. Unlike `Gatherers.mapConcurrent`, it never
-/// interrupts a thread, which would close the files of a storage node in the same process.
+/// Overlaps many calls that wait for the store. Unlike with `Gatherers.mapConcurrent`, a slow call,
+/// such as one for a large file, doesn't keep later calls from starting.
 final class Concurrently {
   private Concurrently() {}
 
