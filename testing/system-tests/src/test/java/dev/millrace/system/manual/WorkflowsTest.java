@@ -124,6 +124,24 @@ final class WorkflowsTest {
   }
 
   @Test
+  @Tag("needs:fuse")
+  void theDeprecationIsShownOnceOnTheTerminalAndNotInAStepsOutput() throws Exception {
+    String steps =
+        """
+        export PATH=$PWD:$PWD/docs/examples/workflows:$PATH
+        mkdir task tmp; export TMPDIR=$PWD/tmp; cd task; echo 'echo out; echo err >&2' > .command.sh
+        step='millrace-step nextflow .command.sh >> ../streams 2>&1'
+        python3 -c 'import pty, sys; pty.spawn(sys.argv[1:])' sh -c "$step && $step" < /dev/null
+        echo streams:; cat ../streams
+        """;
+    try (PageCommands reader = new PageCommands(folder)) {
+      assertThat(reader.run(steps, Map.of()))
+          .containsOnlyOnce("deprecated")
+          .containsSubsequence("use 'millrace workflow'", "streams:", "out\nerr\n", "out\nerr\n");
+    }
+  }
+
+  @Test
   @Tag("needs:debian-java")
   @Tag("fetch:nextflow")
   void nextflowRunsItsStepsAsJobs() throws Exception {
