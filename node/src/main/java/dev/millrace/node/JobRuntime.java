@@ -138,7 +138,7 @@ final class JobRuntime implements AutoCloseable {
         parent.resolve("scratch-" + home.node()), DiskSet.options(config)::headRoomOf);
   }
 
-  /// Starts the background task that removes the worker's unused copies of stored files. It runs
+  /// Starts the background tasks that remove the worker's unused copies of stored files. They run
   /// until this object is closed.
   void startRemovingUnusedCopies(Duties duties) {
     maintenance.add(
@@ -151,6 +151,7 @@ final class JobRuntime implements AutoCloseable {
               sandbox.removeOrphans();
               environments.removeUnneeded(isStored);
             }));
+    maintenance.add(duties.start(Duty.SHARED_PAGES, () -> scratch.dropUnneededPages(isStored)));
   }
 
   /// Makes each later query leave a started SQL engine ready for the next query.

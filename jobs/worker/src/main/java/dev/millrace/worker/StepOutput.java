@@ -18,21 +18,21 @@ import org.jspecify.annotations.Nullable;
 /// The output of a task that runs a workflow step: the command's standard streams and the files
 /// that it changed, which a [StepReport] describes.
 final class StepOutput extends TaskOutput {
-  private final StepCall call;
+  private final StepRun step;
   private final TaskData data;
   private final StepWriter writer;
   private @Nullable StepReport report;
 
   StepOutput(StepCall call, TaskData data, TaskOrder order, LocalAttempt attempt) {
     super(order, attempt);
-    this.call = call;
+    this.step = new StepRun(call, order.job().account());
     this.data = data;
     this.writer = new StepWriter(data, order, attempt::check);
   }
 
   /// Runs the step. Everything that it wrote is durable afterwards.
   void run(LogTail stdout, TaskContext context) {
-    report = new StepRun(call).execute(data, writer, stdout::add, context);
+    report = step.execute(data, writer, stdout::add, context);
   }
 
   @Override

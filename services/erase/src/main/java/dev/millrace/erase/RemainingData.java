@@ -67,7 +67,7 @@ final class RemainingData {
     remains.add(
         new Remain(
             "workers",
-            "unencrypted copies of environments and of --ship and --with files on workers; if a worker was killed, they remain until it restarts, and so do container images on a stopped worker",
+            "unencrypted copies of environments and of --ship and --with files on workers, and pages of large files that steps have read, in their memory; if a worker was killed, they remain until it restarts, and so do container images on a stopped worker",
             Optional.of(now + WORKER_COPY_LIFETIME.toMillis())));
     remains.add(
         new Remain(

@@ -14,6 +14,7 @@ public enum Errno {
   EXDEV(18),
   EISDIR(21),
   EINVAL(22),
+  ETXTBSY(26),
   EFBIG(27),
   ENOSPC(28),
   EROFS(30),

@@ -14,6 +14,8 @@ import java.lang.foreign.SymbolLookup;
 import java.lang.invoke.MethodHandle;
 import java.nio.file.Path;
 import java.util.Set;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
 
 /// The open `/dev/fuse` descriptor of an [InodeMount], which uses libfuse only to perform the
 /// mount. Thread-safe.
@@ -35,14 +37,21 @@ final class FuseDevice implements AutoCloseable {
   private static final MethodHandle WRITE = function("write", TRANSFER);
   private static final MethodHandle CLOSE = function("close", FunctionDescriptor.ofVoid(JAVA_INT));
 
+  private static final int NOTIFY_INVAL_INODE = 2;
+  private static final int INVAL_INODE_BYTES = 40;
+
   private final int descriptor;
+
+  /// Keeps [#dropPages] from writing to a descriptor that has been closed, and perhaps reused.
+  private final ReadWriteLock closing = new ReentrantReadWriteLock();
+
+  private boolean closed;
 
   private FuseDevice(int descriptor) {
     this.descriptor = descriptor;
   }
 
-  private static MethodHandle function(
-      String name, FunctionDescriptor type, Linker.Option... options) {
+  static MethodHandle function(String name, FunctionDescriptor type, Linker.Option... options) {
     Linker linker = Linker.nativeLinker();
     return linker.downcallHandle(linker.defaultLookup().findOrThrow(name), type, options);
   }
@@ -106,13 +115,37 @@ final class FuseDevice implements AutoCloseable {
     }
   }
 
-  /// Closes the device. No thread may be using it.
+  /// Removes an inode's pages from the kernel's cache, if it has any. The file must not be open:
+  /// the kernel would wait for its requests, and if this process were killed meanwhile, it could
+  /// never exit.
+  void dropPages(long nodeId) {
+    closing.readLock().lock();
+    try (Arena arena = Arena.ofConfined()) {
+      // The header has the length, the notification's code and a request id of 0. The node id is
+      // followed by an offset and a length of 0, which stand for the whole file.
+      MemorySegment message = arena.allocate(INVAL_INODE_BYTES, Long.BYTES);
+      message.set(JAVA_INT, 0, INVAL_INODE_BYTES);
+      message.set(JAVA_INT, 4, NOTIFY_INVAL_INODE);
+      message.set(JAVA_LONG, 16, nodeId);
+      if (!closed) {
+        send(message, INVAL_INODE_BYTES);
+      }
+    } finally {
+      closing.readLock().unlock();
+    }
+  }
+
+  /// Closes the device. No thread may be receiving or sending.
   @Override
   public void close() {
+    closing.writeLock().lock();
     try {
+      closed = true;
       CLOSE.invokeExact(descriptor);
     } catch (Throwable e) {
       throw new IllegalStateException("bug: close", e);
+    } finally {
+      closing.writeLock().unlock();
     }
   }
 }

@@ -11,10 +11,6 @@ import java.time.Instant;
 final class FuseMessages {
   static final int TYPE_BITS = 0170000;
 
-  /// How long the kernel may cache names and attributes. A tree changes only through the kernel, so
-  /// that cache never becomes stale.
-  private static final long CACHE_SECONDS = 86_400;
-
   /// Many programs size their buffers by `st_blksize`, and each write is a request.
   private static final int PREFERRED_IO_BYTES = 128 * 1024;
 
@@ -61,24 +57,30 @@ final class FuseMessages {
     return name;
   }
 
-  /// Writes `fuse_entry_out`, the response to a lookup.
+  /// What the kernel is told about a file or folder.
   ///
-  /// @param nodeId the inode number. 0 tells the kernel to remember that the name does not exist
-  static void entryOut(ByteBuffer out, long nodeId, Entry entry, Owner owner) {
+  /// @param nodeId 0 tells the kernel to remember that a name does not exist
+  /// @param serialNumber the `st_ino` that programs see
+  /// @param cacheSeconds how long the kernel may cache the name and the attributes
+  record Description(long nodeId, long serialNumber, Entry entry, long cacheSeconds) {}
+
+  /// Writes `fuse_entry_out`, the response to a lookup.
+  static void entryOut(ByteBuffer out, Description file, Owner owner) {
     // nodeid, generation, entry_valid, attr_valid, and the two validities' nanoseconds.
-    out.putLong(nodeId).putLong(0).putLong(CACHE_SECONDS).putLong(CACHE_SECONDS).putLong(0);
-    attr(out, nodeId, entry, owner);
+    out.putLong(file.nodeId()).putLong(0);
+    out.putLong(file.cacheSeconds()).putLong(file.cacheSeconds()).putLong(0);
+    attr(out, file.serialNumber(), file.entry(), owner);
   }
 
-  static void attrOut(ByteBuffer out, long nodeId, Entry entry, Owner owner) {
+  static void attrOut(ByteBuffer out, Description file, Owner owner) {
     // attr_valid, and then its nanoseconds and padding.
-    out.putLong(CACHE_SECONDS).putLong(0);
-    attr(out, nodeId, entry, owner);
+    out.putLong(file.cacheSeconds()).putLong(0);
+    attr(out, file.serialNumber(), file.entry(), owner);
   }
 
-  private static void attr(ByteBuffer out, long nodeId, Entry entry, Owner owner) {
+  private static void attr(ByteBuffer out, long serialNumber, Entry entry, Owner owner) {
     Instant time = entry.modified();
-    out.putLong(nodeId).putLong(entry.sizeBytes());
+    out.putLong(serialNumber).putLong(entry.sizeBytes());
     out.putLong(Math.ceilDiv(entry.sizeBytes(), SECTOR_BYTES));
     // atime, mtime and ctime are all the modification time: their seconds, then their nanoseconds.
     out.putLong(time.getEpochSecond())
@@ -95,13 +97,16 @@ final class FuseMessages {
   ///
   /// @param nextOffset the offset at which the listing continues after this entry
   static boolean dirent(
-      ByteBuffer out, long nodeId, long nextOffset, String name, Entry.Kind kind) {
+      ByteBuffer out, long serialNumber, long nextOffset, String name, Entry.Kind kind) {
     byte[] bytes = name.getBytes(UTF_8);
     int padding = Math.floorMod(-bytes.length, Long.BYTES);
     if (out.remaining() < DIRENT_HEAD_BYTES + bytes.length + padding) {
       return false;
     }
-    out.putLong(nodeId).putLong(nextOffset).putInt(bytes.length).putInt(type(kind) >> TYPE_SHIFT);
+    out.putLong(serialNumber)
+        .putLong(nextOffset)
+        .putInt(bytes.length)
+        .putInt(type(kind) >> TYPE_SHIFT);
     out.put(bytes).put(new byte[padding]);
     return true;
   }

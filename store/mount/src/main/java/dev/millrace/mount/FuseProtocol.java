@@ -3,22 +3,25 @@ package dev.millrace.mount;
 import static dev.millrace.mount.FuseMessages.fileName;
 
 import dev.millrace.mount.FileTree.Handle;
+import dev.millrace.mount.FuseMessages.Description;
 import dev.millrace.mount.InodeTree.Node;
+import dev.millrace.mount.SharedInodes.Location;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// Serves the requests of the FUSE kernel protocol from the trees of an [InodeMount]. Thread-safe.
 ///
 /// Each tree appears as one folder in the mount's root. The kernel refers to a file or folder by a
 /// 64-bit *node id*. Its upper 32 bits are the number of a tree, and its lower 32 bits are an inode
-/// in that tree. Tree number 0 stands for the mount's root folder.
+/// in that tree. Tree number 0 stands for the mount's root folder. The node id of one of the
+/// [SharedInodes] belongs to no tree, so a request for it goes to the tree of the calling process.
 ///
 /// Locks, named pipes and sockets need no code, because the kernel implements them itself. A
 /// request that isn't implemented here gets ENOSYS, and the kernel then stops sending requests of
@@ -99,30 +102,31 @@ final class FuseProtocol {
   /// The permission bits and the sticky bit. Set-user-id and set-group-id bits are dropped.
   private static final int MODE_BITS = 01777;
 
+  /// How long the kernel may cache names and attributes. A tree changes only through the kernel, so
+  /// that cache never becomes stale.
+  private static final long CACHE_SECONDS = 86_400;
+
   private static final Entry MOUNT_ROOT = new Entry(Entry.Kind.FOLDER, 0, Instant.EPOCH, 0555, 1);
 
   private final Owner owner;
   private final SlowRequests slowRequests;
   private final Consumer<Throwable> onBug;
-  private final Map<String, Integer> treeNumbers = new ConcurrentHashMap<>();
-  private final Map<Integer, InodeTree> trees = new ConcurrentHashMap<>();
-
-  /// The open files, keyed by the handle number that the kernel was given.
-  private final Map<Long, Handle> files = new ConcurrentHashMap<>();
+  private final MountedTrees trees;
+  private final SharedInodes shared;
 
   /// The listings of open folders, keyed by handle. A listing is a snapshot, which is only
   /// refreshed when the program reads the folder from the start again.
   private final Map<Long, List<Map.Entry<String, Node>>> listings = new ConcurrentHashMap<>();
-
-  private final AtomicInteger lastTree = new AtomicInteger();
-  private final AtomicLong lastHandle = new AtomicLong();
 
   /// Whether the kernel's protocol version is at least [#COHERENT_DIRECT_WRITES].
   private volatile boolean directWrites;
 
   /// @param owner the user and group that all files are reported to belong to
   /// @param onBug receives unexpected exceptions, for which the program gets EIO
-  FuseProtocol(Owner owner, Consumer<Throwable> onBug, SlowRequests slowRequests) {
+  FuseProtocol(
+      MountedTrees trees, Owner owner, Consumer<Throwable> onBug, SlowRequests slowRequests) {
+    this.trees = trees;
+    this.shared = trees.shared();
     this.slowRequests = slowRequests;
     this.owner = owner;
     this.onBug = onBug;
@@ -130,16 +134,6 @@ final class FuseProtocol {
 
   SlowRequests slowRequests() {
     return slowRequests;
-  }
-
-  void add(String name, InodeTree tree) {
-    int number = lastTree.incrementAndGet();
-    trees.put(number, tree);
-    treeNumbers.put(name, number);
-  }
-
-  void remove(String name) {
-    Optional.ofNullable(treeNumbers.remove(name)).ifPresent(trees::remove);
   }
 
   /// Replaces the request in `buffer` with its response, and returns the response's length, or 0 if
@@ -197,8 +191,36 @@ final class FuseProtocol {
     return (int) (nodeId >>> Integer.SIZE);
   }
 
-  private static long nodeId(int tree, int inode) {
-    return (long) tree << Integer.SIZE | inode;
+  static long nodeId(int tree, int inode) {
+    return (long) tree << Integer.SIZE | Integer.toUnsignedLong(inode);
+  }
+
+  static boolean isShared(long nodeId) {
+    return treeNumber(nodeId) == SharedInodes.TREE;
+  }
+
+  private static long serialNumber(int tree, Node node) {
+    return node.key().map(SharingKey::serialNumber).orElse(nodeId(tree, node.number()));
+  }
+
+  /// Describes a tree's file or folder, which the kernel knows as `nodeId`.
+  private Description describe(long nodeId, int tree, Node node) {
+    if (isShared(nodeId) && shared.owner(nodeId).filter(it -> it.tree() == tree).isEmpty()) {
+      return describeShared(nodeId);
+    }
+    return new Description(nodeId, serialNumber(tree, node), node.entry(), CACHE_SECONDS);
+  }
+
+  /// Describes a shared inode that hasn't been taken over. If that can still happen, the kernel
+  /// must ask every time, because the name then leads to another inode in all other trees.
+  private Description describeShared(long nodeId) {
+    SharingKey key = shared.key(nodeId);
+    return new Description(
+        nodeId, key.serialNumber(), key.entry(), key.readOnly() ? CACHE_SECONDS : 0);
+  }
+
+  private static Description describeMountRoot(long nodeId) {
+    return new Description(nodeId, nodeId, MOUNT_ROOT, CACHE_SECONDS);
   }
 
   /// One request. The response overwrites it, so all arguments must be read first.
@@ -206,11 +228,14 @@ final class FuseProtocol {
     private final ByteBuffer in;
     private final ByteBuffer out;
     private final long nodeId;
-    private final int inode;
+    private final int thread;
+
+    /// The tree and inode that the request is for, once [#target] has found them.
+    private @Nullable Location target;
 
     Request(ByteBuffer buffer) {
       this.nodeId = buffer.getLong(16);
-      this.inode = (int) nodeId;
+      this.thread = buffer.getInt(32);
       this.in = buffer.position(IN_HEADER_BYTES);
       this.out = buffer.duplicate().order(buffer.order()).clear().position(OUT_HEADER_BYTES);
     }
@@ -224,16 +249,16 @@ final class FuseProtocol {
         case GETATTR -> attributes();
         case SETATTR -> setAttributes();
         case ACCESS -> access(in.getInt());
-        case STATFS -> FuseMessages.statfsOut(out, inMountRoot() ? 0 : tree().freeBytes());
-        case READLINK -> out.put(tree().readLink(inode));
+        case STATFS -> FuseMessages.statfsOut(out, freeBytes());
+        case READLINK -> out.put(tree().readLink(inode()));
         case SYMLINK ->
-            replyWithEntry(tree().makeSymlink(inode, fileName(in), FuseMessages.text(in)));
+            replyWithEntry(tree().makeSymlink(inode(), fileName(in), FuseMessages.text(in)));
         case MKNOD -> makeSpecial();
         case MKDIR ->
             replyWithEntry(make(Entry.Kind.FOLDER, /* mode= */ intAt(0), /* nameOffset= */ 8));
         case CREATE -> create();
-        case LINK -> replyWithEntry(tree().link(inSameTree(in.getLong()), inode, fileName(in)));
-        case UNLINK, RMDIR -> tree().remove(inode, fileName(in));
+        case LINK -> link(in.getLong());
+        case UNLINK, RMDIR -> tree().remove(inode(), fileName(in));
         case RENAME -> rename(/* flags= */ 0, /* nameOffset= */ 8);
         case RENAME2 -> rename(/* flags= */ intAt(8), /* nameOffset= */ 16);
         case OPEN -> open(in.getInt());
@@ -245,8 +270,8 @@ final class FuseProtocol {
                 /* mode= */ intAt(24),
                 /* offset= */ longAt(8),
                 /* length= */ longAt(16),
-                tree()::freeBytes);
-        case RELEASE -> Optional.ofNullable(files.remove(longAt(0))).ifPresent(Handle::close);
+                this::freeBytes);
+        case RELEASE -> trees.close(longAt(0));
         case OPENDIR -> openFolder();
         case READDIR -> list();
         case RELEASEDIR -> listings.remove(longAt(0));
@@ -265,21 +290,40 @@ final class FuseProtocol {
 
     /// The path of the file, or for a request that has a name, of its folder.
     String path() {
-      InodeTree tree = trees.get(treeNumber(nodeId));
-      return tree == null ? "" : tree.describe(inode);
+      return isShared(nodeId)
+          ? shared.describe(nodeId)
+          : trees.find(treeNumber(nodeId)).map(tree -> tree.describe((int) nodeId)).orElse("");
     }
 
     private boolean inMountRoot() {
       return treeNumber(nodeId) == 0;
     }
 
+    private Location target() {
+      if (target == null) {
+        target =
+            isShared(nodeId)
+                ? shared.locate(nodeId, trees.treeOf(thread))
+                : new Location(treeNumber(nodeId), (int) nodeId);
+      }
+      return target;
+    }
+
     /// Returns the request's tree. Fails for the mount's root, and if the tree has been removed.
     private InodeTree tree() {
-      InodeTree tree = trees.get(treeNumber(nodeId));
-      if (tree == null) {
-        throw (inMountRoot() ? Errno.EACCES : Errno.ESTALE).errnoException();
+      if (inMountRoot()) {
+        throw Errno.EACCES.errnoException();
       }
-      return tree;
+      return trees.get(target().tree());
+    }
+
+    private int inode() {
+      return target().inode();
+    }
+
+    private long freeBytes() {
+      int tree = isShared(nodeId) ? trees.treeOf(thread).orElse(0) : treeNumber(nodeId);
+      return tree == 0 ? 0 : trees.get(tree).freeBytes();
     }
 
     /// Returns the inode of a second node id in the request, which must be in the same tree.
@@ -292,11 +336,7 @@ final class FuseProtocol {
 
     /// Returns the open file whose handle is the request's first field.
     private Handle file() {
-      Handle file = files.get(longAt(0));
-      if (file == null) {
-        throw Errno.EBADF.errnoException();
-      }
-      return file;
+      return trees.file(longAt(0));
     }
 
     private void init() {
@@ -313,32 +353,37 @@ final class FuseProtocol {
     }
 
     private void lookUp(String name) {
-      if (!inMountRoot()) {
-        // For a missing name, node id 0 lets the kernel cache the miss. The response must still
-        // contain attributes, so it gets those of MOUNT_ROOT, which the kernel ignores.
-        tree()
-            .lookUp(inode, name)
-            .ifPresentOrElse(
-                this::replyWithEntry, () -> FuseMessages.entryOut(out, 0, MOUNT_ROOT, owner));
+      if (inMountRoot()) {
+        int number = trees.number(name);
+        InodeTree tree = trees.find(number).orElseThrow(Errno.ENOENT::errnoException);
+        Node root = tree.stat(InodeTree.ROOT);
+        FuseMessages.entryOut(out, describe(nodeId(number, root.number()), number, root), owner);
         return;
       }
-      int number = treeNumbers.getOrDefault(name, 0);
-      InodeTree tree = trees.get(number);
-      if (tree == null) {
-        throw Errno.ENOENT.errnoException();
-      }
-      FuseMessages.entryOut(out, nodeId(number, InodeTree.ROOT), tree.stat(InodeTree.ROOT), owner);
+      // For a missing name, node id 0 lets the kernel cache the miss. The response must still
+      // contain attributes, so it gets those of MOUNT_ROOT, which the kernel ignores.
+      tree()
+          .lookUp(inode(), name)
+          .ifPresentOrElse(
+              this::replyWithEntry, () -> FuseMessages.entryOut(out, describeMountRoot(0), owner));
     }
 
     private void replyWithEntry(Node node) {
-      FuseMessages.entryOut(out, nodeId(treeNumber(nodeId), node.number()), node.entry(), owner);
+      var file = new Location(treeNumber(nodeId), node.number());
+      long id = nodeId(file.tree(), file.inode());
+      if (node.key().isPresent()) {
+        if (!shared.wasLookedUp(file)) {
+          // Sharing needs the callers' mount tables, which a worker may be unable to read.
+          shared.addLookup(file, node.key().get(), !CallerMounts.topFolders(thread).isEmpty());
+        }
+        id = shared.nodeId(file).orElse(id);
+      }
+      FuseMessages.entryOut(out, describe(id, file.tree(), node), owner);
     }
 
     private void forget(long forgotten, long references) {
-      InodeTree tree = trees.get(treeNumber(forgotten));
-      if (tree != null) {
-        tree.forget((int) forgotten, references);
-      }
+      // A tree keeps the references to a shared inode until it is removed.
+      trees.find(treeNumber(forgotten)).ifPresent(tree -> tree.forget((int) forgotten, references));
     }
 
     /// Handles BATCH_FORGET: a count, padded to 8 bytes, and then that many pairs of a node id and
@@ -351,7 +396,20 @@ final class FuseProtocol {
     }
 
     private void attributes() {
-      FuseMessages.attrOut(out, nodeId, inMountRoot() ? MOUNT_ROOT : tree().stat(inode), owner);
+      Description description;
+      if (inMountRoot()) {
+        description = describeMountRoot(nodeId);
+      } else if (!isShared(nodeId)) {
+        description = describe(nodeId, treeNumber(nodeId), tree().stat(inode()));
+      } else {
+        // All callers must get the same attributes, because the kernel keeps one copy.
+        description =
+            shared
+                .owner(nodeId)
+                .map(it -> describe(nodeId, it.tree(), trees.get(it.tree()).stat(it.inode())))
+                .orElseGet(() -> describeShared(nodeId));
+      }
+      FuseMessages.attrOut(out, description, owner);
     }
 
     /// Handles SETATTR. The numeric offsets are those of `struct fuse_setattr_in`: size at 16,
@@ -364,31 +422,33 @@ final class FuseProtocol {
           || ((validFields & FATTR_GID) != 0 && intAt(80) != owner.group())) {
         throw Errno.EPERM.errnoException();
       }
+      trees.beforeChange(nodeId, target());
       if ((validFields & FATTR_SIZE) != 0) {
+        trees.requireNoStaleHandles(target());
         // With a file handle (`ftruncate`), the permission was checked when the file was opened.
         if ((validFields & FATTR_FH) == 0) {
-          tree.requireAccess(inode, InodeTree.WRITE);
+          tree.requireAccess(inode(), InodeTree.WRITE);
         }
-        tree.resize(inode, longAt(16));
+        tree.resize(inode(), longAt(16));
       }
       if ((validFields & FATTR_MODE) != 0) {
-        tree.setMode(inode, intAt(68) & MODE_BITS);
+        tree.setMode(inode(), intAt(68) & MODE_BITS);
       }
       if ((validFields & FATTR_MTIME_NOW) != 0) {
-        tree.setModified(inode, Optional.empty());
+        tree.setModified(inode(), Optional.empty());
       } else if ((validFields & FATTR_MTIME) != 0) {
         // The store keeps times as nanoseconds in 64 bits. A time outside that range is clamped
         // rather than rejected, as on local file systems.
         long limit = Long.MAX_VALUE / 1_000_000_000 - 1;
         long seconds = Math.clamp(longAt(40), -limit, limit);
-        tree.setModified(inode, Optional.of(Instant.ofEpochSecond(seconds, intAt(60))));
+        tree.setModified(inode(), Optional.of(Instant.ofEpochSecond(seconds, intAt(60))));
       }
       attributes();
     }
 
     private void access(int permissions) {
       if (!inMountRoot()) {
-        tree().requireAccess(inode, permissions);
+        tree().requireAccess(inode(), permissions);
       }
     }
 
@@ -397,7 +457,7 @@ final class FuseProtocol {
     /// @param nameOffset the size of the request structure, which precedes the name
     private Node make(Entry.Kind kind, int mode, int nameOffset) {
       in.position(IN_HEADER_BYTES + nameOffset);
-      return tree().make(inode, fileName(in), kind, mode & MODE_BITS);
+      return tree().make(inode(), fileName(in), kind, mode & MODE_BITS);
     }
 
     /// Handles MKNOD, which may create a regular file, a pipe or a socket, but not a device.
@@ -415,9 +475,24 @@ final class FuseProtocol {
     private void create() {
       int flags = intAt(0);
       Node node = make(Entry.Kind.FILE, /* mode= */ intAt(4), /* nameOffset= */ 16);
-      Handle file = tree().open(node.number(), /* truncate= */ false);
+      int tree = treeNumber(nodeId);
+      var file = new Location(tree, node.number());
+      long handle =
+          trees.open(nodeId(tree, file.inode()), file, /* writes= */ true, /* truncate= */ false);
       replyWithEntry(node);
-      opened(file, flags);
+      opened(handle, flags);
+    }
+
+    private void link(long linked) {
+      int file;
+      if (isShared(linked)) {
+        Location location = shared.locate(linked, OptionalInt.of(treeNumber(nodeId)));
+        trees.beforeChange(linked, location);
+        file = location.inode();
+      } else {
+        file = inSameTree(linked);
+      }
+      replyWithEntry(tree().link(file, inode(), fileName(in)));
     }
 
     /// Handles a rename. The request's structure starts with the target folder's node id, and is
@@ -427,7 +502,7 @@ final class FuseProtocol {
         throw Errno.EINVAL.errnoException();
       }
       in.position(IN_HEADER_BYTES + nameOffset);
-      tree().rename(inode, fileName(in), inSameTree(longAt(0)), fileName(in));
+      tree().rename(inode(), fileName(in), inSameTree(longAt(0)), fileName(in));
     }
 
     private void open(int flags) {
@@ -435,16 +510,14 @@ final class FuseProtocol {
       // Opening a program in order to execute it (FMODE_EXEC) needs no read permission.
       boolean reads = (flags & O_ACCMODE) != O_WRONLY && (flags & FMODE_EXEC) == 0;
       boolean writes = (flags & O_ACCMODE) != O_RDONLY || truncate;
-      tree().requireAccess(inode, (reads ? InodeTree.READ : 0) | (writes ? InodeTree.WRITE : 0));
-      opened(tree().open(inode, truncate), flags);
+      tree().requireAccess(inode(), (reads ? InodeTree.READ : 0) | (writes ? InodeTree.WRITE : 0));
+      opened(trees.open(nodeId, target(), writes, truncate), flags);
     }
 
-    /// Registers an open file, and writes its handle to the response. A file that is open only for
-    /// writing can't be memory-mapped, so its writes can bypass the page cache. This is only done
-    /// if the kernel invalidates the cache after such a write (`directWrites`).
-    private void opened(Handle file, int flags) {
-      long number = lastHandle.incrementAndGet();
-      files.put(number, file);
+    /// Writes the handle of an open file to the response. A file that is open only for writing
+    /// can't be memory-mapped, so its writes can bypass the page cache. This is only done if the
+    /// kernel invalidates the cache after such a write (`directWrites`).
+    private void opened(long number, int flags) {
       boolean direct = directWrites && (flags & O_ACCMODE) == O_WRONLY;
       // The kernel may keep its cached pages, unless the file has just been truncated.
       int caching = (flags & O_TRUNC) == 0 ? FOPEN_KEEP_CACHE : 0;
@@ -466,7 +539,7 @@ final class FuseProtocol {
 
     private void openFolder() {
       access(InodeTree.READ);
-      out.putLong(lastHandle.incrementAndGet()).putLong(0);
+      out.putLong(trees.newHandleNumber()).putLong(0);
     }
 
     /// Handles READDIR, writing as many entries as fit. The offset is an index into the listing.
@@ -477,12 +550,12 @@ final class FuseProtocol {
       out.limit(OUT_HEADER_BYTES + intAt(16));
       List<Map.Entry<String, Node>> names = listings.get(handle);
       if (names == null || offset == 0) {
-        names = inMountRoot() ? List.of() : List.copyOf(tree().list(inode).entrySet());
+        names = inMountRoot() ? List.of() : List.copyOf(tree().list(inode()).entrySet());
         listings.put(handle, names);
       }
       for (int i = Math.clamp(offset, 0, names.size()); i < names.size(); i++) {
         Node node = names.get(i).getValue();
-        long id = nodeId(treeNumber(nodeId), node.number());
+        long id = serialNumber(treeNumber(nodeId), node);
         if (!FuseMessages.dirent(out, id, i + 1L, names.get(i).getKey(), node.entry().kind())) {
           return;
         }

@@ -3,6 +3,7 @@ package dev.millrace.mount;
 import dev.millrace.base.Clock;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.ProcessUser;
+import dev.millrace.model.ObjectRef;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
@@ -10,6 +11,7 @@ import java.nio.ByteOrder;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /// A FUSE mount that exposes any number of [InodeTree]s, each as one folder. Its root lists
@@ -29,6 +31,7 @@ public final class InodeMount implements AutoCloseable {
 
   private final MountPoint point;
   private final FuseDevice device;
+  private final MountedTrees trees;
   private final FuseProtocol protocol;
 
   /// A helper process that unmounts the folder if this process dies.
@@ -37,7 +40,13 @@ public final class InodeMount implements AutoCloseable {
   private final AtomicInteger threads = new AtomicInteger();
   private final AtomicInteger idleThreads = new AtomicInteger();
 
-  private InodeMount(MountPoint point, FuseDevice device, FuseProtocol protocol, Process guard) {
+  private InodeMount(
+      MountPoint point,
+      FuseDevice device,
+      MountedTrees trees,
+      FuseProtocol protocol,
+      Process guard) {
+    this.trees = trees;
     this.point = point;
     this.device = device;
     this.protocol = protocol;
@@ -56,18 +65,23 @@ public final class InodeMount implements AutoCloseable {
   public static InodeMount start(
       MountPoint point,
       Supplier<Owner> owner,
+      Clock clock,
       Consumer<Throwable> onBug,
       Consumer<SlowRequests.Report> onSlow) {
     Path library = FuseLibrary.usableLibrary();
     point.prepare();
-    var protocol = new FuseProtocol(owner.get(), onBug, new SlowRequests(Clock.system(), onSlow));
+    Owner fileOwner = owner.get();
     String options =
         "rw,nosuid,nodev,fsname=millrace,subtype="
             + MountPoint.SUBTYPE
             + (ProcessUser.isRoot() ? ",allow_other" : "");
     Process guard = point.startGuard();
     try {
-      var mount = new InodeMount(point, FuseDevice.mount(library, point, options), protocol, guard);
+      FuseDevice device = FuseDevice.mount(library, point, options);
+      var trees = new MountedTrees(clock, device::dropPages);
+      var protocol =
+          new FuseProtocol(trees, fileOwner, onBug, new SlowRequests(Clock.system(), onSlow));
+      var mount = new InodeMount(point, device, trees, protocol, guard);
       protocol.slowRequests().startWatching();
       mount.addThread();
       return mount;
@@ -82,13 +96,19 @@ public final class InodeMount implements AutoCloseable {
   /// @param name the folder's name. It must never have been used before, because the kernel caches
   ///   it
   public Path show(String name, InodeTree tree) {
-    protocol.add(name, tree);
+    trees.add(name, tree);
     return point.path().resolve(name);
   }
 
-  /// Removes a tree. The kernel's remaining requests for it fail.
+  /// Removes a tree, and drops the cached pages of the files that it doesn't share. The kernel's
+  /// remaining requests for it fail.
   public void hide(String name) {
-    protocol.remove(name);
+    trees.remove(name);
+  }
+
+  /// Drops the cached pages of shared files that are idle or no longer stored. Call it regularly.
+  public void dropUnneededPages(Predicate<ObjectRef> isStored) {
+    trees.shared().dropUnneededPages(isStored);
   }
 
   /// Whether the folder is still mounted. Someone else may unmount it.

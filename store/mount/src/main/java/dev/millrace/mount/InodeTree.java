@@ -1,6 +1,7 @@
 package dev.millrace.mount;
 
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -23,7 +24,10 @@ public interface InodeTree {
   int EXECUTE = 1;
 
   /// An inode's number and attributes.
-  record Node(int number, Entry entry) {}
+  ///
+  /// @param key present if the file began as a stored file that other trees may share. It stays the
+  ///   same when the file changes, and no other inode of the tree has it
+  record Node(int number, Entry entry, Optional<SharingKey> key) {}
 
   /// Finds a name in a folder. Like [#make] and [#link], this gives the kernel one reference to the
   /// inode, which stays valid until the kernel returns all of them with [#forget].
@@ -31,7 +35,10 @@ public interface InodeTree {
 
   void forget(int inode, long references);
 
-  Entry stat(int inode);
+  Node stat(int inode);
+
+  /// The files and links that the kernel has references to, and whose bytes it may have cached.
+  List<Integer> cachedInodes();
 
   /// Returns one of an inode's paths for a message. It doesn't wait for other calls, and never
   /// fails.
@@ -67,6 +74,10 @@ public interface InodeTree {
 
   /// Sets the modification time, to the current time if `modified` is absent.
   void setModified(int inode, Optional<Instant> modified);
+
+  /// Records that a change to a file was refused because a handle on its shared inode would have
+  /// missed it, and returns the exception for the program.
+  Errno.ErrnoException refuseChange(int file);
 
   long freeBytes();
 }

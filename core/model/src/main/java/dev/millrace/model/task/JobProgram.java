@@ -13,13 +13,29 @@ import java.util.Optional;
 /// @param inputs the number of inputs in the job
 /// @param imageArchitecture present if the job runs in a container image. The scheduler uses it to
 ///   choose workers, and doesn't send it to them
+/// @param account for a workflow step, the id of its owner, or [#NO_OWNER]. Steps share cached
+///   files only if they have the same one. Releases before 0.8 don't send it
 public record JobProgram(
     JobId job,
     Program program,
     Sha256 digest,
     JobOptions options,
     int inputs,
-    Optional<String> imageArchitecture) {
+    Optional<String> imageArchitecture,
+    Optional<String> account) {
+  /// The `account` of a step that was submitted with the node's administrator token.
+  public static final String NO_OWNER = "-";
+
+  public JobProgram(
+      JobId job,
+      Program program,
+      Sha256 digest,
+      JobOptions options,
+      int inputs,
+      Optional<String> imageArchitecture) {
+    this(job, program, digest, options, inputs, imageArchitecture, Optional.empty());
+  }
+
   public JobProgram(JobId job, Program program, Sha256 digest, JobOptions options, int inputs) {
     this(job, program, digest, options, inputs, Optional.empty());
   }

@@ -75,6 +75,8 @@ public enum Duty {
       "removes unused copies of shipped files, of `--with` and of environments",
       LONG_STEPS,
       CALLS_DISKS),
+  SHARED_PAGES(
+      NODE, ofSeconds(15), "drops the cached pages of idle or erased files of steps", LONG_STEPS),
   RESOURCE_HISTORY(NODE, ofSeconds(10), "samples CPU, memory, disk and network use"),
   COMPACTION(NODE, ofMinutes(2), "removes garbage from volumes", LONG_STEPS, CALLS_DISKS),
 

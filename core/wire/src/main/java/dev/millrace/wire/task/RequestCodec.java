@@ -65,7 +65,8 @@ final class RequestCodec {
         .setProgram(ProgramCodec.write(job.program()))
         .setDigest(ValueCodec.write(job.digest().value()))
         .setOptions(ProgramCodec.write(job.options()))
-        .setInputs(job.inputs());
+        .setInputs(job.inputs())
+        .setAccount(job.account().orElse(""));
   }
 
   private static TaskProto.Directive.Builder write(WorkerDirective directive) {
@@ -160,7 +161,9 @@ final class RequestCodec {
         program,
         new Sha256(ValueCodec.read(message.getDigest())),
         ProgramCodec.read(message.getOptions()),
-        (int) inputs);
+        (int) inputs,
+        /* imageArchitecture= */ Optional.empty(),
+        Optional.of(message.getAccount()).filter(account -> !account.isEmpty()));
   }
 
   /// @param job the request's job, which must be present if the directive starts a task

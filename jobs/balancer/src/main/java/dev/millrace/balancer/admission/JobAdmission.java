@@ -90,8 +90,12 @@ public final class JobAdmission {
       InputContents contents,
       Optional<String> imageArchitecture) {
     public JobProgram program(JobId job) {
+      Optional<String> account =
+          spec.program().isStep()
+              ? Optional.of(spec.owner().map(JobOwner::id).orElse(JobProgram.NO_OWNER))
+              : Optional.empty();
       return new JobProgram(
-          job, spec.program(), digest, spec.options(), layout.inputs(), imageArchitecture);
+          job, spec.program(), digest, spec.options(), layout.inputs(), imageArchitecture, account);
     }
 
     /// The digest shared by all jobs that can reuse parts of each other's results. They must have

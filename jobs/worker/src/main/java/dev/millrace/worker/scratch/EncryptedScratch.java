@@ -6,12 +6,15 @@ import dev.millrace.base.Clock;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.ProcessUser;
 import dev.millrace.base.Text;
+import dev.millrace.model.ObjectRef;
 import dev.millrace.mount.BlockCache;
 import dev.millrace.mount.InodeMount;
 import dev.millrace.mount.MountPoint;
 import dev.millrace.mount.Owner;
+import dev.millrace.mount.RandomReadCache;
 import dev.millrace.mount.SlowRequests;
 import dev.millrace.sandbox.DiskScratch;
+import dev.millrace.sandbox.cgroup.MachineSize;
 import dev.millrace.sandbox.files.RunAs;
 import dev.millrace.sandbox.os.Folders;
 import java.io.IOException;
@@ -23,6 +26,7 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,12 +50,18 @@ public final class EncryptedScratch implements DiskScratch {
   private static final int RANDOM_NAME_BYTES = 16;
   private static final long CACHE_BYTES = 24 * ByteUnits.MIB;
 
+  /// Blocks that are read at random may use the machine's memory divided by this, up to the limit.
+  private static final int RANDOM_READ_DIVISOR = 16;
+
+  private static final long MAX_RANDOM_READ_BYTES = 4 * ByteUnits.GIB;
+
   /// How long to wait before retrying a failed mount.
   private static final Duration RETRY_AFTER = Duration.ofMinutes(1);
 
   private final ScratchDisk disk;
   private final Clock clock;
-  private final BlockCache cache = new BlockCache(CACHE_BYTES);
+  private final RandomReadCache cache =
+      new RandomReadCache(new BlockCache(CACHE_BYTES), randomReadBytes());
   private final ScratchSpace.Heap heap =
       new ScratchSpace.Heap(partOfHeap(NAME_HEAP_DIVISOR), partOfHeap(CONTENT_HEAP_DIVISOR));
 
@@ -65,6 +75,11 @@ public final class EncryptedScratch implements DiskScratch {
     this.disk = disk;
     this.clock = clock;
     this.nextTryNanos = clock.nanoTime();
+  }
+
+  private static long randomReadBytes() {
+    long machineBytes = MachineSize.read().map(MachineSize::memoryBytes).orElse(0L);
+    return Math.min(machineBytes / RANDOM_READ_DIVISOR, MAX_RANDOM_READ_BYTES);
   }
 
   /// Returns a memory budget with one permit per byte, whose size is the heap divided by `parts`.
@@ -107,6 +122,22 @@ public final class EncryptedScratch implements DiskScratch {
         });
   }
 
+  /// Drops the cached pages of files that steps share, once they are idle or have been erased.
+  public void dropUnneededPages(Predicate<ObjectRef> isStored) {
+    InodeMount current;
+    synchronized (this) {
+      current = mount;
+    }
+    try {
+      if (current != null) {
+        current.dropUnneededPages(isStored);
+      }
+    } catch (MillraceException e) {
+      // Without the catalog, the pages are still dropped once they are idle.
+      LOG.debug("event=shared-pages-unchecked reason=\"{}\"", e.getMessage());
+    }
+  }
+
   private static String randomName() {
     byte[] bytes = new byte[RANDOM_NAME_BYTES];
     new SecureRandom().nextBytes(bytes);
@@ -136,6 +167,7 @@ public final class EncryptedScratch implements DiskScratch {
             InodeMount.start(
                 new MountPoint(point),
                 EncryptedScratch::owner,
+                clock,
                 this::logBug,
                 EncryptedScratch::logSlow);
       } catch (MillraceException e) {

@@ -1,10 +1,12 @@
 package dev.millrace.worker.scratch;
 
 import dev.millrace.mount.Entry;
+import dev.millrace.mount.SharingKey;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +27,9 @@ final class Inode {
   /// The file, link or folder in the store that this inode began as. Null if it was created in this
   /// tree, or if the command has opened it with truncation.
   @Nullable TreeEntry origin;
+
+  /// Identifies the stored file that this inode began as, if other trees may share it.
+  Optional<SharingKey> sharingKey = Optional.empty();
 
   /// Whether [#children] or [#target] must still be read from [#origin].
   boolean contentsPending;

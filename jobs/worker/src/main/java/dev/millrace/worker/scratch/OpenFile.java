@@ -2,9 +2,9 @@ package dev.millrace.worker.scratch;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.millrace.base.MillraceException;
-import dev.millrace.mount.BlockCache;
 import dev.millrace.mount.Entry;
 import dev.millrace.mount.FileTree;
+import dev.millrace.mount.RandomReadCache;
 import dev.millrace.program.StoredFile;
 import java.nio.ByteBuffer;
 import java.util.Optional;
@@ -18,12 +18,12 @@ final class OpenFile implements FileTree.Handle {
   private final ScratchTree tree;
   private final Inode file;
   private final ScratchSpace space;
-  private final BlockCache cache;
+  private final RandomReadCache cache;
 
   @GuardedBy("this")
   private @Nullable Reader reader;
 
-  OpenFile(ScratchTree tree, Inode file, ScratchSpace space, BlockCache cache) {
+  OpenFile(ScratchTree tree, Inode file, ScratchSpace space, RandomReadCache cache) {
     this.tree = tree;
     this.file = file;
     this.space = space;
@@ -81,7 +81,7 @@ final class OpenFile implements FileTree.Handle {
 
   @Override
   public Entry stat() {
-    return tree.stat(file.number);
+    return tree.stat(file.number).entry();
   }
 
   @Override

@@ -4,13 +4,15 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.millrace.base.Clock;
+import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
-import dev.millrace.mount.BlockCache;
 import dev.millrace.mount.Entry;
 import dev.millrace.mount.Errno;
 import dev.millrace.mount.FileTree;
 import dev.millrace.mount.InodeTree;
+import dev.millrace.mount.RandomReadCache;
+import dev.millrace.mount.SharingKey;
 import dev.millrace.program.StoredFile;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -22,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
@@ -52,12 +55,14 @@ public final class ScratchTree implements InodeTree, AutoCloseable {
   private static final int OWNER_SHIFT = 6;
 
   private final ScratchSpace space;
-  private final BlockCache cache;
+  private final RandomReadCache cache;
   private final Upload.Source uploads;
   private final Clock clock;
 
   /// Changed only under the tree's lock. [#describe] reads it without that lock.
   private final Map<Integer, Inode> inodes = new ConcurrentHashMap<>();
+
+  private final Set<SharingKey> sharingKeys = ConcurrentHashMap.newKeySet();
 
   /// The number of existing files and links that were created in writable attachments.
   @GuardedBy("this")
@@ -69,7 +74,7 @@ public final class ScratchTree implements InodeTree, AutoCloseable {
   @GuardedBy("this")
   private int lastNumber;
 
-  ScratchTree(ScratchSpace space, BlockCache cache, Upload.Source uploads, Clock clock) {
+  ScratchTree(ScratchSpace space, RandomReadCache cache, Upload.Source uploads, Clock clock) {
     this.space = space;
     this.cache = cache;
     this.uploads = uploads;
@@ -99,6 +104,8 @@ public final class ScratchTree implements InodeTree, AutoCloseable {
     if (inode.kind != Entry.Kind.FOLDER) {
       inode.content.initFromStored(stored);
     }
+    // If two binds show the same file, they are separate copies, so only the first can share it.
+    inode.sharingKey = stored.sharingKey(readOnly).filter(sharingKeys::add);
     return inode;
   }
 
@@ -119,7 +126,12 @@ public final class ScratchTree implements InodeTree, AutoCloseable {
   /// Shows a stored file or folder at an absolute path, in place of whatever is there. As with a
   /// mount point, programs can't remove or rename it. Attach outer paths before inner ones.
   public synchronized void attach(String path, TreeEntry stored, boolean writable) {
-    attach(path, newInode(stored, /* readOnly= */ !writable));
+    Inode inode = newInode(stored, /* readOnly= */ !writable);
+    if (writable) {
+      // The sandbox may mount this very file, and a mount can't move to another inode.
+      inode.sharingKey = Optional.empty();
+    }
+    attach(path, inode);
   }
 
   /// Like [#attach], for an empty folder.
@@ -240,7 +252,7 @@ public final class ScratchTree implements InodeTree, AutoCloseable {
   }
 
   private static Node node(Inode inode) {
-    return new Node(inode.number, inode.entry());
+    return new Node(inode.number, inode.entry(), inode.sharingKey);
   }
 
   @Override
@@ -258,8 +270,16 @@ public final class ScratchTree implements InodeTree, AutoCloseable {
   }
 
   @Override
-  public synchronized Entry stat(int inode) {
-    return inode(inode).entry();
+  public synchronized Node stat(int inode) {
+    return node(inode(inode));
+  }
+
+  @Override
+  public synchronized List<Integer> cachedInodes() {
+    return inodes.values().stream()
+        .filter(inode -> inode.references > 0 && inode.kind != Entry.Kind.FOLDER)
+        .map(inode -> inode.number)
+        .toList();
   }
 
   @Override
@@ -503,6 +523,16 @@ public final class ScratchTree implements InodeTree, AutoCloseable {
   @Override
   public synchronized void setModified(int inode, Optional<Instant> modified) {
     requireWritable(inode).modified = modified.orElseGet(this::now);
+  }
+
+  @Override
+  public Errno.ErrnoException refuseChange(int file) {
+    return space.fail(
+        Errno.ETXTBSY,
+        new MillraceException(
+            ErrorCode.PROGRAM_FAILED,
+            "file '%s': the step changed it while both this step and another were reading it: close the file before changing it, or change a copy"
+                .formatted(Text.printable(describe(file)))));
   }
 
   @Override

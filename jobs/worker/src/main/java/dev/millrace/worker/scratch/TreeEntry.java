@@ -1,6 +1,7 @@
 package dev.millrace.worker.scratch;
 
 import dev.millrace.mount.Entry;
+import dev.millrace.mount.SharingKey;
 import dev.millrace.program.StoredFile;
 import java.util.Map;
 import java.util.Optional;
@@ -34,6 +35,11 @@ public interface TreeEntry extends StoredFile {
   /// Returns the stored entry or finished [Upload] that has exactly the same bytes, if there is
   /// one. A folder returns its stored folder as long as nothing in it can have changed.
   Optional<StoredFile> storedEquivalent();
+
+  /// Returns the key under which other commands may share this file's cached pages, if they may.
+  default Optional<SharingKey> sharingKey(boolean readOnly) {
+    return Optional.empty();
+  }
 
   /// Notes that a program has opened this file and can see its bytes.
   default void noteOpened() {}

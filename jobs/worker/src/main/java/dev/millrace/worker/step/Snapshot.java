@@ -1,6 +1,7 @@
 package dev.millrace.worker.step;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.millrace.base.ByteUnits;
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Limits;
@@ -17,6 +18,7 @@ import dev.millrace.model.VersionId;
 import dev.millrace.mount.BucketTree;
 import dev.millrace.mount.Deadline;
 import dev.millrace.mount.Entry;
+import dev.millrace.mount.SharingKey;
 import dev.millrace.program.StoredFile;
 import dev.millrace.worker.scratch.TreeEntry;
 import java.io.OutputStream;
@@ -43,6 +45,10 @@ final class Snapshot implements AutoCloseable {
   private static final int FILE_MODE = 0644;
   private static final int MAX_LINK_BYTES = 4095;
 
+  /// The smallest file whose cached pages are shared with other steps. Sharing makes each `open`
+  /// slower, which only pays for large files.
+  private static final long MIN_SHARED_BYTES = 8 * ByteUnits.MIB;
+
   /// The maximum number of entries in a folder: one for every 2 KiB of heap. A folder's listing is
   /// held in memory as a whole, and at this limit it takes about a quarter of the heap.
   private static final long MAX_FOLDER_ENTRIES = Runtime.getRuntime().maxMemory() / 2048;
@@ -59,7 +65,14 @@ final class Snapshot implements AutoCloseable {
 
   private final Set<VersionId> opened = ConcurrentHashMap.newKeySet();
 
-  Snapshot(Function<ListRequest, ListPage> lister, Function<ObjectRef, StoredFile> opener) {
+  private final Optional<String> account;
+
+  /// @param account the step's owner. If it is unknown, the step shares no files with others
+  Snapshot(
+      Function<ListRequest, ListPage> lister,
+      Function<ObjectRef, StoredFile> opener,
+      Optional<String> account) {
+    this.account = account;
     this.lister = lister;
     this.opener = opener;
   }
@@ -144,6 +157,13 @@ final class Snapshot implements AutoCloseable {
     @Override
     public Optional<StoredFile> storedEquivalent() {
       return Optional.of(this);
+    }
+
+    @Override
+    public Optional<SharingKey> sharingKey(boolean readOnly) {
+      return entry.sizeBytes() < MIN_SHARED_BYTES
+          ? Optional.empty()
+          : account.map(id -> new SharingKey(id, ref, entry, readOnly));
     }
 
     @Override

@@ -31,6 +31,7 @@ public final class StepRun {
   private final Step step;
   private final Optional<ObjectRef> image;
   private final JobOptions options;
+  private final Optional<String> account;
 
   /// This worker's sandbox, container images (`environments`) and scratch space.
   private final StepCall.Machine machine;
@@ -40,7 +41,9 @@ public final class StepRun {
     void add(byte[] source, int offset, int length);
   }
 
-  public StepRun(StepCall call) {
+  /// @param account the id of the step's owner, if it is known
+  public StepRun(StepCall call, Optional<String> account) {
+    this.account = account;
     this.step = call.step();
     this.image = call.image();
     this.options = call.options();
@@ -65,7 +68,7 @@ public final class StepRun {
         new ContainerRun(machine.sandbox(), options, context, logged(stdout, stdoutLog), errors);
     // `snapshot` is a read-only view of the bound files as they were when the step was accepted.
     // `folders` is the tree that the container sees.
-    try (var snapshot = new Snapshot(data::listMounted, file -> open(data, file));
+    try (var snapshot = new Snapshot(data::listMounted, file -> open(data, file), account);
         var software = new StepSoftware(machine, context);
         var folders =
             new StepFolders(

@@ -1,0 +1,71 @@
+package dev.millrace.node.steps;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.millrace.client.Millrace;
+import dev.millrace.client.Steps;
+import dev.millrace.client.access.Right;
+import dev.millrace.client.operation.EraseOperations.Group;
+import dev.millrace.model.JobId;
+import dev.millrace.model.JobInfo;
+import dev.millrace.model.Step;
+import dev.millrace.model.StepResult;
+import dev.millrace.node.erase.Erasing;
+import dev.millrace.node.fixture.Lab;
+import java.io.ByteArrayOutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Which steps of a node share the cached pages of a large file, and what is known of their reads.
+@Tag("slow")
+@Tag("needs:sandbox")
+@Tag("needs:fuse")
+@Timeout(300)
+final class SharedReferencesTest {
+  private static final String CACHED = "fincore -no PAGES ref | sed 's/ //g; s/^[1-9].*/cached/'";
+
+  private record Ended(JobId job, String out) {}
+
+  private static Ended run(Millrace who, String script) {
+    var steps = new Steps(who.jobs(), who.files());
+    Step step = StepNode.shell(script, StepNode.writable("/w", "p/")).withWorkingDirectory("/w");
+    var out = new ByteArrayOutputStream();
+    JobId id = steps.submit(step, Optional.empty(), Step.DEFAULT_LIMITS, List.of()).job().id();
+    JobInfo job = steps.follow(id, out, out, false);
+    assertThat(job.stepResult().map(StepResult::exitStatus)).as("%s %s", job, out).contains(0);
+    return new Ended(id, out.toString(StandardCharsets.UTF_8).strip());
+  }
+
+  private static String inputs(Millrace who, Ended step) {
+    return who.jobs().explain(step.job(), 100).inputs().toString();
+  }
+
+  @Test
+  void pagesAreSharedWithinAnAccountAndEveryOpenIsTraced(@TempDir Path home) {
+    try (var lab = new Lab(home)) {
+      Millrace anna = lab.user("anna");
+      Millrace ben = lab.user("ben");
+      List.of("anna", "ben")
+          .forEach(name -> lab.grant(name, "", Right.READ, Right.WRITE, Right.DELETE));
+      Lab.put(anna, "lab/p/ref", "ACGT".repeat(2_200_000));
+      run(anna, "cksum ref");
+
+      assertThat(run(anna, CACHED).out()).isEqualTo("cached");
+      assertThat(run(ben, CACHED).out()).isEqualTo("0");
+      assertThat(run(lab.asHome(), CACHED).out()).isEqualTo("0");
+
+      Ended reads = run(anna, "head -c 4 ref > from-cache");
+      Ended lists = run(anna, "ls -l > listing");
+      assertThat(inputs(anna, reads)).contains("p/ref");
+      assertThat(inputs(anna, lists)).doesNotContain("p/ref");
+      Erasing.erase(lab.asHome(), "lab/p/ref", Group.MIXED);
+      assertThat(run(anna, "ls").out()).isEqualTo("listing");
+    }
+  }
+}
