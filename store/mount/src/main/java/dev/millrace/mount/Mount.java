@@ -8,6 +8,7 @@ import dev.millrace.base.Waits;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -23,6 +24,8 @@ import org.cryptomator.jfuse.api.FuseMountFailedException;
 public final class Mount implements AutoCloseable {
   /// How long [#close] waits for libfuse, which stops only once no program is using the mount.
   private static final Duration END_WAIT = Duration.ofMillis(500);
+
+  private static final Duration IN_USE_POLL_INTERVAL = Duration.ofMillis(50);
 
   /// The purpose of a mount, which determines its caching options.
   public enum Use {
@@ -50,6 +53,9 @@ public final class Mount implements AutoCloseable {
   private final Fuse fuse;
   private final SlowRequests slowRequests;
 
+  /// Tells this mount from a later one on the same folder.
+  private final Optional<String> device;
+
   /// A helper process that unmounts the folder if this process dies.
   private final Process guard;
 
@@ -60,6 +66,7 @@ public final class Mount implements AutoCloseable {
     this.adapter = adapter;
     this.fuse = fuse;
     this.guard = guard;
+    this.device = point.device();
   }
 
   /// Mounts a tree, and returns once programs can use the folder. Creates the folder if it is
@@ -120,15 +127,15 @@ public final class Mount implements AutoCloseable {
 
   /// Whether the folder is still mounted. Someone else may unmount it.
   public boolean mounted() {
-    return point.mounted();
+    return device.isPresent() && point.device().equals(device);
   }
 
   public boolean hasOpenFiles() {
     return adapter.hasOpenFiles();
   }
 
-  /// Unmounts the folder, even while programs are using it. The caller must make sure that no
-  /// operation on the [FileTree] is still blocked.
+  /// Unmounts the folder, even while programs are using it. Their requests still reach the
+  /// [FileTree]. The caller must make sure that no operation on the tree is still blocked.
   @Override
   public void close() {
     slowRequests.close();
@@ -142,11 +149,16 @@ public final class Mount implements AutoCloseable {
     Waits.uninterrupted(() -> ending.join(END_WAIT));
   }
 
+  /// Waits until no program uses the unmounted file system. Before that, libfuse would unmount the
+  /// path a second time, which either prints an error or removes someone else's new mount.
   private void stopLibfuse() {
+    while (device.filter(MountPoint::isInUse).isPresent()) {
+      Waits.pause("unmount", IN_USE_POLL_INTERVAL);
+    }
     try {
       fuse.close();
     } catch (TimeoutException | IllegalStateException e) {
-      // A program is still inside the folder. It gets errors from now on.
+      // An operation is still blocked, and its thread is left behind.
     }
   }
 }

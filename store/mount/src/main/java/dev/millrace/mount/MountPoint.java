@@ -20,6 +20,9 @@ public final class MountPoint {
 
   private static final Path MOUNT_TABLE = Path.of("/proc/self/mountinfo");
 
+  /// Has an entry for each FUSE file system, until it is unmounted and no program uses it any more.
+  private static final Path DEVICES = Path.of("/sys/class/bdi");
+
   /// The index of the mount point among the fields of a line in `/proc/self/mountinfo`. See
   /// `proc_pid_mountinfo(5)`.
   private static final int PATH_FIELD = 4;
@@ -70,15 +73,19 @@ public final class MountPoint {
         .ifPresent(device -> {
           try {
             Files.writeString(
-                Path.of("/sys/class/bdi", device, "read_ahead_kb"), READ_AHEAD_KIB + "\n");
+                DEVICES.resolve(device, "read_ahead_kb"), READ_AHEAD_KIB + "\n");
           } catch (IOException _) {
             // The only consequence is slower reading.
           }
         });
   }
 
+  static boolean isInUse(String device) {
+    return Files.exists(DEVICES.resolve(device));
+  }
+
   /// The device number of the mount, as `major:minor`.
-  private Optional<String> device() {
+  Optional<String> device() {
     // The mount table writes these characters as octal escapes.
     String escaped =
         path.toString()

@@ -301,6 +301,23 @@ final class MountTest {
     assertThat(shell.stored("lab", "d/a.txt")).isEqualTo("first\n");
   }
 
+  /// A program with an open file keeps the old file system alive after a lazy unmount.
+  @Test
+  void anOldMountLeavesTheNextOneOnItsFolderAlone() throws Exception {
+    mount("lab");
+    Shell oldShell = shell;
+    CompletableFuture<Shell.Outcome> old = mount;
+    Runnable replace =
+        () -> {
+          makeStore();
+          mount("lab");
+          oldShell.interrupt();
+          old.join();
+        };
+    sh("exec 3< d/a.txt; cd ..; fusermount3 -uz 'm n'", replace, "true");
+    assertThat(sh("cat d/a.txt")).isEqualTo("first\n");
+  }
+
   @Test
   void refusesWhatCannotBeMounted() throws Exception {
     shell.write("full/file", "");
