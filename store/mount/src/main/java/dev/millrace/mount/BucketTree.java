@@ -11,7 +11,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.millrace.base.ByteUnits;
 import dev.millrace.base.Clock;
-import dev.millrace.base.IdSource;
 import dev.millrace.base.Limits;
 import dev.millrace.base.MillraceException;
 import dev.millrace.client.Files;
@@ -22,7 +21,6 @@ import dev.millrace.mount.StoredFolder.Found;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -56,6 +54,7 @@ public final class BucketTree implements FileTree, AutoCloseable {
   private final StoredFolder store;
   private final OpenFile.Parts parts;
   private final LookupCache lookupCache;
+  private final SequentialLookups sequentialLookups = new SequentialLookups();
 
   /// The names that the mount shows even if the store doesn't list them: open files, and folders
   /// that couldn't be stored or listed.
@@ -79,8 +78,7 @@ public final class BucketTree implements FileTree, AutoCloseable {
       Clock clock,
       Consumer<MoveOperations.Copied> onPossibleCopy) {
     this.deadline = new Deadline(idleTimeout, clock);
-    IdSource ids = new IdSource(clock, new SecureRandom());
-    this.store = new StoredFolder(files, bucket, prefix, deadline, ids, onPossibleCopy);
+    this.store = new StoredFolder(files, bucket, prefix, deadline, clock, onPossibleCopy);
     this.lookupCache = new LookupCache(clock);
     this.times = new FolderTimes(clock);
     this.parts =
@@ -141,9 +139,31 @@ public final class BucketTree implements FileTree, AutoCloseable {
   private Found lookUp(String path) {
     Optional<Found> cached = lookupCache.get(path);
     if (!path.isEmpty() && !local.isFolder(path)) {
-      return cached.orElseGet(() -> find(path));
+      Found found = cached.orElseGet(() -> find(path));
+      if (!(found instanceof Found.Nothing)) {
+        readAhead(path, sequentialLookups.readAheadAfter(path, cached.isPresent()));
+      }
+      return found;
     }
     return cached.filter(Found.Folder.class::isInstance).orElseGet(() -> findKnownFolder(path));
+  }
+
+  private void readAhead(String path, int count) {
+    if (count > 0) {
+      long stamp = lookupCache.stamp();
+      String folder = TreePaths.parent(path);
+      store
+          .findAfter(path, count)
+          .forEach((name, found) -> cacheListed(folder, name, found, stamp));
+    }
+  }
+
+  private void cacheListed(String folder, String name, Found found, long stamp) {
+    if (isFileName(name)) {
+      // `find` has a second way to get a folder's time.
+      Found usable = found.equals(Found.Folder.WITHOUT_TIME) ? new Found.Nothing() : found;
+      lookupCache.put(TreePaths.join(folder, name), usable, stamp);
+    }
   }
 
   /// Asks the store for the time of a folder that exists whatever the store says.
@@ -194,13 +214,8 @@ public final class BucketTree implements FileTree, AutoCloseable {
                 names.put(
                     name,
                     found instanceof Found.File file ? entry(file).kind() : Entry.Kind.FOLDER);
-                // `find` has a second way to get a folder's time.
-                if (found.equals(Found.Folder.WITHOUT_TIME)) {
-                  lookupCache.put(TreePaths.join(path, name), new Found.Nothing(), stamp);
-                } else {
-                  lookupCache.put(TreePaths.join(path, name), found, stamp);
-                }
               }
+              cacheListed(path, name, found, stamp);
             });
     if (!complete) {
       throw EOVERFLOW.errnoException();
@@ -397,9 +412,16 @@ public final class BucketTree implements FileTree, AutoCloseable {
   @Override
   public void makeFolder(String path) {
     store.key(path);
-    added(path, store.storeFolder(path, FileAttributes.NONE));
+    Found.File marker = store.storeFolder(path, FileAttributes.NONE);
+    added(path, marker);
     times.forget(path);
-    if (find(path) instanceof Found.Nothing) {
+    // A parent with a time is readable as a whole, on a node that gives a new folder its marker's
+    // time.
+    if (lookupCache.get(TreePaths.parent(path)).orElse(null) instanceof Found.Folder parent
+        && parent.modified().isPresent()) {
+      var created = new Found.Folder(Optional.of(Instant.ofEpochMilli(marker.createdMillis())));
+      lookupCache.put(path, created, lookupCache.stamp());
+    } else if (find(path) instanceof Found.Nothing) {
       local.addFolder(path);
     }
   }

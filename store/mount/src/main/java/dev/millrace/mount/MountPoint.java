@@ -72,8 +72,7 @@ public final class MountPoint {
     device()
         .ifPresent(device -> {
           try {
-            Files.writeString(
-                DEVICES.resolve(device, "read_ahead_kb"), READ_AHEAD_KIB + "\n");
+            Files.writeString(DEVICES.resolve(device, "read_ahead_kb"), READ_AHEAD_KIB + "\n");
           } catch (IOException _) {
             // The only consequence is slower reading.
           }

@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.millrace.base.BlockInput;
 import dev.millrace.base.Bytes;
+import dev.millrace.base.Clock;
 import dev.millrace.base.Digests;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Failures;
@@ -34,7 +35,9 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
+import java.security.SecureRandom;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -85,6 +88,7 @@ final class StoredFolder {
   private final String prefix;
   private final Deadline deadline;
   private final IdSource ids;
+  private final WritableFolders writable;
   private final Consumer<MoveOperations.Copied> onPossibleCopy;
   private final RecentReads reads = new RecentReads();
 
@@ -96,14 +100,15 @@ final class StoredFolder {
       BucketName bucket,
       String prefix,
       Deadline deadline,
-      IdSource ids,
+      Clock clock,
       Consumer<MoveOperations.Copied> onPossibleCopy) {
     this.onPossibleCopy = onPossibleCopy;
     this.files = files;
     this.bucket = bucket;
     this.prefix = prefix;
     this.deadline = deadline;
-    this.ids = ids;
+    this.ids = new IdSource(clock, new SecureRandom());
+    this.writable = new WritableFolders(clock);
   }
 
   /// Looks up a path. It uses a listing rather than a request for the key, so that lookups always
@@ -153,17 +158,34 @@ final class StoredFolder {
         return false;
       }
       ListPage page = page(folder, next.get());
-      for (Listed listed : page.entries()) {
-        consumer.accept(listed.key().value().substring(head.length()), file(listed));
-      }
-      for (String inner : page.commonPrefixes()) {
-        consumer.accept(
-            inner.substring(head.length(), inner.length() - 1), Found.Folder.in(page, inner));
-      }
+      forEachName(page, head, consumer);
       count += page.entries().size() + page.commonPrefixes().size();
       next = page.next().map(first::from);
     }
     return true;
+  }
+
+  /// Looks up at most `count` of the names that follow a path in its folder, in one request.
+  Map<String, Found> findAfter(String path, int count) {
+    String head = folderPrefix(TreePaths.parent(path));
+    var after = new ListRequest.Cursor(prefix + path, Optional.empty());
+    ListPage page = page(path, request(head, "/").from(after).limitedTo(count));
+    Map<String, Found> names = new HashMap<>();
+    forEachName(page, head, names::put);
+    // If the page ends at `a` or `a.txt`, the next one may have a folder that hides the file `a`.
+    page.next()
+        .ifPresent(end -> names.keySet().removeIf(name -> end.key().startsWith(head + name)));
+    return names;
+  }
+
+  private void forEachName(ListPage page, String head, BiConsumer<String, Found> consumer) {
+    for (Listed listed : page.entries()) {
+      consumer.accept(listed.key().value().substring(head.length()), file(listed));
+    }
+    for (String inner : page.commonPrefixes()) {
+      consumer.accept(
+          inner.substring(head.length(), inner.length() - 1), Found.Folder.in(page, inner));
+    }
   }
 
   /// Returns whether a path is the only entry in its folder, so that removing it would make the
@@ -185,7 +207,7 @@ final class StoredFolder {
     }
     PutRequest request =
         PutRequest.of(bucket, new ObjectKey(folderPrefix(folder))).with(attributes);
-    return send(folder, request, InputStream::nullInputStream);
+    return writable.write(folder, () -> send(folder, request, InputStream::nullInputStream));
   }
 
   /// Stores a folder's time in its marker, and returns whether the store keeps that time. It
@@ -247,13 +269,16 @@ final class StoredFolder {
     }
   }
 
-  /// Fails if a put to this path would be rejected. It sends a put with a wrong digest, so nothing
-  /// is stored.
+  /// Fails if a put to this path would be rejected. Unless its folder has just accepted a write,
+  /// this sends a put with a wrong digest, so nothing is stored.
   void requireWritable(String path) {
     PutRequest request = put(path, 0, new Precondition.None(), Optional.of(WRONG_MD5));
-    Failures.tolerating(
-        ErrorCode.DIGEST_MISMATCH,
-        () -> call(path, _ -> files.put(request, InputStream.nullInputStream())));
+    String folder = TreePaths.parent(path);
+    if (!writable.contains(folder)) {
+      Supplier<ObjectInfo> probe =
+          () -> call(path, _ -> files.put(request, InputStream.nullInputStream()));
+      var _ = writable.write(folder, () -> Failures.emptyOn(ErrorCode.DIGEST_MISMATCH, probe));
+    }
   }
 
   /// Stores a file, unless someone else has changed it since `base`.
@@ -272,8 +297,10 @@ final class StoredFolder {
       FileAttributes attributes,
       Supplier<InputStream> body) {
     Function<Precondition, Found.File> storeIf =
-        condition ->
-            send(path, put(path, sizeBytes, condition, Optional.empty()).with(attributes), body);
+        condition -> {
+          PutRequest request = put(path, sizeBytes, condition, Optional.empty()).with(attributes);
+          return writable.write(TreePaths.parent(path), () -> send(path, request, body));
+        };
     try {
       return storeIf.apply(
           base.isPresent()
