@@ -1,5 +1,7 @@
 package dev.millrace.console.share;
 
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Failures;
 import dev.millrace.client.Access;
 import dev.millrace.client.PublicLinks;
 import dev.millrace.client.access.Right;
@@ -7,10 +9,13 @@ import dev.millrace.client.operation.LinkOperations;
 import dev.millrace.client.serve.VersionResponse;
 import dev.millrace.console.files.NaturalNameOrder;
 import dev.millrace.console.files.Selection;
+import dev.millrace.console.files.StoredPage;
+import dev.millrace.console.frame.Breadcrumb;
 import dev.millrace.console.frame.Confirmation;
 import dev.millrace.console.frame.ConsoleRequest;
 import dev.millrace.console.frame.Form;
 import dev.millrace.console.frame.Routes;
+import dev.millrace.console.frame.Url;
 import dev.millrace.model.KeyScope;
 import java.util.List;
 import java.util.Set;
@@ -29,13 +34,8 @@ public final class AccountSharePages {
     routes.post("/files/{bucket}/colleague", AccountSharePages::share);
     routes.get(
         "/received/{id}",
-        request -> {
-          PublicLinks.OpenLink link =
-              access.links().openReceived(request.caller(), request.path("id"));
-          new VersionResponse(request.exchange())
-              .named(link.about().name())
-              .send(choice -> link.open("", choice));
-        });
+        request ->
+            open(request, access.links().openReceived(request.caller(), request.path("id"))));
     routes.get(
         "/received/{id}/remove",
         request ->
@@ -51,6 +51,24 @@ public final class AccountSharePages {
           request.call(LinkOperations.REVOKE_LINK, new LinkOperations.LinkId(request.path("id")));
           request.done("Removed your access", "/files");
         });
+  }
+
+  /// Shows an HTML file as a page unless it is too large for that, and downloads any other file.
+  private static void open(ConsoleRequest request, PublicLinks.OpenLink link) {
+    String name = link.about().name();
+    var page =
+        new StoredPage(
+            name,
+            "Shared by " + link.about().sharedBy().orElse("a colleague"),
+            List.of(
+                new Breadcrumb("Back", "/files"),
+                new Breadcrumb("Download", Url.of(request.exchange().path(), "download", 1))));
+    VersionResponse.Opener file = choice -> link.open("", choice);
+    if (!StoredPage.isHtml(name)
+        || request.query().checked("download")
+        || !Failures.tolerating(ErrorCode.TOO_LARGE, () -> page.send(request, file))) {
+      new VersionResponse(request.exchange()).named(name).send(file);
+    }
   }
 
   /// The accounts with which a selection can be shared.
