@@ -37,6 +37,7 @@ public final class FakeEngine {
   public final String id = "run-" + RUNS.incrementAndGet();
   final KeyScope folder;
   private final Millrace owner;
+  private WorkFolder work = new WorkFolder("work/", Layout.NEXTFLOW);
   private long reports;
 
   /// Starts a run.
@@ -53,12 +54,15 @@ public final class FakeEngine {
         new Start(id, "qc", this.folder, "nextflow", command, resume, "pc", "/mount"));
   }
 
+  void useWorkFolder(String path) {
+    work = new WorkFolder(path, Layout.WHOLE);
+  }
+
   public Instructions report(String log, Change... changes) {
     return owner.call(WorkflowReportOperations.REPORT, reportOf(++reports, log, changes));
   }
 
   Report reportOf(long number, String log, Change... changes) {
-    var work = new WorkFolder("work/", Layout.NEXTFLOW);
     return new Report(id, number, log, List.of(changes), List.of(work), Optional.of("24.10.0"));
   }
 

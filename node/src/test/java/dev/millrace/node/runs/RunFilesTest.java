@@ -20,6 +20,7 @@ import dev.millrace.client.operation.WorkflowOperations.CleanupPlan;
 import dev.millrace.client.operation.WorkflowOperations.CleanupScope;
 import dev.millrace.client.operation.WorkflowOperations.FileTotal;
 import dev.millrace.client.operation.WorkflowOperations.ResultFilter;
+import dev.millrace.client.operation.WorkflowOperations.Results;
 import dev.millrace.client.operation.WorkflowOperations.RunState;
 import dev.millrace.client.operation.WorkflowReportOperations.Change;
 import dev.millrace.client.operation.WorkflowReportOperations.ReplacedLinks;
@@ -280,6 +281,89 @@ final class RunFilesTest {
 
     assertThat(plan(run, false).workFiles().examples()).containsExactly(TASK + "free");
     assertThat(plan(run, false).linkedFiles().files()).isEqualTo(5);
+  }
+
+  /// A result was a link to a `temp()` output in NBISweden/IgDiscover-legacy#107.
+  @Test
+  void aDeletedOutputStaysInTheTrashWhileALinkLeadsToIt() {
+    var run = new FakeEngine(anna, "lab/dangling");
+    for (String name : List.of("needed", "free")) {
+      run.write(name, name);
+      run.delete(name);
+    }
+    run.link("result", "needed");
+    run.exit(0);
+
+    clean(run, false);
+    assertThat(files(run, true))
+        .containsExactly("needed deleted", "needed=needed", "result->needed");
+  }
+
+  @Test
+  void aFolderLinkStaysIfADifferentFileIsInTheWayOfACopy() {
+    var run = new FakeEngine(anna, "lab/blocked");
+    run.write(TASK + "dir/a", "a");
+    run.write(TASK + "dir/b", "new");
+    run.link("out", TASK + "dir");
+    Lab.put(anna, "lab/blocked/out/b", "old");
+
+    assertThat(run.replaceLinks().notes()).singleElement().asString().contains("stored as out/b");
+    run.exit(0);
+    clean(run, false);
+    assertThat(files(run, false)).contains("out/b=old", TASK + "dir/b=new").hasSize(4);
+  }
+
+  @Test
+  void aColleaguesWorkFolderDoesNotTurnResultsIntoIntermediateFiles() {
+    var run = new FakeEngine(anna, "lab/declared");
+    run.write("out/result", "r");
+    run.exit(0);
+    Millrace carl = lab.user("carl");
+    lab.grant("carl", "declared/", Right.READ, Right.WRITE);
+    var other = new FakeEngine(carl, "lab/declared");
+    other.useWorkFolder("out/");
+    other.write("out/scratch", "s");
+    other.exit(0);
+
+    assertThat(clean(run, true).files()).isEqualTo(1);
+    assertThat(files(run, true)).containsExactly("out/result=r");
+    assertThat(results(run).total()).isEqualTo(1);
+  }
+
+  @Test
+  void onlyAnEstimateIgnoresTheLinksInOtherFolders() {
+    var run = new FakeEngine(anna, "lab/estimate");
+    run.write(TASK + "a", "a");
+    run.exit(0);
+    FakeEngine.putLink(anna, "lab/far-away", "estimate/" + TASK + "a");
+
+    CleanupPlan estimate =
+        anna.call(WorkflowOperations.PLAN_CLEANUP, new CleanupScope(run.id, false, true));
+    assertThat(estimate.files()).isEqualTo(1);
+    assertFails(
+        ErrorCode.INPUT_CHANGED,
+        () -> anna.call(WorkflowOperations.CLEAN, new Cleanup(run.id, false, estimate.token())));
+  }
+
+  @Test
+  void summariesComeBeforeSampleReportsAndThePathsCoverEveryPage() {
+    var run = new FakeEngine(anna, "lab/order");
+    for (String sample : List.of("a", "b")) {
+      run.write("out/fastqc/" + sample + ".html", "");
+      run.write("out/" + sample + "/report.html", "");
+    }
+    run.write("out/multiqc/star/multiqc_report.html", "");
+    run.write("trace.txt", "");
+    run.exit(0);
+
+    assertThat(results(run).files())
+        .extracting(it -> it.key().value())
+        .containsExactly("order/out/multiqc/star/multiqc_report.html");
+    assertThat(results(run).paths()).containsExactly("order/out/", "order/trace.txt");
+  }
+
+  private Results results(FakeEngine run) {
+    return anna.call(WorkflowOperations.LIST_RESULTS, new ResultFilter(run.id, 0, /* limit= */ 1));
   }
 
   @Test

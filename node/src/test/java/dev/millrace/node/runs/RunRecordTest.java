@@ -25,11 +25,13 @@ import dev.millrace.client.operation.WorkflowOperations.RunFilter;
 import dev.millrace.client.operation.WorkflowOperations.RunId;
 import dev.millrace.client.operation.WorkflowOperations.RunState;
 import dev.millrace.client.operation.WorkflowReportOperations;
+import dev.millrace.model.BucketName;
 import dev.millrace.model.KeyScope;
 import dev.millrace.node.fixture.Lab;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -186,6 +188,38 @@ final class RunRecordTest {
         .contains(new KeyScope(LAB, "shared/carl/qc/results/"));
     Millrace namesake = lab.user("carl");
     assertFails(ErrorCode.NO_SUCH_RECORD, () -> run.seenBy(namesake));
+  }
+
+  @Test
+  void aNewBucketWithTheSameNameDoesNotInheritTheRuns() {
+    var ward = new BucketName("ward");
+    createBucketFor("anna", ward);
+    var stays = new FakeEngine(anna, "ward/stays");
+    stays.exit(0);
+    var moves = new FakeEngine(anna, "ward/moves");
+    moves.write("a", "1");
+    moves.exit(0);
+    var _ =
+        anna.move(
+            MoveOperations.Request.of(
+                new KeyScope(ward, "moves/"), new KeyScope(LAB, "shared/moved/")),
+            _ -> {});
+    lab.node().files().deleteBucket(ward);
+    createBucketFor("bert", ward);
+
+    assertFails(ErrorCode.NO_SUCH_RECORD, () -> stays.seenBy(bert));
+    assertThat(bert.call(WorkflowOperations.LIST, RunFilter.RECORDED).runs())
+        .extracting(WorkflowOperations.Run::id)
+        .contains(moves.id)
+        .doesNotContain(stays.id);
+  }
+
+  private void createBucketFor(String user, BucketName bucket) {
+    lab.node().files().createBucket(bucket, Optional.empty());
+    lab.node()
+        .call(
+            AccountOperations.GRANT,
+            new AccountOperations.Rights(user, bucket, "", Set.of(Right.values())));
   }
 
   @Test

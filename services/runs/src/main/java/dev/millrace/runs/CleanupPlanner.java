@@ -37,9 +37,6 @@ import java.util.stream.Stream;
 ///
 /// Whatever a remaining symbolic link or a share link leads to is kept. See decision 281.
 final class CleanupPlanner {
-  /// How many of the bucket's files outside the run's folder are searched for symbolic links.
-  private static final int MAX_SEARCHED_FILES = 200_000;
-
   private static final int EXAMPLES = 5;
 
   /// Some versions and delete markers of one key, newest first.
@@ -79,7 +76,9 @@ final class CleanupPlanner {
   private final List<Removal> ofOtherRuns = new ArrayList<>();
 
   /// @param selected chooses the runs whose files are deleted
-  CleanupPlanner(RunService.Parts parts, RunFolder folder, Predicate<StoredRun> selected) {
+  /// @param estimate whether to skip the search for symbolic links in the rest of the bucket
+  CleanupPlanner(
+      RunService.Parts parts, RunFolder folder, Predicate<StoredRun> selected, boolean estimate) {
     this.parts = parts;
     this.versions = new UncheckedVersionLookup(parts.catalog());
     this.folder = folder;
@@ -95,7 +94,7 @@ final class CleanupPlanner {
       }
     }
     if (!removals().isEmpty()) {
-      keepLinkTargets();
+      keepLinkTargets(estimate);
     }
   }
 
@@ -105,6 +104,7 @@ final class CleanupPlanner {
         history.entries().stream()
             .filter(it -> !it.deleteMarker())
             .map(folder.authorship()::of)
+            .map(author -> author.filter(run -> folder.isIntermediateFor(run, removal.key())))
             .toList();
     if (authors.isEmpty() || authors.contains(Optional.empty()) || isLocked(history.entries())) {
       others.add(removal);
@@ -153,14 +153,13 @@ final class CleanupPlanner {
 
   /// Keeps what share links and the remaining symbolic links need. A kept file may itself be a
   /// link, whose target is then kept too.
-  private void keepLinkTargets() {
+  private void keepLinkTargets(boolean estimate) {
     Stream<Listed> elsewhere =
-        folder.scope().path().isEmpty()
+        estimate || folder.scope().path().isEmpty()
             ? Stream.empty()
             : versions
                 .currentVersions(new KeyScope(bucket, ""))
-                .filter(it -> !it.key().value().startsWith(folder.scope().path()))
-                .limit(MAX_SEARCHED_FILES);
+                .filter(it -> !it.key().value().startsWith(folder.scope().path()));
     var resolver =
         new LinkResolver(
             parts.engine().files(), folder, Stream.concat(folder.current(), elsewhere));
@@ -168,9 +167,7 @@ final class CleanupPlanner {
     resolver.linkKeys().stream().filter(key -> !work.containsKey(key)).forEach(links::add);
     for (FileLinks.FileLink share :
         new FileLinks(parts.catalog()).within(List.of(folder.scope()))) {
-      String path = share.scope().path();
-      Optional.ofNullable(deleted.remove(path)).ifPresent(linked::add);
-      keep(path.replaceFirst("/$", ""), links);
+      keep(share.scope().path().replaceFirst("/$", ""), links);
     }
     while (!links.isEmpty()) {
       LinkResolver.Resolution path = resolver.resolve(links.remove());
@@ -187,11 +184,13 @@ final class CleanupPlanner {
     }
   }
 
-  /// Keeps a file, or the contents of a folder. A link to the whole of the run's folder, or to a
-  /// folder above the work folder, doesn't count as needing the intermediate files.
+  /// Keeps a file, even a deleted one, or the contents of a work folder. A link to the whole of the
+  /// run's folder, or to a folder above the work folder, doesn't count as needing the intermediate
+  /// files.
   ///
   /// @param links receives the kept files that are links
   private void keep(String key, Deque<String> links) {
+    Optional.ofNullable(deleted.remove(key)).ifPresent(linked::add);
     String prefix = key + "/";
     boolean inWorkFolder =
         folder.isIntermediate(prefix)

@@ -196,6 +196,14 @@ final class PublishedLinks {
                   ErrorCode.INPUT_CHANGED, () -> copy(source, key, id, newest.map(Listed::version)))
               .ifPresent(made::add);
         }
+        // Without the link, a cleanup would delete the only copy of a file that wasn't copied.
+        if (versions
+            .currentVersions(KeyScope.of(bucket, key))
+            .noneMatch(it -> it.etag().equals(source.etag()))) {
+          throw MillraceException.invalid(
+              "a different file is stored as %s: move that file away"
+                  .formatted(Text.printable(folder.relative(key))));
+        }
       });
       var _ = parts.guard().files(caller).delete(bucket, link.key(), Optional.of(link.version()));
     } catch (MillraceException e) {

@@ -35,7 +35,7 @@ record RunCleanup(RunService.Parts parts, RunDirectory directory) {
         parts.guard().may(caller, Right.DELETE, folder.bucket(), folder.path())
             ? usedBy(caller, folder)
             : Optional.of("you don't have permission to delete files there: ask an administrator");
-    return planner(run, request.allRuns()).plan(refusal);
+    return planner(run, request.allRuns(), request.estimate()).plan(refusal);
   }
 
   Cleaned clean(Caller caller, Cleanup request) {
@@ -43,7 +43,7 @@ record RunCleanup(RunService.Parts parts, RunDirectory directory) {
     KeyScope folder = run.folder();
     parts.guard().require(caller, Right.READ, folder.bucket(), folder.path());
     parts.guard().requireDestroy(caller, folder.bucket(), folder.path());
-    CleanupPlanner planner = planner(run, request.allRuns());
+    CleanupPlanner planner = planner(run, request.allRuns(), /* estimate= */ false);
     String name = Text.printable(folder.toString());
     usedBy(caller, folder)
         .ifPresent(why -> {
@@ -78,9 +78,12 @@ record RunCleanup(RunService.Parts parts, RunDirectory directory) {
         rest.isEmpty() ? Optional.empty() : Optional.of(CleanupPlanner.token(rest)));
   }
 
-  private CleanupPlanner planner(StoredRun run, boolean allRuns) {
+  private CleanupPlanner planner(StoredRun run, boolean allRuns, boolean estimate) {
     return new CleanupPlanner(
-        parts, RunFolder.read(directory, run.folder()), it -> allRuns || it.id().equals(run.id()));
+        parts,
+        RunFolder.read(directory, run.folder()),
+        it -> allRuns || it.id().equals(run.id()),
+        estimate);
   }
 
   /// Says what is still using a folder. A step counts too, because its run may have no record.

@@ -1,5 +1,9 @@
 package dev.millrace.runs;
 
+import static java.util.stream.Collectors.collectingAndThen;
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.toList;
+
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
@@ -9,6 +13,7 @@ import dev.millrace.model.KeyScope;
 import dev.millrace.model.Listed;
 import dev.millrace.model.ObjectKey;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -22,14 +27,19 @@ record RunFolder(
     KeyScope scope,
     List<StoredRun> runs,
     List<WorkFolder> workFolders,
+    Map<String, List<WorkFolder>> workFoldersByAccount,
     List<KeyHistory> histories,
     Authorship authorship) {
   private static final int MAX_KEYS = 500_000;
 
   static RunFolder read(RunDirectory directory, KeyScope scope) {
     List<StoredRun> runs = directory.runs().all().filter(it -> it.folder().equals(scope)).toList();
-    List<WorkFolder> workFolders =
-        runs.stream().flatMap(run -> run.progress().workFolders().stream()).distinct().toList();
+    List<WorkFolder> workFolders = workFoldersOf(runs);
+    Map<String, List<WorkFolder>> byAccount =
+        runs.stream()
+            .collect(
+                groupingBy(
+                    StoredRun::account, collectingAndThen(toList(), RunFolder::workFoldersOf)));
     long sinceMillis = runs.stream().mapToLong(StoredRun::startedMillis).min().orElse(0);
     List<KeyHistory> histories =
         directory
@@ -51,7 +61,11 @@ record RunFolder(
     }
     var authorship =
         new Authorship(directory, runs, histories.stream().flatMap(it -> it.entries().stream()));
-    return new RunFolder(scope, runs, workFolders, histories, authorship);
+    return new RunFolder(scope, runs, workFolders, byAccount, histories, authorship);
+  }
+
+  private static List<WorkFolder> workFoldersOf(List<StoredRun> runs) {
+    return runs.stream().flatMap(run -> run.progress().workFolders().stream()).distinct().toList();
   }
 
   /// The current versions, including links and folder markers.
@@ -62,6 +76,13 @@ record RunFolder(
   /// Whether a key is that of an intermediate file, in a work folder of any of the runs.
   boolean isIntermediate(String key) {
     return isIntermediate(scope, workFolders, key);
+  }
+
+  /// Whether a file that `author` created is in a work folder of the same account's runs. One
+  /// person's `--work-dir` must not turn a colleague's results into intermediate files.
+  boolean isIntermediateFor(StoredRun author, String key) {
+    return isIntermediate(
+        scope, workFoldersByAccount.getOrDefault(author.account(), List.of()), key);
   }
 
   static boolean isIntermediate(KeyScope scope, List<WorkFolder> folders, String key) {

@@ -6,7 +6,9 @@ import dev.millrace.client.operation.MoveOperations;
 import dev.millrace.client.operation.MoveOperations.Effect;
 import dev.millrace.client.operation.WorkflowOperations.RunState;
 import dev.millrace.client.operation.WorkflowReportOperations.Change;
+import dev.millrace.model.BucketName;
 import dev.millrace.model.KeyScope;
+import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.RecordChange;
 import dev.millrace.net.Catalog;
 import dev.millrace.records.Kind;
@@ -17,7 +19,9 @@ import dev.millrace.records.move.MoveParticipant;
 import dev.millrace.wire.FeatureFormat;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
@@ -53,11 +57,24 @@ public final class RunRecords implements MoveParticipant {
   }
 
   Optional<StoredRun> find(String id) {
-    return records.get(StoredRun.KIND, id).map(Row::value);
+    return records
+        .get(StoredRun.KIND, id)
+        .map(Row::value)
+        .filter(run -> records.versions().hasBucket(run.folder().bucket(), run.bucketId()));
   }
 
-  /// All runs, newest first.
+  /// The runs whose buckets still exist, newest first.
   Stream<StoredRun> all() {
+    Map<Map.Entry<BucketName, Long>, Boolean> exists = new HashMap<>();
+    return stored()
+        .filter(run ->
+            exists.computeIfAbsent(
+                Map.entry(run.folder().bucket(), run.bucketId()),
+                bucket -> records.versions().hasBucket(bucket.getKey(), bucket.getValue())));
+  }
+
+  /// All runs, including those of deleted buckets, newest first.
+  Stream<StoredRun> stored() {
     return records.stream(StoredRun.KIND, "")
         .map(Row::value)
         .sorted(Comparator.comparingLong(StoredRun::startedMillis).reversed());
@@ -100,7 +117,7 @@ public final class RunRecords implements MoveParticipant {
   /// Removes the traces of erased files and folders. A run whose whole folder is gone is removed.
   /// Another run in an affected folder loses its log, command and notes, which may quote the files.
   public void forgetErased(Set<KeyScope> erased) {
-    for (StoredRun run : all().toList()) {
+    for (StoredRun run : stored().toList()) {
       boolean whole = run.folder().withAncestors().stream().anyMatch(erased::contains);
       if (whole && records.versions().isVacant(run.folder())) {
         remove(run);
@@ -129,8 +146,13 @@ public final class RunRecords implements MoveParticipant {
   @Override
   public void finish(Move move) {
     for (StoredRun run : all().filter(it -> !isRunning(it)).toList()) {
-      move.newNameOf(run.folder()).ifPresent(folder -> update(run.id(), it -> it.movedTo(folder)));
+      move.newNameOf(run.folder())
+          .ifPresent(folder -> update(run.id(), it -> it.movedTo(folder, bucketId(folder))));
     }
+  }
+
+  long bucketId(KeyScope folder) {
+    return catalog.query(new CatalogQuery.GetBucket(folder.bucket())).id();
   }
 
   boolean isRunning(StoredRun run) {

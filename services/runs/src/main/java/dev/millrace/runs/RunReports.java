@@ -64,7 +64,7 @@ record RunReports(
             StoredRun.KIND.create(run.id(), run),
             audit.entryAsChange(caller, "start-workflow", run.subject()));
     runs()
-        .all()
+        .stored()
         .filter(it -> it.account().equals(caller.id()))
         .skip(MAX_ACCOUNT_RUNS)
         .filter(it -> !runs().isRunning(it))
@@ -80,6 +80,7 @@ record RunReports(
         caller.id(),
         caller.name(),
         request.folder(),
+        runs().bucketId(request.folder()),
         now,
         new StoredRun.Launch(
             Text.printable(request.engine(), MAX_NAME_CHARS),

@@ -18,12 +18,14 @@ import java.util.Optional;
 ///
 /// @param account the id of the owner's account
 /// @param folder follows a move of the folder
+/// @param bucketId tells the folder's bucket from a later one with the same name
 record StoredRun(
     String id,
     String name,
     String account,
     String owner,
     KeyScope folder,
+    long bucketId,
     long startedMillis,
     Launch launch,
     Progress progress,
@@ -116,19 +118,30 @@ record StoredRun(
   }
 
   StoredRun with(Progress other) {
-    return copy(folder, other, cancelRequested, outcome);
+    return copy(other, cancelRequested, outcome);
   }
 
   StoredRun with(Outcome other) {
-    return copy(folder, progress, cancelRequested, Optional.of(other));
+    return copy(progress, cancelRequested, Optional.of(other));
   }
 
-  StoredRun movedTo(KeyScope other) {
-    return copy(other, progress, cancelRequested, outcome);
+  StoredRun movedTo(KeyScope other, long otherBucketId) {
+    return new StoredRun(
+        id,
+        name,
+        account,
+        owner,
+        other,
+        otherBucketId,
+        startedMillis,
+        launch,
+        progress,
+        cancelRequested,
+        outcome);
   }
 
   StoredRun cancelled() {
-    return copy(folder, progress, /* cancel= */ true, outcome);
+    return copy(progress, /* cancel= */ true, outcome);
   }
 
   /// Returns a copy without the texts that can contain the name of a file.
@@ -139,6 +152,7 @@ record StoredRun(
         account,
         owner,
         folder,
+        bucketId,
         startedMillis,
         new Launch(
             launch.engine(),
@@ -152,7 +166,8 @@ record StoredRun(
             new Outcome(it.state(), it.endedMillis(), it.exitStatus(), it.steps(), List.of())));
   }
 
-  private StoredRun copy(KeyScope in, Progress latest, boolean cancel, Optional<Outcome> end) {
-    return new StoredRun(id, name, account, owner, in, startedMillis, launch, latest, cancel, end);
+  private StoredRun copy(Progress latest, boolean cancel, Optional<Outcome> end) {
+    return new StoredRun(
+        id, name, account, owner, folder, bucketId, startedMillis, launch, latest, cancel, end);
   }
 }

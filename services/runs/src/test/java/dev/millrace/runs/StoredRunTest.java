@@ -24,7 +24,17 @@ final class StoredRunTest {
     var folder = KeyScope.parseFolder("lab/qc");
     var run =
         new StoredRun(
-            "id", "qc", "account", "anna", folder, 0, launch, seenAt(5), false, Optional.empty());
+            "id",
+            "qc",
+            "account",
+            "anna",
+            folder,
+            1,
+            0,
+            launch,
+            seenAt(5),
+            false,
+            Optional.empty());
     long late = 6 + SILENCE;
 
     assertThat(run.state(late - 1)).isEqualTo(RunState.RUNNING);

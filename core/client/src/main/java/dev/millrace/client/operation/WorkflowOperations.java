@@ -244,12 +244,20 @@ public final class WorkflowOperations {
       boolean link,
       boolean earlier) {}
 
-  /// A page of results: first the reports, starting with the least deeply nested, and then the
-  /// other files by name. The other fields describe all results.
+  /// A page of results: first the reports, with summaries before the reports on single samples, and
+  /// then the other files by name. The other fields describe all results.
   ///
   /// @param folder the deepest folder that holds all results
+  /// @param paths the folders and files that together hold all results that aren't links, for
+  ///   downloading or sharing them. They never include the run's whole folder or a work folder,
+  ///   whose scripts and logs may hold secrets. The list is empty if it would exceed 100 paths
   public record Results(
-      List<Result> files, int total, int reports, long sizeBytes, Optional<KeyScope> folder) {}
+      List<Result> files,
+      int total,
+      int reports,
+      long sizeBytes,
+      Optional<KeyScope> folder,
+      List<String> paths) {}
 
   /// Identifies a file, or one of its versions.
   public record OfFile(BucketName bucket, ObjectKey key, Optional<VersionId> version) {}
@@ -260,7 +268,13 @@ public final class WorkflowOperations {
   /// Selects the intermediate files of a run.
   ///
   /// @param allRuns whether to include those of all other runs in the same folder
-  public record CleanupScope(String id, boolean allRuns) {}
+  /// @param estimate whether to skip the search for symbolic links in the rest of the bucket, which
+  ///   takes long in a large one. A cleanup never skips it, so it may refuse such a plan's token
+  public record CleanupScope(String id, boolean allRuns, boolean estimate) {
+    public CleanupScope(String id, boolean allRuns) {
+      this(id, allRuns, /* estimate= */ false);
+    }
+  }
 
   /// Some files, including their earlier versions.
   ///

@@ -177,7 +177,8 @@ public final class RunsCommand implements Command {
         });
     Optional.of(
             session.call(
-                WorkflowOperations.PLAN_CLEANUP, new CleanupScope(run.id(), /* allRuns= */ false)))
+                WorkflowOperations.PLAN_CLEANUP,
+                new CleanupScope(run.id(), /* allRuns= */ false, /* estimate= */ true)))
         .filter(plan -> plan.files() > 0)
         .ifPresent(plan ->
             session.field(
@@ -203,7 +204,7 @@ public final class RunsCommand implements Command {
       session.line("\nthe engine's last lines:");
       lines.stream()
           .skip(Math.max(0, lines.size() - SHOWN_LOG_LINES))
-          .forEach(line -> session.line("  " + Printable.of(line)));
+          .forEach(line -> session.line("  " + WorkflowRuns.logLine(line)));
     }
   }
 

@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Shows workflow runs in `millrace jobs`. A run is one execution of a workflow. Each of its steps
 /// is a separate job that carries the run's name.
@@ -109,7 +110,7 @@ final class WorkflowRuns {
       // Hold back an unfinished line. Without `--follow`, JSON is one value at the end.
       int end = last ? all.length() : session.json() && !follow ? 0 : all.lastIndexOf("\n") + 1;
       if (!session.json()) {
-        all.substring(0, end).lines().forEach(line -> session.line(Printable.of(line)));
+        all.substring(0, end).lines().forEach(line -> session.line(logLine(line)));
       } else if (end > 0 || (last && !follow)) {
         session.printJson(Map.of("run", run, "log", all.substring(0, end)));
       }
@@ -124,6 +125,11 @@ final class WorkflowRuns {
       session.stop().check();
       from = part.next();
     }
+  }
+
+  /// Escapes a line of an engine's output, except for its tabs.
+  static String logLine(String line) {
+    return Stream.of(line.split("\t", -1)).map(Printable::of).collect(Collectors.joining("\t"));
   }
 
   /// Lists the steps of one run, oldest first.

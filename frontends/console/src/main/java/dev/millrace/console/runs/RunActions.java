@@ -47,7 +47,15 @@ public final class RunActions {
           var run = request.call(WorkflowOperations.CANCEL, new RunId(request.path("id")));
           request.done("Asked the run to stop", RunPages.url(run.id()));
         });
-    routes.get("/runs/{id}/space", request -> request.fragment("runs/space", preview(request, "")));
+    routes.get(
+        "/runs/{id}/space",
+        request -> {
+          var scope =
+              new CleanupScope(request.path("id"), /* allRuns= */ false, /* estimate= */ true);
+          request.fragment(
+              "runs/space",
+              new Preview(scope, request.call(WorkflowOperations.PLAN_CLEANUP, scope), ""));
+        });
     routes.get(
         "/runs/{id}/cleanup", request -> request.dialog("runs/cleanup", preview(request, "")));
     routes.post("/runs/{id}/cleanup", RunActions::clean);

@@ -1,5 +1,6 @@
 package dev.millrace.console.runs;
 
+import dev.millrace.base.Failures;
 import dev.millrace.client.operation.WorkflowOperations;
 import dev.millrace.client.operation.WorkflowOperations.Log;
 import dev.millrace.client.operation.WorkflowOperations.LogPosition;
@@ -22,7 +23,7 @@ public final class RunPages {
   ///
   /// @param log the engine's last lines, if the caller may read them
   /// @param results absent while the run is active, when the page fetches them once instead of with
-  ///   every update
+  ///   every update. Also absent if they can't be listed, in which case that request shows why
   public record View(
       Run run,
       RunStepTable steps,
@@ -111,7 +112,7 @@ public final class RunPages {
             .flatMap(RunStep::job)
             .map(job -> JobLogs.read(request, job, List.of())),
         run.folder().isPresent() && run.state() != RunState.RUNNING
-            ? Optional.of(RunResults.read(request, run, 0))
+            ? Failures.emptyOn(Failures.USER_ERRORS, () -> RunResults.read(request, run, 0))
             : Optional.empty());
   }
 }

@@ -25,7 +25,6 @@ import java.util.stream.Stream;
 public record RunResults(Run run, Folder folder, Results results, int from) {
   private static final int SHOWN_OF_EACH_KIND = 6;
   private static final int PAGE_FILES = 200;
-  private static final int MAX_SELECTED = 100;
 
   static RunResults read(ConsoleRequest request, Run run, int from) {
     Results results =
@@ -69,19 +68,10 @@ public record RunResults(Run run, Folder folder, Results results, int from) {
     return Folder.urlOf(ref(file), page ? "/page" : "/view");
   }
 
-  /// Returns the folders and files that hold all results, for downloading or sharing them together.
-  /// This is never the run's whole folder or an engine's work folder, whose scripts and logs may
-  /// hold secrets. It is empty if there are too many to list for the user.
+  /// The folders and files that hold all results, unless there are too many to list for the user.
   public Optional<Selection> selection() {
-    List<String> paths =
-        results.files().stream()
-            .filter(file -> !file.link())
-            .map(file -> outermostItem(file.key().value()))
-            .distinct()
-            .toList();
-    boolean complete =
-        results.files().size() == results.total() || paths.equals(List.of(commonFolder()));
-    if (paths.isEmpty() || paths.size() > MAX_SELECTED || !complete) {
+    List<String> paths = results.paths();
+    if (paths.isEmpty()) {
       return Optional.empty();
     }
     return Optional.of(
@@ -92,21 +82,5 @@ public record RunResults(Run run, Folder folder, Results results, int from) {
                 .filter(it -> it.endsWith("/"))
                 .map(it -> new Folder(folder.bucket(), it))
                 .toList()));
-  }
-
-  private String commonFolder() {
-    return results.folder().map(KeyScope::path).orElse(folder.prefix());
-  }
-
-  /// Returns the outermost folder of results that contains a file, or else the file's own key.
-  private String outermostItem(String key) {
-    int start = Math.max(folder.prefix().length(), commonFolder().length() - 1);
-    for (int slash = key.indexOf('/', start); slash >= 0; slash = key.indexOf('/', slash + 1)) {
-      String path = key.substring(folder.prefix().length(), slash + 1);
-      if (run.workFolders().stream().noneMatch(work -> work.path().startsWith(path))) {
-        return folder.prefix() + path;
-      }
-    }
-    return key;
   }
 }
