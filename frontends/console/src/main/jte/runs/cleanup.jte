@@ -13,11 +13,11 @@
   @else
     <p>This deletes <b>${formats.size(plan.sizeBytes())}</b>, and can’t be undone. The results are kept. If you resume the pipeline afterwards, it will repeat the steps whose files were deleted.</p>
   @endif
-  @template.runs.total(formats, "Delete from the work folders", plan.workFiles())
-  @template.runs.total(formats, "Delete temporary outputs from the trash", plan.deletedFiles())
-  @template.runs.total(formats, "Keep what links still need", plan.linkedFiles())
-  @template.runs.total(formats, "Keep what is locked or wasn’t created by a run", plan.otherFiles())
-  @template.runs.total(formats, "Keep the files of other runs", plan.otherRunsFiles())
+  @template.runs.total(formats, "To be deleted from the work folders", plan.workFiles())
+  @template.runs.total(formats, "To be deleted from the trash", plan.deletedFiles())
+  @template.runs.total(formats, "Kept for links", plan.linkedFiles())
+  @template.runs.total(formats, "Kept because they are locked or someone else’s", plan.otherFiles())
+  @template.runs.total(formats, "Kept for other runs", plan.otherRunsFiles())
   @if(plan.otherRunsFiles().files() > 0)
     <p><button class="button" type="button" hx-get="${view.url(true)}">Include other runs</button></p>
   @endif

@@ -2,6 +2,7 @@
 @import dev.millrace.console.files.FileType
 @import dev.millrace.console.files.Folder
 @import dev.millrace.console.frame.Url
+@import dev.millrace.model.KeyPaths
 @param dev.millrace.console.frame.ConsoleRequest request
 @param dev.millrace.console.runs.RunResults view
 @param java.util.List<dev.millrace.client.operation.WorkflowOperations.Result> files
@@ -11,7 +12,7 @@
     !{var name = formats.name(view.folder().relative(file.key().value()));}
     <li>
       <div class="row">
-        <a class="file" href="${view.openUrl(file)}">@template.frame.icon(FileType.of(file.key()).icon())<span>${name}</span></a>
+        <a class="file" href="${view.openUrl(file)}">@template.frame.icon(FileType.of(file.key()).icon())<span><span class="run-files__folder muted">${KeyPaths.parent(name)}</span>${KeyPaths.name(name)}</span></a>
         @if(file.report() && !file.link())<span class="badge badge--live">Report</span>@endif
         @if(file.earlier())<span class="badge">From an earlier run</span>@endif
         @template.files.linkBadge(file.link())

@@ -24,10 +24,13 @@
     @endif
   </div>
   @if(results.total() == 0)
-    <p class="card--padded muted">There are no results${state == RunState.RUNNING ? " yet" : ""}.</p>
+    <p class="card--padded muted">${state == RunState.RUNNING ? "There are no results yet." : "This run left no results, or they have since been replaced, moved or deleted."}</p>
   @else
     @template.runs.fileList(request = request, view = view, files = view.highlights())
     <div class="card__foot row">
+      @if(state == RunState.RUNNING && results.files().stream().anyMatch(it -> it.link()))
+        <p>Symbolic links into the work folder become files when the run ends.</p>
+      @endif
       @if(selection != null && !selection.folders().isEmpty())
         <p class="job-text">Downloading or sharing all includes everything in ${formats.name(String.join(", ", selection.folders().stream().map(it -> it.prefix().substring(view.folder().prefix().length())).toList()))}.</p>
       @endif

@@ -12,7 +12,9 @@
     @endif
     @if(others.files() > 0)Those of other runs in this folder take ${formats.size(others.sizeBytes())}.@endif
   </p>
-  @if(plan.files() + others.files() > 0)
+  @if(plan.files() + others.files() > 0 && plan.refusal().isPresent())
+    <p class="small muted job-text">They can’t be deleted now, because ${formats.text(plan.refusal().get())}.</p>
+  @elseif(plan.files() + others.files() > 0)
     <button class="button push" type="button" hx-get="${view.url(plan.files() == 0)}">@template.frame.icon("delete")Free up space</button>
   @endif
 </div>

@@ -20,7 +20,7 @@
     </nav>
   </div>
   @if(view.processes().isEmpty())
-    <p class="card--padded muted">${counts.total() > 0 ? "No steps match." : view.run().endedMillis().isEmpty() ? "The engine hasn’t started a step yet." : "The engine started no steps."}</p>
+    <p class="card--padded muted">${counts.total() > 0 ? "No steps match." : view.run().endedMillis().isEmpty() ? "No step has been sent to the cluster yet." : "No step ran on the cluster."}</p>
   @else
     <table class="table run-steps">
       <thead><tr><th scope="col">Process and step</th><th scope="col">State</th><th scope="col">Timeline (${JobSummary.duration(view.elapsedMillis())})</th><th scope="col">CPU time</th><th scope="col">Peak memory</th></tr></thead>
@@ -59,7 +59,7 @@
       @endfor
     </table>
     <div class="card__foot row">
-      <p>CPU time and memory are compared with what was requested.${view.showsSteps() ? " Grey bars show the time in the queue." : ""}</p>
+      <p>CPU time and memory are compared with what was requested. Steps that the engine reused or ran itself aren’t listed.${view.showsSteps() ? " Grey bars show the time in the queue." : ""}</p>
       @if(view.showsSteps() && (view.previous().isPresent() || view.next().isPresent()))
         <span class="push num">${formats.number(view.from() + 1)}–${formats.number(view.from() + view.page().steps().size())} of ${formats.number(view.page().total())}</span>
         <a class="button" href="${view.previous().orElse(null)}" hx-get="${view.previous().orElse(null)}" rel="prev">@template.frame.icon("left")Previous</a>

@@ -9,6 +9,7 @@ import dev.millrace.client.Steps;
 import dev.millrace.client.access.Right;
 import dev.millrace.client.access.Role;
 import dev.millrace.client.operation.AccountOperations;
+import dev.millrace.client.operation.LinkOperations;
 import dev.millrace.client.operation.WorkflowReportOperations;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.Step;
@@ -138,6 +139,19 @@ final class ConsoleRunsTest {
   }
 
   @Test
+  void aReportThatIsSharedWithAColleagueOpensAsAPage() {
+    console.put("anna", "single/report.html", "<p>Quality</p>");
+    ConsoleUser dora = console.add("dora", Role.USER);
+    var share = new LinkOperations.ShareWith(ANNA, "single/report.html", "dora", Set.of());
+    engine.call(LinkOperations.SHARE_WITH, share);
+
+    Answer page = dora.get(dora.get("/files").one("a[href^=/received/]").attr("href"));
+    assertThat(page.one("iframe").attr("srcdoc")).endsWith("<p>Quality</p>");
+    assertThat(dora.get(page.one("a:contains(Download)").attr("href")).body())
+        .isEqualTo("<p>Quality</p>");
+  }
+
+  @Test
   void aCleanupDeletesOnlyWhatItsPreviewShowed() {
     var run = new FakeEngine(engine, "anna/space");
     run.write(TASK + "a.bam", "12345");
@@ -147,6 +161,9 @@ final class ConsoleRunsTest {
     assertThat(anna.get(cleanup).html().select("[type=submit]")).isEmpty();
     run.exit(0);
     assertThat(bert.get(cleanup).text()).contains("permission");
+    assertThat(bert.get("/runs/" + run.id + "/space").text())
+        .contains(" 8 ")
+        .doesNotContain("Free up");
     assertThat(anna.get(anna.get(url(run)).one("#space [hx-get]").attr("hx-get")).text())
         .contains(" 8 ", "Free up space");
     Answer preview = anna.get(cleanup);
