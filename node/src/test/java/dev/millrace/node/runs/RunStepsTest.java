@@ -164,6 +164,16 @@ final class RunStepsTest {
     assertThat(plan.deletedFiles()).isEqualTo(new FileTotal(1, 3, List.of("temp")));
   }
 
+  @Test
+  void aCancelledRunDoesNotSucceedBecauseItsEngineIgnoresFailedSteps() {
+    var run = new FakeEngine(anna, "lab/ignoring");
+    submit(anna, step(run.id, "ignoring/", "sleep 1000"));
+    anna.call(WorkflowOperations.CANCEL, new RunId(run.id));
+    run.exit(0);
+
+    assertThat(run.seenBy(anna).state()).isEqualTo(RunState.CANCELLED);
+  }
+
   /// Runs whose client was killed could be neither cancelled nor deleted in
   /// seqeralabs/nf-tower#313.
   @Test

@@ -10,6 +10,7 @@ import dev.millrace.client.access.Right;
 import dev.millrace.client.operation.WorkflowOperations.Layout;
 import dev.millrace.client.operation.WorkflowOperations.Run;
 import dev.millrace.client.operation.WorkflowOperations.RunState;
+import dev.millrace.client.operation.WorkflowOperations.StepCounts;
 import dev.millrace.client.operation.WorkflowOperations.WorkFolder;
 import dev.millrace.client.operation.WorkflowReportOperations;
 import dev.millrace.client.operation.WorkflowReportOperations.Finish;
@@ -23,7 +24,6 @@ import dev.millrace.records.audit.Audit;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 
 /// Changes the records of runs: it stores what `millrace workflow` reports, and cancels and removes
 /// runs. Thread-safe.
@@ -73,7 +73,7 @@ record RunReports(
 
   private StoredRun newRun(Caller caller, Start request) {
     long now = directory.clock().currentMillis();
-    String command = quoted(request.command());
+    String command = ShellWords.line(request.command());
     return new StoredRun(
         request.id(),
         Text.printable(request.name().isBlank() ? request.id() : request.name(), MAX_NAME_CHARS),
@@ -87,7 +87,7 @@ record RunReports(
             command.length() <= MAX_COMMAND_CHARS
                 ? command
                 : Text.head(command, MAX_COMMAND_CHARS) + "…",
-            Optional.of(quoted(request.resumeArguments()))
+            Optional.of(ShellWords.line(request.resumeArguments()))
                 .filter(text -> !text.isEmpty() && text.length() <= MAX_COMMAND_CHARS),
             Text.printable(request.host(), MAX_NAME_CHARS),
             request.mountPoint()),
@@ -95,10 +95,6 @@ record RunReports(
             /* report= */ 0, now, /* logBytes= */ 0, List.of(), Optional.empty()),
         /* cancelRequested= */ false,
         /* outcome= */ Optional.empty());
-  }
-
-  private static String quoted(List<String> words) {
-    return words.stream().map(ShellWords::quoted).collect(Collectors.joining(" "));
   }
 
   Instructions report(Caller caller, Report report) {
@@ -155,9 +151,11 @@ record RunReports(
           "state: not an outcome: use succeeded, failed, cancelled or interrupted");
     }
     StoredRun run = requireOwn(caller, request.id());
-    // Cancelling the steps may make the engine fail before it is told to stop.
+    StepCounts steps = StepTable.count(directory.jobs().of(run));
+    // The engine may exit before it is told to stop: with a failure because its steps were
+    // cancelled, or with success if it ignores failed steps.
     RunState state =
-        run.cancelRequested() && request.state() != RunState.SUCCEEDED
+        run.cancelRequested() && (request.state() != RunState.SUCCEEDED || steps.cancelled() > 0)
             ? RunState.CANCELLED
             : request.state();
     var outcome =
@@ -165,7 +163,7 @@ record RunReports(
             state,
             directory.clock().currentMillis(),
             request.exitStatus(),
-            StepTable.count(directory.jobs().of(run)),
+            steps,
             request.notes().stream()
                 .limit(MAX_NOTES)
                 .map(note -> Text.printable(note, MAX_NOTE_CHARS))
