@@ -26,9 +26,10 @@
       <thead><tr><th scope="col">Process and step</th><th scope="col">State</th><th scope="col">Timeline (${JobSummary.duration(view.elapsedMillis())})</th><th scope="col">CPU time</th><th scope="col">Peak memory</th></tr></thead>
       @for(var process : view.processes())
         !{var span = view.bar(process.submittedMillis(), process.endedMillis());}
+        !{var scope = RunStepTable.scopeOf(process.name());}
         <tbody>
           <tr class="run-steps__process">
-            <th scope="rowgroup"><a href="${view.url(Optional.of(process.name()), Optional.empty())}" hx-get="${view.url(Optional.of(process.name()), Optional.empty())}">${formats.name(process.name())}</a></th>
+            <th scope="rowgroup"><a href="${view.url(Optional.of(process.name()), Optional.empty())}" hx-get="${view.url(Optional.of(process.name()), Optional.empty())}">${formats.name(process.name().substring(scope.length()))}</a>@if(!scope.isEmpty()) <small class="muted">${formats.name(scope.substring(0, scope.length() - 1))}</small>@endif</th>
             <td>${RunStepTable.describe(process.steps(), formats)}</td>
             <td class="run-steps__time">${JobSummary.measured(Math.max(0, process.endedMillis().orElse(view.nowMillis()) - process.submittedMillis()))}
               <svg aria-hidden="true"><rect class="bar--${process.steps().failed() > 0 ? "bad" : process.steps().active() > 0 ? "live" : "ok"}" x="${span.x()}" width="${span.width()}" height="100%" rx="2"/></svg>
@@ -40,7 +41,7 @@
             !{var badge = RunBadge.of(step);}
             !{var queued = view.bar(step.submittedMillis(), step.startedMillis().or(step::endedMillis));}
             <tr class="run-steps__step" id="step-${step.number()}">
-              <th scope="row">@if(step.job().isPresent())<a href="/jobs/${step.job().get().toString()}">${formats.name(step.name())}</a>@else${formats.name(step.name())}@endif</th>
+              <th scope="row">@if(step.job().isPresent())<a href="/jobs/${step.job().get().toString()}">${formats.name(RunStepTable.shortName(step))}</a>@else${formats.name(RunStepTable.shortName(step))}@endif</th>
               <td>@template.runs.badge(badge)</td>
               <td class="run-steps__time">${step.startedMillis().isEmpty() ? "Not started" : JobSummary.measured(view.elapsedMillis(step))} <span class="muted">${view.machine(step).map(it -> "· " + it).orElse("")}</span>
                 <svg aria-hidden="true">

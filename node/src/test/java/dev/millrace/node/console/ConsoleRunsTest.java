@@ -193,7 +193,7 @@ final class ConsoleRunsTest {
     var steps = new Steps(engine.jobs(), engine.files());
     var run = new FakeEngine(engine, "anna/long");
     for (int i = 0; i <= 55; i++) {
-      String process = i < 55 ? "TRIM" : "ALIGN";
+      String process = i < 55 ? "TRIM" : "QC:MAP:ALIGN";
       Step step =
           Step.of(List.of("sh", "-c", i < 55 ? "true" : "echo no reads >&2; exit 3"))
               .withName(process + " (" + i + ")")
@@ -205,7 +205,8 @@ final class ConsoleRunsTest {
 
     Answer page = anna.get(url(run));
     assertThat(page.one("#failed-step").text()).contains("ALIGN (55)", "exit code 3", "no reads");
-    assertThat(page.html().select("#steps tbody th").eachText()).containsExactly("TRIM", "ALIGN");
+    assertThat(page.html().select("#steps tbody th").eachText())
+        .containsExactly("TRIM", "ALIGN QC:MAP");
     assertThat(page.one("#steps [data-label=Memory]").text()).contains("of 64");
     Answer first = anna.get(page.one("#steps tbody a").attr("href"));
     assertThat(first.html().select(".run-steps__step")).hasSize(50);

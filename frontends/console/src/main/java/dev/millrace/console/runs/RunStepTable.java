@@ -63,6 +63,20 @@ public record RunStepTable(
         .collect(Collectors.joining(", "));
   }
 
+  /// The workflows that enclose a process, such as `NFCORE_SAREK:SAREK:` in
+  /// `NFCORE_SAREK:SAREK:FASTQC`, or an empty string.
+  public static String scopeOf(String process) {
+    return process.substring(0, process.lastIndexOf(':', process.length() - 2) + 1);
+  }
+
+  /// A step's name without the scope, which the row of its process shows.
+  public static String shortName(RunStep step) {
+    String scope = scopeOf(step.process());
+    return step.name().startsWith(step.process())
+        ? step.name().substring(scope.length())
+        : step.name();
+  }
+
   public StepCounts counts() {
     return page.counts();
   }
