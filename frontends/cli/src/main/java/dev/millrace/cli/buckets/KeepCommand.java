@@ -1,9 +1,9 @@
 package dev.millrace.cli.buckets;
 
 import dev.millrace.base.ByteUnits;
+import dev.millrace.base.Durations;
 import dev.millrace.cli.command.Arguments;
 import dev.millrace.cli.command.Command;
-import dev.millrace.cli.command.Durations;
 import dev.millrace.cli.command.Session;
 import dev.millrace.cli.command.Syntax;
 import dev.millrace.cli.show.Printable;

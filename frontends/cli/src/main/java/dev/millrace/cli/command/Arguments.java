@@ -1,6 +1,7 @@
 package dev.millrace.cli.command;
 
 import dev.millrace.base.ByteUnits;
+import dev.millrace.base.Durations;
 import dev.millrace.model.VersionId;
 import java.time.Duration;
 import java.time.Instant;

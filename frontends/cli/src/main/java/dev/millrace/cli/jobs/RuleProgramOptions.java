@@ -2,22 +2,15 @@ package dev.millrace.cli.jobs;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.millrace.base.ByteUnits;
 import dev.millrace.base.ShellWords;
-import dev.millrace.cli.command.Durations;
-import dev.millrace.cli.show.Printable;
 import dev.millrace.client.Jobs.JobRequest;
 import dev.millrace.client.api.JobJson;
 import dev.millrace.client.api.JsonObject;
 import dev.millrace.client.operation.RuleOperations.RuleDefinition;
-import dev.millrace.model.KeyPaths;
-import dev.millrace.model.Priority;
+import dev.millrace.model.CommandLineOptions;
 import dev.millrace.model.Program;
-import dev.millrace.model.ProgramSettings;
 import dev.millrace.model.TaskLimits;
 import dev.millrace.sql.Query;
-import java.math.BigDecimal;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -49,8 +42,7 @@ record RuleProgramOptions(List<String> words) {
 
   /// The options on one line, quoted for a shell, or empty if there are none.
   Optional<String> text() {
-    String line = words.stream().map(ShellWords::quoted).collect(Collectors.joining(" "));
-    return words.isEmpty() ? Optional.empty() : Optional.of(Printable.of(line));
+    return words.isEmpty() ? Optional.empty() : Optional.of(ShellWords.line(words));
   }
 
   /// Identifies what an option sets: `--time` for `--time=2h`, and `--env=A` for `--env=A=1`. Each
@@ -65,47 +57,11 @@ record RuleProgramOptions(List<String> words) {
   }
 
   private static List<String> wordsOf(JobRequest job) {
-    ProgramSettings settings = job.program().settings();
+    Program program = job.program();
     // A rule always implies --each, which `rules` therefore doesn't accept.
-    List<String> words =
-        new ArrayList<>(settings.withEach(false).withEnvironmentArchive(Optional.empty()).words());
-    // An environment in a system bucket can only be referred to by its name.
-    settings
-        .environmentArchive()
-        .map(it -> it.bucket().system() ? KeyPaths.name(it.key().value()) : it.toString())
-        .ifPresent(name -> words.add("--environment=" + name));
-    if (job.program() instanceof Program.Executable command) {
-      command.reduce().ifPresent(reduce -> words.add("--reduce=" + reduce));
-      command.shipped().forEach(file -> words.add("--ship=" + file.plainName()));
-      if (command.files()) {
-        words.add("--files");
-      }
-    }
-    List<String> defaults =
-        wordsOf(job.program().isQuery() ? Query.DEFAULT_LIMITS : TaskLimits.USUAL);
-    wordsOf(job.options().limits()).stream()
-        .filter(word -> !defaults.contains(word))
-        .forEach(words::add);
-    if (job.options().priority() != Priority.NORMAL) {
-      words.add("--priority=" + job.options().priority().word());
-    }
-    return words;
-  }
-
-  private static List<String> wordsOf(TaskLimits limits) {
-    BigDecimal cores = BigDecimal.valueOf(limits.milliCores(), /* scale= */ 3);
-    return List.of(
-        "--memory=" + exactSize(limits.memoryBytes()),
-        "--processes=" + limits.processes(),
-        "--cores=" + cores.stripTrailingZeros().toPlainString(),
-        "--scratch=" + exactSize(limits.scratchBytes()),
-        "--max-output=" + exactSize(limits.outputBytes()),
-        "--time=" + Durations.format(limits.timeMillis()));
-  }
-
-  /// Formats a size with a unit, unless that would round it.
-  private static String exactSize(long bytes) {
-    String rounded = ByteUnits.format(bytes).replaceFirst("(\\.0+)? ", "");
-    return ByteUnits.parse(rounded) == bytes ? rounded : Long.toString(bytes);
+    return CommandLineOptions.of(
+        program.with(program.settings().withEach(false)),
+        job.options(),
+        program.isQuery() ? Query.DEFAULT_LIMITS : TaskLimits.USUAL);
   }
 }

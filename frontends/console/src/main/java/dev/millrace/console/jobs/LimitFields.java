@@ -73,13 +73,6 @@ public enum LimitFields {
         .filter(it -> it.value.applyAsLong(limits) != it.value.applyAsLong(defaults));
   }
 
-  /// This limit as an option of `millrace run`.
-  String option(TaskLimits limits) {
-    long millis = limits.timeMillis();
-    String time = millis % 1000 == 0 ? millis / 1000 + "s" : millis + "ms";
-    return "--" + field + "=" + (this == TIME ? time : text(limits).replace(" ", ""));
-  }
-
   /// Reads the limits from a submitted form. A field that the user didn't change keeps its value
   /// from `original`, and one that the user cleared gets its value from `defaults`.
   static TaskLimits read(Form form, FieldValues fields, TaskLimits original, TaskLimits defaults) {

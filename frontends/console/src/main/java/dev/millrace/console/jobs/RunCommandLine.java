@@ -2,15 +2,12 @@ package dev.millrace.console.jobs;
 
 import dev.millrace.base.ShellWords;
 import dev.millrace.client.Explanation;
-import dev.millrace.model.JobOptions;
+import dev.millrace.model.CommandLineOptions;
 import dev.millrace.model.JobSpec;
-import dev.millrace.model.KeyPaths;
 import dev.millrace.model.ObjectRef;
-import dev.millrace.model.Priority;
 import dev.millrace.model.Program;
 import dev.millrace.model.Program.Cut;
 import dev.millrace.model.ProgramSettings;
-import dev.millrace.model.VolunteerUse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -72,8 +69,13 @@ public record RunCommandLine(String text, String caveat) {
         }
       }
     }
-    words.addAll(settings(program.settings()));
-    words.addAll(options(spec));
+    // `inputs` adds `--rows`, which implies `--each`.
+    ProgramSettings settings = program.settings();
+    words.addAll(
+        CommandLineOptions.of(
+            program.with(settings.withEach(settings.each() && !settings.rows()).withRows(false)),
+            spec.options(),
+            JobSettings.defaultLimits(program)));
     // A job without `--output` has its result in a system bucket.
     if (!spec.outputBucket().system()) {
       var output = new Location(spec.outputBucket(), spec.outputKey().value());
@@ -95,11 +97,6 @@ public record RunCommandLine(String text, String caveat) {
 
   private static List<String> command(Program.Executable command) {
     List<String> words = new ArrayList<>(List.of("--exec", command.command()));
-    command.reduce().ifPresent(it -> words.addAll(List.of("--reduce", it)));
-    if (command.files()) {
-      words.add("--files");
-    }
-    command.shipped().forEach(it -> words.add("--ship=" + it.plainName()));
     // The remaining options say how the input is split (`Cut`). They don't apply if each run of the
     // command gets one whole input.
     Cut cut = command.cut();
@@ -117,47 +114,6 @@ public record RunCommandLine(String text, String caveat) {
     }
     if (cut.headerLines() > 0) {
       words.add("--header=" + cut.headerLines());
-    }
-    return words;
-  }
-
-  /// Returns the options for a program's settings.
-  private static List<String> settings(ProgramSettings settings) {
-    // A software environment that was added with the node's own token, rather than by an account,
-    // is stored in a system bucket. It is referred to by name only.
-    Stream<String> environment =
-        settings.environmentArchive().stream()
-            .map(it -> it.bucket().system() ? KeyPaths.name(it.key().value()) : it.toString())
-            .map(it -> "--environment=" + it);
-    // `words()` formats settings as options. First clear those that it must not print:
-    // - the environment, which is formatted above
-    // - `--rows` (one run for each row of a table), which `inputs` adds, and with it `--each`
-    // - the call group, which only identifies the Python executor that submitted the job
-    ProgramSettings plain =
-        settings
-            .withEach(settings.each() && !settings.rows())
-            .withRows(false)
-            .withCallGroup("")
-            .withEnvironmentArchive(Optional.empty());
-    return Stream.concat(plain.words().stream(), environment).toList();
-  }
-
-  private static List<String> options(JobSpec spec) {
-    JobOptions options = spec.options();
-    List<String> words = new ArrayList<>();
-    LimitFields.differingFromDefaults(options.limits(), JobSettings.defaultLimits(spec.program()))
-        .forEach(it -> words.add(it.option(options.limits())));
-    if (options.priority() != Priority.NORMAL) {
-      words.add("--priority=" + options.priority().word());
-    }
-    if (options.volunteers().wanted()) {
-      words.add("--volunteers");
-    }
-    if (options.volunteers() == VolunteerUse.ALL) {
-      words.add("--verify=all");
-    }
-    if (options.unsandboxed()) {
-      words.add("--unsandboxed");
     }
     return words;
   }

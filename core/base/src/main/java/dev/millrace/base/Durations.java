@@ -1,4 +1,4 @@
-package dev.millrace.cli.command;
+package dev.millrace.base;
 
 import java.time.Duration;
 import java.util.List;
