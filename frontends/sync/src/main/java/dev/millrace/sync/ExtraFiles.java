@@ -13,6 +13,8 @@ import dev.millrace.model.Listed;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -36,17 +38,10 @@ public record ExtraFiles(
       LocalTree tree, KeyFilter filter, Consumer<Listed> matched, Consumer<Listed> extra) {
     var names = new LocalNames(tree.root());
     Set<Path> skipped = new HashSet<>();
+    Map<String, Listed> folders = new LinkedHashMap<>();
     StoredListing listing = StoredListing.all(files, target.bucket(), target.prefix());
     FolderDiff sides =
-        new FolderDiff(tree, listing, target.prefix(), filter)
-            .onFolder((path, marker) -> {
-              // A folder marker (an empty object whose key ends with `/`) is extra if the local
-              // folder could exist but doesn't.
-              if (names.problem(path.substring(0, path.length() - 1)).isEmpty()
-                  && !Files.isDirectory(PathNames.parse(tree.root(), path))) {
-                extra.accept(marker);
-              }
-            });
+        new FolderDiff(tree, listing, target.prefix(), filter).onFolder(folders::put);
     while (sides.hasNext()) {
       stop.check();
       switch (sides.next()) {
@@ -58,7 +53,7 @@ public record ExtraFiles(
           }
         }
         // A folder that Millrace itself uses, such as a data disk, is left out on both sides.
-        case FolderDiff.Step.Reserved _ -> {}
+        case FolderDiff.Step.Reserved reserved -> skipped.add(reserved.path());
         case FolderDiff.Step.Failed failed -> throw failed.error();
         case FolderDiff.Step.Pair pair when pair.local().isPresent() ->
             pair.stored().ifPresent(matched);
@@ -81,6 +76,16 @@ public record ExtraFiles(
         }
       }
     }
+    // A folder marker (an empty object whose key ends with `/`) is extra if the local folder could
+    // exist but doesn't. Markers are listed ahead of the local entries, so decide this last.
+    folders.forEach((path, marker) -> {
+      String name = path.substring(0, path.length() - 1);
+      if (names.problem(name).isEmpty()
+          && !isSkipped(tree.root(), name, skipped)
+          && !Files.isDirectory(PathNames.parse(tree.root(), name))) {
+        extra.accept(marker);
+      }
+    });
   }
 
   /// Whether `path`, or a folder above it, is one of the skipped entries.

@@ -1,6 +1,7 @@
 package dev.millrace.sync.watch;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.millrace.base.FolderTree;
 import dev.millrace.sync.FolderCheck;
@@ -128,5 +129,63 @@ final class FolderCheckTest {
     watch.remove("old.db-wal", "crashed.db-wal", "r.db-journal", "gone.db-wal");
     assertThat(watch.check().obsolete()).containsExactly("old.db-wal", "r.db-journal");
     assertThat(watch.check().passed()).isFalse();
+  }
+
+  @Test
+  void anEmptyFolderOrAnUnreadableEntryFailsTheCheck() throws IOException {
+    assertThat(watch.check().passed()).isFalse();
+    assertThat(watch.check().emptyFolders()).isEmpty();
+    watch.writeAll("a", "missing", "different");
+    watch.store.put("a", "a");
+    watch.store.put("different", "other");
+    Files.createSymbolicLink(watch.dir.resolve("broken"), Path.of("nowhere"));
+
+    FolderCheck.Result result = watch.check();
+    assertThat(result.unreadable()).isOne();
+    assertThat(result.total()).isEqualTo(4);
+    assertThat(watch.err()).containsOnlyOnce("a broken symbolic link");
+    watch.remove("missing", "different");
+    assertThat(watch.check().passed()).isFalse();
+  }
+
+  @Test
+  void aFileThatCannotBeReadCountsOnce() throws IOException {
+    watch.writeAll("a", "b");
+    watch.store.put("a", "x");
+    watch.store.put("b", "b");
+    watch.store.beforeQuery =
+        () -> {
+          if (isDownloading()) {
+            assertThat(watch.dir.resolve("b").toFile().setLastModified(1000)).isTrue();
+          }
+        };
+
+    FolderCheck.Result result = watch.check();
+    assertThat(result.unreadable()).isOne();
+    assertThat(result.total()).isEqualTo(2);
+  }
+
+  @Test
+  void aSkippedEntryIsMentionedAndAnInterruptEndsTheCheck() throws IOException {
+    watch.writeAll("a");
+    watch.store.put("a", "a");
+    Files.createSymbolicLink(watch.dir.resolve("loop"), watch.dir);
+    assertThat(watch.check().passed()).isTrue();
+    assertThat(watch.err()).containsOnlyOnce("loop: a link that leads back");
+
+    watch.remove("a");
+    watch.interrupt.request();
+    assertThatThrownBy(watch::check).hasMessageContaining("interrupted");
+  }
+
+  @Test
+  void aJournalIsHarmlessIfItIsEmptyOrBelongsToNoDatabase() throws IOException {
+    watch.writeAll("lab", "r.db");
+    watch.steps(3);
+    watch.store.put("lab-journal", "notes");
+    watch.store.put("r.db-journal", "");
+    watch.store.put("../r.db-journal", "rows");
+
+    assertThat(watch.check().obsolete()).isEmpty();
   }
 }

@@ -8,6 +8,7 @@ import dev.millrace.base.Failures;
 import dev.millrace.base.IdSource;
 import dev.millrace.base.MillraceException;
 import dev.millrace.client.Files;
+import dev.millrace.client.operation.HistoryOperations;
 import dev.millrace.client.operation.WatcherOperations.Checkpoint;
 import dev.millrace.client.operation.WatcherOperations.CheckpointRequest;
 import dev.millrace.client.operation.WatcherOperations.ErasedUploads;
@@ -18,9 +19,13 @@ import dev.millrace.content.LocalFiles;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.BucketSettings;
 import dev.millrace.model.ByteRange;
+import dev.millrace.model.ChunkId;
+import dev.millrace.model.Content;
+import dev.millrace.model.Extent;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.StoragePolicy;
+import dev.millrace.model.StoredVersion;
 import dev.millrace.model.VersionInfo;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
@@ -40,8 +45,11 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /// A server in memory with the bucket `lab`. It has the real catalog and file service, and can be
 /// taken back to an earlier state. Its clock advances with every change.
@@ -59,6 +67,9 @@ final class MemoryStore {
   /// Whether the server is of release 0.7.0, which has no checkpoints and conceals erasures.
   boolean old;
 
+  /// Whether the account may not ask about erasures.
+  boolean concealsErasures;
+
   /// Runs before each change, and may throw.
   volatile Consumer<CatalogCommand<?>> beforeCommand = _ -> {};
 
@@ -68,21 +79,19 @@ final class MemoryStore {
   private final List<Change> changes = new ArrayList<>();
   private final Map<String, Long> checkpoints = new HashMap<>();
   private final Map<ObjectKey, Long> erasures = new HashMap<>();
+  private final List<ObjectKey> movedAway = new ArrayList<>();
+  private final Set<ChunkId> lostChunks = ConcurrentHashMap.newKeySet();
   private final Files files;
   private MemoryCatalog state;
 
   /// Creates a store whose clock is ahead of the change times of all local files.
   MemoryStore(boolean versioned) {
-    this(versioned, 4_000_000_000_000L);
-  }
-
-  MemoryStore(boolean versioned, long startMillis) {
-    clock = new SettableClock(startMillis);
+    clock = new SettableClock(4_000_000_000_000L);
     state = new MemoryCatalog(clock);
     var catalog = new RecordingCatalog();
     var nodes = new MemoryNodes(1);
     var ids = new IdSource(clock, new SecureRandom());
-    var leases = new OpenVolumes(catalog, nodes.volumes(), LostChunks.NONE, new SecureRandom());
+    var leases = new OpenVolumes(catalog, nodes.volumes(), new Losses(), new SecureRandom());
     var content =
         new EncryptedContentStore(
             catalog, nodes, leases, TestKeys.ring(), ids, Clock.system(), new BufferPool(32 << 20));
@@ -121,6 +130,22 @@ final class MemoryStore {
   void erase(String path) {
     erasures.put(key(path), clock.currentMillis());
     destroyUntil(key(path), clock.currentMillis());
+  }
+
+  /// Moves a file out of the watched folder, with all its versions.
+  void moveAway(String path) {
+    destroyUntil(key(path), clock.currentMillis());
+    movedAway.add(key(path));
+  }
+
+  /// Loses the data of a file, which must be too large to be stored in the catalog.
+  void loseData(String path) {
+    var version =
+        (StoredVersion) state.query(new CatalogQuery.GetVersion(ObjectRef.current(LAB, key(path))));
+    ((Content.Chunked) version.stored().content())
+        .manifest()
+        .extents()
+        .forEach(it -> lostChunks.add(it.chunk()));
   }
 
   private void destroyUntil(ObjectKey key, long millis) {
@@ -189,7 +214,8 @@ final class MemoryStore {
         }
         yield new Checkpoint(checkpoints.getOrDefault(it.history(), 0L));
       }
-      case PastUploads it when !old ->
+      case HistoryOperations.OfMoves _ -> new HistoryOperations.MovedKeys(List.copyOf(movedAway));
+      case PastUploads it when !old && !concealsErasures ->
           new ErasedUploads(
               it.uploads().stream()
                   .filter(
@@ -197,6 +223,21 @@ final class MemoryStore {
                   .toList());
       default -> throw MillraceException.invalid("no such route");
     };
+  }
+
+  private final class Losses implements LostChunks {
+    @Override
+    public boolean anyMayBeLost() {
+      return !lostChunks.isEmpty();
+    }
+
+    @Override
+    public Set<ChunkId> lostAmong(List<Extent> chunks) {
+      return chunks.stream()
+          .map(Extent::chunk)
+          .filter(lostChunks::contains)
+          .collect(Collectors.toSet());
+    }
   }
 
   private final class RecordingCatalog implements Catalog {

@@ -151,4 +151,144 @@ final class WatchCleanupTest {
     assertThat(watch.stored()).containsExactly("a", "a.part");
     assertThat(watch.problems()).isEmpty();
   }
+
+  /// The stored `a.part` has the content `12`.
+  @ParameterizedTest
+  @CsvSource({
+    "a, 12, false",
+    "a, 123, false",
+    "a.csv, 123, false",
+    "b, 12, false",
+    "b, 123, true",
+    "a, 1, true",
+    "a, 13, true",
+    "a, 132, true",
+    "a.tmp, 12, true",
+    "done, 12, true"
+  })
+  void aTemporaryFileIsDeletedOnlyIfAFinalFileHasItsContent(
+      String name, String content, boolean kept) throws IOException {
+    watch.write("a.part", "12");
+    watch.steps(3);
+    watch.remove("a.part");
+    watch.write(name, content);
+    watch.steps(6);
+
+    assertThat(watch.stored()).contains(name).hasSize(kept ? 2 : 1);
+    assertThat(watch.out().contains("removed in/a.part")).isEqualTo(!kept);
+  }
+
+  @Test
+  void aLargeTemporaryFileIsComparedToItsEnd() throws IOException {
+    String start = "x".repeat(100_000);
+    watch.write("a.part", start + "1");
+    watch.write("b.part", start + "1");
+    watch.steps(3);
+    watch.remove("a.part", "b.part");
+    watch.write("a", start + "1" + start);
+    watch.write("b", start + "2" + start);
+    watch.steps(4);
+
+    assertThat(watch.stored()).containsExactly("a", "b", "b.part");
+  }
+
+  @Test
+  void anEarlierCopyOrAColleaguesFileDoesNotReplaceATemporaryFile() throws IOException {
+    watch.write("earlier", "12");
+    watch.write("b", "other");
+    watch.steps(3);
+    watch.write("a.part", "12");
+    watch.write("b.part", "34");
+    watch.steps(3);
+    watch.store.put("b", "34");
+    watch.remove("a.part", "b.part");
+    watch.steps(6);
+
+    assertThat(watch.stored()).containsExactly("a.part", "b", "b.part", "earlier");
+  }
+
+  @Test
+  void aTemporaryFileWaitsForTheUploadOfItsFinalName() throws IOException {
+    watch.writeAll("a.part");
+    watch.steps(3);
+    watch.store.refuse(ErrorCode.QUOTA_EXCEEDED);
+    Files.move(watch.dir.resolve("a.part"), watch.dir.resolve("renamed"));
+    watch.steps(6);
+    watch.store.accept();
+    assertThat(watch.stored()).containsExactly("a.part");
+    watch.steps(10);
+
+    assertThat(watch.stored()).containsExactly("renamed");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "ACCESS_DENIED, temporary file is obsolete, 61",
+    "UNAVAILABLE, retrying automatically, 1"
+  })
+  void aFailedDeletionIsReportedAndRetried(ErrorCode code, String problem, int steps)
+      throws IOException {
+    watch.writeAll("a.part");
+    watch.steps(3);
+    watch.store.beforeCommand =
+        command -> {
+          if (command.toString().contains("a.part")) {
+            throw new MillraceException(code, "refused");
+          }
+        };
+    Files.move(watch.dir.resolve("a.part"), watch.dir.resolve("a"));
+    watch.steps(4);
+    assertThat(watch.problems()).singleElement().asString().contains(problem);
+
+    watch.store.accept();
+    watch.steps(steps);
+    assertThat(watch.stored()).containsExactly("a");
+    assertThat(watch.problems()).isEmpty();
+  }
+
+  @Test
+  void aJournalThatSomeoneElseStoredIsKeptAndReported() throws IOException {
+    watch.writeAll("r.db", "r.db-shm", "r.db-wal");
+    watch.steps(3);
+    watch.store.put("r.db-shm", "a colleague's");
+    watch.store.put("r.db-wal", "a colleague's");
+    watch.write("r.db", "all rows");
+    watch.remove("r.db-shm", "r.db-wal");
+    watch.steps(4);
+
+    assertThat(watch.stored()).containsExactly("r.db", "r.db-shm", "r.db-wal");
+    assertThat(watch.problems())
+        .singleElement()
+        .asString()
+        .contains("r.db-wal", "someone else stored it");
+  }
+
+  @Test
+  void aTemporaryFileThatWasNeverStoredIsForgotten() throws IOException {
+    watch.writeAll("other", "a.part");
+    watch.store.refuse(ErrorCode.QUOTA_EXCEEDED);
+    watch.steps(3);
+    watch.store.accept();
+    watch.remove("a.part");
+    watch.steps(4);
+
+    assertThat(new UploadHistory(watch.historyFile()).records()).containsOnlyKeys("other");
+  }
+
+  @Test
+  void aTemporaryFileIsKeptIfItsFinalFileChangesDuringTheComparison() throws IOException {
+    watch.write("a.part", "12");
+    watch.steps(3);
+    watch.remove("a.part");
+    watch.write("a", "123");
+    watch.store.beforeQuery =
+        () -> {
+          if (watch.out().contains("stored in/a,")) {
+            assertThat(watch.dir.resolve("a").toFile().setLastModified(1000)).isTrue();
+          }
+        };
+    watch.steps(3);
+
+    assertThat(watch.stored()).containsExactly("a", "a.part");
+  }
 }

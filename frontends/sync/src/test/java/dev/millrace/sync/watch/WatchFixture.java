@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /// A watcher of `dir` that uploads to `lab/in/` in memory, with a settle time of ten fake seconds.
@@ -37,7 +38,15 @@ final class WatchFixture implements WatchHost {
   final SettableClock clock = new SettableClock(0);
   WatchOptions.Deletion deletion = WatchOptions.Deletion.OBSOLETE;
   KeyFilter markers = KeyFilter.ALL;
+  Optional<Integer> maxDelete = Optional.empty();
+  boolean byTime = true;
   boolean hasServer = true;
+  boolean outputFailed;
+
+  /// Receives each notice, and may throw.
+  Consumer<String> onNotice = _ -> {};
+
+  final StopSignal interrupt = new StopSignal();
 
   /// How long the next scan takes.
   Duration scanDelay = Duration.ZERO;
@@ -62,7 +71,7 @@ final class WatchFixture implements WatchHost {
   void restart() {
     var options =
         new WatchOptions(
-            source, TARGET, true, Duration.ofSeconds(10), markers, deletion, Optional.empty());
+            source, TARGET, byTime, Duration.ofSeconds(10), markers, deletion, maxDelete);
     watch = new FolderWatch(this, options, clock);
   }
 
@@ -97,6 +106,12 @@ final class WatchFixture implements WatchHost {
     }
   }
 
+  void writeMany(String prefix, int count) throws IOException {
+    for (int i = 0; i < count; i++) {
+      writeAll(prefix + i);
+    }
+  }
+
   void rewriteKeepingTime(String path, String content) throws IOException {
     FileTime modified = Files.getLastModifiedTime(dir.resolve(path));
     Files.setLastModifiedTime(Files.writeString(dir.resolve(path), content), modified);
@@ -123,8 +138,9 @@ final class WatchFixture implements WatchHost {
     return StateFiles.of(source.home(), dir, TARGET, "");
   }
 
-  void confirmMissing() {
-    var _ = MissingFiles.confirm(source.home(), dir, TARGET);
+  @CanIgnoreReturnValue
+  int confirmMissing() {
+    return MissingFiles.confirm(source.home(), dir, TARGET);
   }
 
   /// Runs `sync --check`.
@@ -142,7 +158,8 @@ final class WatchFixture implements WatchHost {
               source.links(),
               source.filter());
       var target = new Destination(TARGET.bucket(), TARGET.prefix() + subfolder);
-      return new FolderCheck(store.files(), part, target, new StopSignal()).run(_ -> {}, _ -> {});
+      return new FolderCheck(store.files(), part, target, interrupt)
+          .run(this::printNotice, it -> printNotice(String.valueOf(it.getMessage())));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -154,6 +171,10 @@ final class WatchFixture implements WatchHost {
 
   String stored(String path) {
     return store.get(path);
+  }
+
+  FolderWatch watcher() {
+    return watch;
   }
 
   List<String> problems() {
@@ -184,17 +205,18 @@ final class WatchFixture implements WatchHost {
   public StopSignal stop() {
     clock.advanceMillis(scanDelay.toMillis());
     scanDelay = Duration.ZERO;
-    return new StopSignal();
+    return interrupt;
   }
 
   @Override
   public void printNotice(String text) {
     err.add(text + "\n");
+    onNotice.accept(text);
   }
 
   @Override
   public boolean outputFailed() {
-    return false;
+    return outputFailed;
   }
 
   private final class MemoryConnection implements Connection {

@@ -2,6 +2,8 @@ package dev.millrace.sync.watch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -225,5 +227,91 @@ final class WatchRecoveryTest {
     watch.writeAll("run/settings");
     watch.steps(3);
     assertThat(watch.stored()).contains("run/settings");
+  }
+
+  @Test
+  void aFileThatSomeoneMovedAwayIsNotUploadedAgainByAnOldServer() throws IOException {
+    var watch = new WatchFixture(folder);
+    watch.store.old = true;
+    watch.writeAll("moved");
+    watch.steps(3);
+    watch.store.moveAway("moved");
+    watch.restart();
+    watch.steps(3);
+
+    assertThat(watch.stored()).isEmpty();
+    assertThat(watch.problems())
+        .singleElement()
+        .asString()
+        .contains("was removed", "delete the local file");
+  }
+
+  @Test
+  void aLostFileIsNotUploadedIfItMayHaveBeenErased() throws IOException {
+    var watch = new WatchFixture(folder);
+    var empty = watch.store.backUp();
+    watch.writeAll("a");
+    watch.steps(3);
+    watch.store.concealsErasures = true;
+    watch.store.restore(empty);
+    watch.steps(16);
+
+    assertThat(watch.stored()).isEmpty();
+    assertThat(watch.problems()).singleElement().asString().contains("keep it", "is missing");
+  }
+
+  @Test
+  void aLostDeletionOfAJournalIsRepeated() throws IOException {
+    var watch = new WatchFixture(folder);
+    watch.writeAll("r.db", "r.db-wal");
+    watch.steps(3);
+    watch.write("r.db", "all rows");
+    watch.steps(1);
+    watch.remove("r.db-wal");
+    watch.steps(2);
+    assertThat(watch.stored("r.db")).isEqualTo("all rows");
+    var backup = watch.store.backUp();
+    watch.steps(2);
+    assertThat(watch.stored()).containsExactly("r.db");
+
+    watch.store.restore(backup);
+    assertThat(watch.stored()).contains("r.db-wal");
+    watch.steps(16);
+
+    assertThat(watch.stored()).containsExactly("r.db");
+  }
+
+  @Test
+  void aFileThatWasStoredBeforeAnOutageIsConfirmed() throws IOException {
+    var watch = new WatchFixture(folder, /* versioned= */ false);
+    watch.writeAll("good", "bad");
+    watch.store.beforeCommand =
+        command -> {
+          if (command.toString().contains("in/bad")) {
+            throw new MillraceException(ErrorCode.UNAVAILABLE, "refused");
+          }
+        };
+    watch.steps(3);
+    watch.store.accept();
+    watch.store.delete("good");
+    watch.restart();
+    watch.steps(3);
+
+    assertThat(watch.stored()).containsExactly("bad");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void onlyAFileThatIsMissingForAnUnknownReasonHoldsBackAMarker(boolean oldServer)
+      throws IOException {
+    var watch = new WatchFixture(folder, /* versioned= */ false);
+    watch.store.old = oldServer;
+    watch.writeAll("data");
+    watch.steps(3);
+    watch.store.delete("data");
+    watch.write("done", "");
+    watch.steps(4);
+
+    assertThat(watch.stored().contains("done")).isEqualTo(!oldServer);
   }
 }

@@ -8,6 +8,7 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.KeyFilter;
+import dev.millrace.model.ObjectInfo;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.catalog.CatalogCommand;
@@ -15,12 +16,15 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -42,12 +46,6 @@ final class WatchSafetyTest {
             throw new MillraceException(code, "rejected");
           }
         };
-  }
-
-  private void writeMany(String prefix, int count) throws IOException {
-    for (int i = 0; i < count; i++) {
-      watch.write(prefix + i, prefix + i);
-    }
   }
 
   @ParameterizedTest
@@ -130,7 +128,7 @@ final class WatchSafetyTest {
 
   @Test
   void theNewestFileGoesLastEvenIfItIsNoKnownMarker() throws IOException {
-    writeMany("run/lane/", 40);
+    watch.writeMany("run/lane/", 40);
     watch.write("run/A", "");
     watch.steps(3);
     assertThat(watch.out()).hasLineCount(41).endsWith("run/A, 0 B\n");
@@ -234,8 +232,8 @@ final class WatchSafetyTest {
   @Test
   void aMassDeletionWaitsForConfirmationAcrossRestartsButARenameDoesNot() throws IOException {
     watch.restartWith(WatchOptions.Deletion.MISSING);
-    writeMany("keep/", 30);
-    writeMany("run/", 21);
+    watch.writeMany("keep/", 30);
+    watch.writeMany("run/", 21);
     watch.steps(3);
     Files.move(watch.dir.resolve("run"), watch.dir.resolve("renamed"));
     watch.steps(4);
@@ -268,7 +266,7 @@ final class WatchSafetyTest {
     Path drive = Files.createTempDirectory(Path.of("/dev/shm"), "watch");
     try {
       watch.restartWith(WatchOptions.Deletion.MISSING);
-      writeMany("local", 5);
+      watch.writeMany("local", 5);
       Files.createSymbolicLink(watch.dir.resolve("usb"), drive);
       watch.write("usb/a", "1");
       watch.steps(3);
@@ -289,5 +287,118 @@ final class WatchSafetyTest {
       Files.deleteIfExists(drive.resolve("a"));
       Files.delete(drive);
     }
+  }
+
+  @Test
+  void aFileWhoseDataIsLostFailsTheCheckAndIsUploadedAgain() throws IOException {
+    watch.write("a", "x".repeat(5000));
+    watch.write("b", "y".repeat(5000));
+    watch.steps(3);
+    watch.store.loseData("a");
+    assertThat(watch.check().missing()).containsExactly("a");
+
+    watch.restart();
+    watch.steps(3);
+
+    assertThat(watch.store.versions("a")).hasSize(2);
+    assertThat(watch.store.versions("b")).hasSize(1);
+    assertThat(watch.check().passed()).isTrue();
+  }
+
+  @Test
+  void aNewModeOrMissingAttributesAreStoredWithoutAnUpload() throws IOException {
+    watch.writeAll("chmod", "plain");
+    watch.store.put("plain", "plain");
+    watch.steps(3);
+    Files.setPosixFilePermissions(
+        watch.dir.resolve("chmod"), PosixFilePermissions.fromString("rwx------"));
+    watch.steps(3);
+
+    assertThat(watch.out().lines())
+        .containsExactly("stored in/chmod, 5 B", "updated in/plain", "updated in/chmod");
+    assertThat(((ObjectInfo) watch.store.versions("chmod").getFirst()).file().mode())
+        .contains(0700);
+  }
+
+  /// Without a history or change times, only `--checksum` sees a rewrite that keeps size and time.
+  @ParameterizedTest
+  @CsvSource({"true, true, old", "false, true, new", "true, false, new"})
+  void anUnknownFileIsComparedByTimeOnlyIfThatIsAllowed(
+      boolean byTime, boolean withoutHistory, String expected) throws IOException {
+    watch.write("a", "old");
+    watch.steps(3);
+    watch.rewriteKeepingTime("a", "new");
+    if (withoutHistory) {
+      Files.delete(watch.historyFile());
+    }
+    watch.byTime = byTime;
+    watch.restart();
+    watch.steps(3);
+
+    assertThat(watch.stored("a")).isEqualTo(expected);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"PT23H, new", "PT25H, old"})
+  void anUnknownFileIsVerifiedIfItWasStoredWithinADay(Duration age, String expected)
+      throws IOException {
+    watch.write("a", "old");
+    watch.steps(3);
+    watch.rewriteKeepingTime("a", "new");
+    Files.delete(watch.historyFile());
+    watch.clock.advanceMillis(watch.store.clock.currentMillis() + age.toMillis());
+    watch.restart();
+    watch.steps(3);
+    watch.clock.advanceMillis(3_600_000);
+    watch.steps(4);
+
+    assertThat(watch.stored("a")).isEqualTo(expected);
+  }
+
+  @Test
+  void aMarkerWaitsForANewerFileOnlyUntilItIsOverdue() throws IOException {
+    watch.writeAll("run/data", "run/done");
+    for (int step = 0; step < 25; step++) {
+      assertThat(watch.stored()).doesNotContain("run/done");
+      watch.write("run/log", "x".repeat(step));
+      watch.steps(1);
+    }
+    assertThat(watch.stored()).containsExactly("run/data", "run/done");
+  }
+
+  @Test
+  void aMarkerAlwaysWaitsForAFileOfItsOwnAge() throws IOException {
+    watch.writeAll("done", "data");
+    Files.setLastModifiedTime(
+        watch.dir.resolve("data"), Files.getLastModifiedTime(watch.dir.resolve("done")));
+    reject("data", ErrorCode.QUOTA_EXCEEDED);
+    watch.steps(30);
+
+    assertThat(watch.stored()).isEmpty();
+  }
+
+  @Test
+  void markersOfTheSameAgeAreUploadedFromTheInsideOut() throws IOException {
+    watch.writeAll("done", "lane/done");
+    Files.setLastModifiedTime(
+        watch.dir.resolve("lane/done"), Files.getLastModifiedTime(watch.dir.resolve("done")));
+    watch.steps(3);
+
+    assertThat(watch.out().lines())
+        .containsExactly("stored in/lane/done, 9 B", "stored in/done, 4 B");
+  }
+
+  @Test
+  void aMarkerEndsTheBackoffOfAGrowingFile() throws IOException {
+    for (int size = 1; size <= 12; size++) {
+      watch.write("log", "x".repeat(size));
+      watch.steps(4);
+    }
+    assertThat(watch.stored("log")).hasSizeLessThan(12);
+    watch.write("done", "");
+    watch.steps(3);
+
+    assertThat(watch.stored("log")).hasSize(12);
+    assertThat(watch.stored()).contains("done");
   }
 }
