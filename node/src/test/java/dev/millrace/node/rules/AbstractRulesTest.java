@@ -8,7 +8,6 @@ import dev.millrace.client.api.JobJson;
 import dev.millrace.client.operation.AnalysisOperations;
 import dev.millrace.client.operation.Operation;
 import dev.millrace.client.operation.RuleOperations;
-import dev.millrace.client.operation.RuleOperations.RuleChange;
 import dev.millrace.client.operation.RuleOperations.RuleDefinition;
 import dev.millrace.client.operation.RuleOperations.RuleDetails;
 import dev.millrace.client.operation.RuleOperations.RuleFilter;
@@ -45,7 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(180)
 public abstract class AbstractRulesTest {
   static final Program COMPRESS = new Program.Instruction("compress", List.of());
-  static final Program DECOMPRESS = new Program.Instruction("decompress", List.of());
+
   public static final String TABLE = "time,HR\n2026-03-14T08:00:00,70\n2026-03-14T08:01:00,72\n";
 
   public static Lab lab;
@@ -111,13 +110,6 @@ public abstract class AbstractRulesTest {
 
   void addAnalysis(String name, String input, String output) {
     add(definition(name, input, output, Optional.empty(), RuleOptions.USUAL));
-  }
-
-  void edit(RuleDefinition rule) {
-    lab.node()
-        .call(
-            RuleOperations.EDIT_RULE,
-            new RuleChange(rule.name(), Optional.of(rule), Optional.empty()));
   }
 
   public void delete(String key) {

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.millrace.analyses.FileAnalyses;
-import dev.millrace.base.Bytes;
 import dev.millrace.base.Id128;
 import dev.millrace.client.Millrace;
 import dev.millrace.client.PublicLinks;
@@ -18,7 +17,6 @@ import dev.millrace.client.operation.MoveOperations.Effect;
 import dev.millrace.client.operation.MoveOperations.Outcome;
 import dev.millrace.client.operation.MoveOperations.Renamed;
 import dev.millrace.client.operation.RuleOperations;
-import dev.millrace.client.operation.RuleOperations.RuleOptions;
 import dev.millrace.client.s3.S3Access;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.BucketSettings;
@@ -26,15 +24,11 @@ import dev.millrace.model.Job;
 import dev.millrace.model.JobId;
 import dev.millrace.model.JobState;
 import dev.millrace.model.KeyScope;
-import dev.millrace.model.ObjectKey;
 import dev.millrace.model.Program;
 import dev.millrace.model.ProgramSettings;
 import dev.millrace.model.catalog.CatalogQuery;
-import dev.millrace.model.catalog.RecordChange;
-import dev.millrace.model.catalog.StoredRecord;
 import dev.millrace.net.Catalog;
 import dev.millrace.node.fixture.Lab;
-import dev.millrace.records.Records;
 import dev.millrace.records.UncheckedVersionLookup;
 import dev.millrace.testkit.TestCommands;
 import java.io.ByteArrayInputStream;
@@ -42,7 +36,6 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -56,61 +49,6 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 final class RuleMovesTest extends AbstractRulesTest {
   private static final Program SORT = new Program.Instruction("sort", List.of());
-
-  @Test
-  void aRuleFollowsItsFoldersAndComputesNothingAgain() {
-    put("study/in/a.csv", TABLE);
-    addAnalysis("beds", "study/in/", "study/out/");
-    add("sort", "study/in/*.csv", "study/sorted/", SORT);
-    List.of("beds", "sort").forEach(RuleMovesTest::settle);
-    int versions = versions("study/").size();
-
-    assertThat(effects("study/in/", "study/inbox/"))
-        .extracting(Effect::outcome)
-        .containsExactly(Outcome.FOLLOWS, Outcome.FOLLOWS);
-    move("study/in/", "study/inbox/");
-    List.of("beds", "sort").forEach(RuleMovesTest::settle);
-    move("study/", "trial/");
-    assertThat(settle("beds").rule().done()).isOne();
-    assertThat(settle("sort").rule().input()).isEqualTo("mr://" + bucket + "/trial/inbox/*.csv");
-    assertThat(versions("trial/").stream().filter(key -> !key.endsWith("out/cohort.csv")))
-        .hasSize(versions - 1);
-
-    put("trial/inbox/b.csv", TABLE);
-    put("study/in/c.csv", TABLE);
-    assertThat(settle("sort").rule().done()).isEqualTo(2);
-    settle("beds");
-    assertThat(rows("trial/out/cohort.csv")).containsExactly("a a.csv", "b b.csv");
-    assertThat(files("study/")).containsExactly("study/in/c.csv");
-  }
-
-  @Test
-  void aRuleStaysWhereItCouldNotWorkOrWouldTakeOtherFiles() {
-    List.of("in/a", "other/b").forEach(key -> put(key, key));
-    add("pack", "in/", "out/", COMPRESS);
-    settle("pack");
-    Millrace mona = lab.user("mona");
-    lab.node()
-        .call(
-            AccountOperations.GRANT,
-            new AccountOperations.Rights("mona", bucket, "", EnumSet.allOf(Right.class)));
-    var away =
-        new Renamed(new KeyScope(bucket, "out/"), new KeyScope(new BucketName("mona"), "out/"));
-
-    assertThat(mona.call(MoveOperations.PLAN, request(away)).effects())
-        .anyMatch(it -> it.text().contains("only its owner"));
-    assertThat(effects("in/", "out/in/"))
-        .singleElement()
-        .asString()
-        .contains("STAYS", "its own results");
-    assertThat(effects("in/", "other/"))
-        .singleElement()
-        .asString()
-        .contains("STAYS", "other files");
-    move("in/", "other/");
-    assertThat(settle("pack").definition().path()).isEqualTo("in/");
-    assertThat(files("out/")).containsExactly("out/moved/other/a.zst");
-  }
 
   @Test
   void aLinkToAResultNeverGivesTheNextPatient() {
@@ -230,92 +168,6 @@ final class RuleMovesTest extends AbstractRulesTest {
     assertThat(files("out/")).containsExactly("out/adams/a", "out/baker/a", "out/two/notes");
   }
 
-  @Test
-  void aFolderOfOutputsFollowsBeforeTheRuleHasSeenItsJobEnd() {
-    add("sort", "in/", "out/", SORT);
-    put("in/bed/a", "first\n");
-    call(RuleOperations.ADVANCE_RULE, "sort");
-    call(RuleOperations.GET_RULE, "sort")
-        .jobs()
-        .forEach(job -> Lab.ended(lab.node(), lab.node().jobs().progress(job)));
-    move("in/bed/", "in/adams/");
-
-    assertThat(settle("sort").rule().done()).isOne();
-    assertThat(files("out/")).containsExactly("out/adams/a");
-  }
-
-  @Test
-  void anOutputFollowsAnInputThatWasOverwrittenWithoutVersions() {
-    bucket = new BucketName("overwritten");
-    lab.node().files().objects().createBucket(bucket, BucketSettings.UNVERSIONED);
-    put("in/a", "earlier\n");
-    move("in/a", "elsewhere/a");
-    put("in/a", "adams\n");
-    add("sort", "in/", "out/", SORT);
-    settle("sort");
-    put("in/a", "adams 2\n");
-    settle("sort");
-    call(RuleOperations.PAUSE_RULE, "sort");
-    put("in/a", "adams 3\n");
-    move("in/a", "in/b");
-    call(RuleOperations.ADVANCE_RULE, "sort");
-    put("in/b", "adams 4\n");
-    move("in/b", "done/a");
-    put("in/a", "baker\n");
-    call(RuleOperations.RESUME_RULE, "sort");
-
-    assertThat(settle("sort").rule().done()).isOne();
-    assertThat(files("out/")).containsExactly("out/a", "out/moved/done/a");
-    assertThat(get("out/a") + get("out/moved/done/a")).isEqualTo("baker\nadams 2\n");
-  }
-
-  @Test
-  void aResultFollowsEveryMoveOfItsRecordingAndBackIntoTheRule() {
-    put("in/p1.csv", TABLE);
-    addAnalysis("beds", "in/", "out/");
-    add("sort", "in/", "sorted/", SORT);
-    List.of("beds", "sort").forEach(RuleMovesTest::settle);
-    move("in/p1.csv", "done/p1.csv");
-    List.of("beds", "sort").forEach(RuleMovesTest::settle);
-    move("done/p1.csv", "done/adams.csv");
-    settle("beds");
-    assertThat(rows("out/cohort.csv")).containsExactly("moved/done/adams adams.csv");
-
-    move("done/adams.csv", "in/adams.csv");
-    assertThat(settle("beds").rule().done() + settle("sort").rule().done()).isEqualTo(2);
-    assertThat(rows("out/cohort.csv")).containsExactly("adams adams.csv");
-    assertThat(versions("out/moved/")).isEmpty();
-    assertThat(files("sorted/")).containsExactly("sorted/adams.csv");
-    assertThat(call(RuleOperations.LIST_ORPHANS, "beds").outputs()).isEmpty();
-  }
-
-  @Test
-  void aFileTakesOnlyItsOwnOutputAlong() {
-    add("sort", "in/", "out/", SORT);
-    for (String patient : List.of("adams\n", "baker\n")) {
-      put("in/a", patient);
-      settle("sort");
-      var rename = new Renamed(new KeyScope(bucket, "in/a"), new KeyScope(bucket, "done/a"));
-      var replace = Optional.of(MoveOperations.OnConflict.REPLACE);
-      var _ =
-          lab.node()
-              .move(new MoveOperations.Request(List.of(rename), false, replace, false), _ -> {});
-      settle("sort");
-    }
-    move("done/a", "done/baker");
-    assertThat(get("out/moved/done/a") + get("out/moved/done/baker")).isEqualTo("adams\nbaker\n");
-  }
-
-  @Test
-  void aFileThatLeavesBeforeItsJobIsNamed() {
-    add(definition("sort", "in/", "out/", Optional.of(SORT), new RuleOptions(true, 0, false)));
-    call(RuleOperations.PAUSE_RULE, "sort");
-    put("in/a", "first\n");
-    call(RuleOperations.ADVANCE_RULE, "sort");
-    assertThat(questions("in/a", "in/b")).isEmpty();
-    assertThat(questions("in/a", "done/a")).singleElement().asString().contains("yet to process 1");
-  }
-
   private Millrace user(String name, String folder, Right... rights) {
     var _ = lab.user(name);
     lab.node()
@@ -386,36 +238,6 @@ final class RuleMovesTest extends AbstractRulesTest {
   }
 
   @Test
-  void aCorrectedNameGoesThroughAChain() {
-    List.of("raw/adam.csv", "raw/baker.csv").forEach(key -> put(key, TABLE));
-    add("pack", "raw/", "in/", COMPRESS);
-    addAnalysis("beds", "in/", "out/");
-    List.of("pack", "beds").forEach(RuleMovesTest::settle);
-    move("raw/adam.csv", "raw/adams.csv");
-
-    assertThat(settle("pack").rule().done()).isEqualTo(2);
-    assertThat(settle("beds").rule().done()).isEqualTo(2);
-    assertThat(files("in/")).containsExactly("in/adams.csv.zst", "in/baker.csv.zst");
-    assertThat(rows("out/cohort.csv"))
-        .containsExactly("adams adams.csv.zst", "baker baker.csv.zst");
-    assertThat(versions("out/adam/")).isEmpty();
-  }
-
-  @Test
-  void anOutputFollowsAnInputThatMovesWhileItsJobRuns() {
-    add("sort", "in/", "out/", SORT);
-    put("in/a", "first\n");
-    call(RuleOperations.ADVANCE_RULE, "sort");
-    move("in/a", "in/b");
-    put("in/a", "second\n");
-
-    assertThat(settle("sort").rule().done()).isEqualTo(2);
-    assertThat(files("out/")).containsExactly("out/a", "out/b");
-    assertThat(versions("out/a")).hasSize(1);
-    assertThat(get("out/a") + get("out/b")).isEqualTo("second\nfirst\n");
-  }
-
-  @Test
   @Tag("needs:sandbox")
   void aFolderOfOutputsKeepsNoFileOfTheOldNameAlsoWithoutVersions() {
     bucket = new BucketName("plain");
@@ -442,54 +264,6 @@ final class RuleMovesTest extends AbstractRulesTest {
     assertThat(settle("split").rule().done()).isOne();
     assertThat(files("out/")).containsExactly("out/b/b.copy");
     assertThat(get("out/b/b.copy")).isEqualTo("second");
-  }
-
-  @Test
-  void theOutputsOfAllVersionsFollow() {
-    List.of("1\n", "2\n").forEach(text -> put("in/a", text));
-    add(definition("sort", "in/", "out/", Optional.of(SORT), new RuleOptions(true, 0, true)));
-    settle("sort");
-    move("in/a", "in/b");
-    assertThat(settle("sort").rule().done()).isEqualTo(2);
-    assertThat(files("out/")).hasSize(2).allMatch(key -> key.startsWith("out/b."));
-    move("in/b", "done/b");
-    assertThat(settle("sort").rule().done()).isZero();
-    assertThat(files("out/")).hasSize(2).allMatch(key -> key.startsWith("out/moved/done/b."));
-  }
-
-  @Test
-  void mvEmptiesAnInboxAndLeavesTheOutputsAtTheirNames() {
-    List.of("in/a.csv", "in/b.csv").forEach(key -> put(key, TABLE));
-    addAnalysis("beds", "in/", "out/");
-    add(definition("sort", "in/", "sorted/", Optional.of(SORT), new RuleOptions(false, 0, true)));
-    List.of("beds", "sort").forEach(RuleMovesTest::settle);
-    lab.node().files().move(Lab.ref(bucket + "/in/a.csv"), bucket, new ObjectKey("done/a.csv"));
-    lab.node().files().move(Lab.ref(bucket + "/in/b.csv"), bucket, new ObjectKey("in/c.csv"));
-    List.of("beds", "sort").forEach(RuleMovesTest::settle);
-
-    assertThat(rows("out/cohort.csv")).containsExactly("c c.csv", "a a.csv");
-    assertThat(call(RuleOperations.LIST_ORPHANS, "beds").outputs()).containsExactly("b");
-    assertThat(files("sorted/")).containsExactly("sorted/a.csv", "sorted/c.csv");
-  }
-
-  @Test
-  void aFileThatRelease03HasProcessedIsFollowed() {
-    put("in/a", "first\n");
-    add("sort", "in/", "out/", SORT);
-    settle("sort");
-    StoredRecord file =
-        records().stream().filter(it -> it.kind().equals("rule-file")).findFirst().orElseThrow();
-    String old = text(file).replaceAll(",\"(version|producer)\":\"\\w+\"", "");
-    assertThat(old).isNotEqualTo(text(file));
-    new Records(lab.node().catalog())
-        .change(
-            RecordChange.put(
-                file.kind(), file.key(), Bytes.copyOf(old.getBytes(StandardCharsets.UTF_8))));
-    move("in/a", "done/a");
-    put("in/a", "second\n");
-
-    assertThat(settle("sort").rule().done()).isOne();
-    assertThat(get("out/a") + get("out/moved/done/a")).isEqualTo("second\nfirst\n");
   }
 
   @Test
@@ -529,12 +303,6 @@ final class RuleMovesTest extends AbstractRulesTest {
 
   private MoveOperations.Request request(String from, String to) {
     return request(new Renamed(new KeyScope(bucket, from), new KeyScope(bucket, to)));
-  }
-
-  private List<Effect> effects(String from, String to) {
-    return lab.node().call(MoveOperations.PLAN, request(from, to)).effects().stream()
-        .filter(it -> it.subject().equals("rule"))
-        .toList();
   }
 
   private void move(String from, String to) {

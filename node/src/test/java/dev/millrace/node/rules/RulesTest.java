@@ -2,10 +2,8 @@ package dev.millrace.node.rules;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.millrace.base.Bytes;
-import dev.millrace.base.ErrorCode;
 import dev.millrace.client.Millrace;
 import dev.millrace.client.access.Right;
 import dev.millrace.client.operation.AccountOperations;
@@ -15,9 +13,6 @@ import dev.millrace.client.operation.HealthOperations;
 import dev.millrace.client.operation.Operation;
 import dev.millrace.client.operation.QuotaOperations;
 import dev.millrace.client.operation.RuleOperations;
-import dev.millrace.client.operation.RuleOperations.RuleDefinition;
-import dev.millrace.client.operation.RuleOperations.RuleDetails;
-import dev.millrace.client.operation.RuleOperations.RuleInput;
 import dev.millrace.client.operation.RuleOperations.RuleState;
 import dev.millrace.client.operation.RuleOperations.RuleStatus;
 import dev.millrace.model.CompanionRule;
@@ -27,12 +22,10 @@ import dev.millrace.model.KeyScope;
 import dev.millrace.model.ObjectInfo;
 import dev.millrace.model.Program;
 import dev.millrace.model.ProgramSettings;
-import dev.millrace.model.WithFiles;
 import dev.millrace.model.catalog.FeedEntry;
 import dev.millrace.model.catalog.RecordChange;
 import dev.millrace.model.catalog.StoredRecord;
 import dev.millrace.model.cluster.Problem;
-import dev.millrace.net.StorePause;
 import dev.millrace.node.fixture.Lab;
 import dev.millrace.records.Records;
 import dev.millrace.records.feed.Feed;
@@ -45,108 +38,6 @@ import org.junit.jupiter.api.Test;
 
 /// Which files a rule takes, and when it works.
 public final class RulesTest extends AbstractRulesTest {
-  @Test
-  void rulesFollowEachOtherOverOldNewAndChangedFiles() {
-    put("in/old", "old");
-    add("pack", "in/", "packed/", COMPRESS);
-    add("unpack", "packed/**.zst", "out/", DECOMPRESS);
-    settle("pack");
-    List.of("in/sub/new", "in/new.part", "in/.new.Xa3f", "in/~$new", "in/_temporary/0", "inner")
-        .forEach(key -> put(key, "first"));
-    call(RuleOperations.ADVANCE_RULE, "pack");
-    put("in/sub/new", "second");
-
-    assertThat(settle("pack").rule().done()).isEqualTo(2);
-    settle("unpack");
-    assertThat(versions("out/")).containsExactly("out/old", "out/sub/new");
-    assertThat(get("out/sub/new")).isEqualTo("second");
-    assertThatThrownBy(() -> add("back", "out/", "in/again/", COMPRESS))
-        .hasMessageContaining("back -> pack -> unpack -> back");
-  }
-
-  @Test
-  void aRuleThatCouldNeverWorkIsRefused() {
-    assertThatThrownBy(() -> add("a", "in/", "in/out/", COMPRESS)).hasMessageContaining("cycle");
-    assertThatThrownBy(() -> add("a", "in", "out/", COMPRESS))
-        .hasMessageContaining("must be a folder or pattern");
-    assertThatThrownBy(() -> add("a b", "in/", "out/", COMPRESS)).hasMessageContaining("name");
-    assertThatThrownBy(
-            () -> add("a", "in/", "out/", new Program.Instruction("compress", List.of("--wrong"))))
-        .hasMessageContaining("--wrong");
-    add("a", "in/*.log", "in/out/", COMPRESS);
-    Lab.assertFails(ErrorCode.RECORD_EXISTS, () -> add("a", "x/", "y/", COMPRESS));
-    assertThatThrownBy(() -> add("b", "other/", "in/out/", COMPRESS))
-        .hasMessageContaining("replace each other's outputs");
-    add("b", "in/*.txt", "in/out/", COMPRESS);
-    add("c", "a--with/", "c/", COMPRESS);
-  }
-
-  @Test
-  @Tag("needs:sandbox")
-  void aRuleNeedsItsFurtherFiles() {
-    var with = ProgramSettings.NONE.withFiles(List.of(new WithFiles(Lab.LAB, "ref/", List.of())));
-    var command =
-        new Program.Executable("cat", Program.Cut.LINES, Optional.empty(), false, List.of(), with);
-    assertThatThrownBy(() -> add("a", "in/", "out/", command))
-        .hasMessageContaining("--with mr://lab/ref/");
-    Lab.put(lab.node(), "lab/ref/genome", "acgt");
-    add("a", "in/", "out/", command);
-  }
-
-  @Test
-  void aFileThatFailsIsNamedAndStopsNoOther() {
-    put("raw/a", "a");
-    put("raw/c", "c");
-    add("pack", "raw/", "in/", COMPRESS);
-    settle("pack");
-    put("in/b.zst", "not compressed");
-    add("unpack", "in/", "out/", DECOMPRESS);
-
-    assertThat(settle("unpack").failures())
-        .extracting(it -> it.key().value())
-        .containsExactly("in/b.zst");
-    assertThat(alerts()).singleElement().asString().contains("in/b.zst");
-    delete("in/b.zst");
-    put("raw/b", "b");
-    settle("pack");
-    assertThat(settle("unpack").rule().done()).isEqualTo(3);
-    assertThat(versions("out/")).containsExactly("out/a", "out/b", "out/c");
-    assertThat(alerts()).isEmpty();
-  }
-
-  @Test
-  void aRecordingWaitsForItsSignalsAndIsAnalysedOnce() {
-    lab.node()
-        .call(
-            RuleOperations.ADD_RULE,
-            new RuleDefinition(
-                "beds",
-                bucket,
-                "in/",
-                List.of(),
-                List.of(),
-                bucket,
-                "out/",
-                Optional.of("standard"),
-                Optional.empty()));
-    put("in/bed.csv", TABLE);
-    put("in/doubt.csv", TABLE.replace("2026-03-14T", "03/04/2026 "));
-    put("in/wave.hea", "wave 1 1 4\nsignals.dat 16 200/bpm 16 0 0 0 0 HR\n");
-    RuleDetails first = settle("beds");
-    assertThat(first.incomplete())
-        .extracting(RuleInput::reason)
-        .containsExactly("it is waiting for signals.dat");
-    assertThat(first.failures()).singleElement().asString().contains("doubt.csv", "day-first");
-
-    put("in/signals.dat", "AAAAAAAA");
-    assertThat(settle("beds").rule().done()).isEqualTo(2);
-    assertThat(get("out/cohort.csv")).contains("\nbed,", "\nwave,", "\ndoubt,");
-    List<String> written = versions("out/");
-    call(RuleOperations.RETRY_RULE, "beds");
-    settle("beds");
-    assertThat(versions("out/")).isEqualTo(written);
-  }
-
   @Test
   @Tag("needs:sandbox")
   void anInputWaitsForItsCompanionAndFollowsIt() {
@@ -240,36 +131,6 @@ public final class RulesTest extends AbstractRulesTest {
     assertThat(settle("pack").rule().done()).isOne();
     assertThat(anna.jobs().list()).hasSize(1);
     assertThat(problems()).isEmpty();
-  }
-
-  @Test
-  void aRuleWhoseProgramIsGoneIsBlockedAndFailsNoFile() {
-    add("pack", "in/", "out/", COMPRESS);
-    StoredRecord rule =
-        records().stream().filter(it -> it.kind().equals("rule")).findFirst().orElseThrow();
-    byte[] changed = text(rule).replace("compress", "removed-plug-in").getBytes(UTF_8);
-    new Records(lab.node().catalog())
-        .change(RecordChange.put(rule.kind(), rule.key(), Bytes.copyOf(changed)));
-    put("in/a", "text");
-
-    assertBlocked("removed-plug-in");
-    assertThat(call(RuleOperations.GET_RULE, "pack").rule().waiting()).isOne();
-  }
-
-  @Test
-  void aNewBucketOfTheSameNameAndARestoredStoreNeedAConfirmation() {
-    add("pack", "in/", "out/", COMPRESS);
-    lab.node().files().deleteBucket(bucket);
-    lab.node().files().createBucket(bucket, Optional.empty());
-    put("in/a", "text");
-    assertBlocked("recreated");
-    call(RuleOperations.RESUME_RULE, "pack");
-
-    var records = new Records(lab.node().catalog());
-    records.change(RecordChange.put(StorePause.KIND, StorePause.KEY, Bytes.EMPTY));
-    assertBlocked("restored");
-    records.change(RecordChange.delete(StorePause.KIND, StorePause.KEY));
-    assertThat(settle("pack").rule().done()).isOne();
   }
 
   @Test
@@ -374,24 +235,6 @@ public final class RulesTest extends AbstractRulesTest {
     limitBytes(10_100);
     assertThat(settle("pack").rule().done()).isOne();
     assertThat(problems()).isEmpty();
-  }
-
-  /// The quota grows by one file at a time, so it refuses the result and then each summary.
-  @Test
-  void aRuleIsIdleOnlyWhenAllItsResultsFit() {
-    addAnalysis("pack", "in/", "out/");
-    put("in/a.csv", TABLE);
-    RuleStatus rule;
-    int files = 0;
-    do {
-      limitFiles(++files);
-      rule = settle("pack").rule();
-      assertThat(rule.failed()).isZero();
-    } while (rule.state() == RuleState.BLOCKED && files < 30);
-    assertThat(rule.problem()).isEmpty();
-    assertThat(files("out/"))
-        .contains("out/a/report.json", "out/cohort.csv", "out/report.json")
-        .hasSize(files - 1);
   }
 
   private void limitBytes(long bytes) {

@@ -164,13 +164,25 @@ final class OutputMoves {
     return outputFolderOf(rename.from())
         .filter(from -> !versions.isVacant(from))
         .flatMap(from -> outputFolderOf(rename.to()).map(to -> new Renamed(from, to)))
-        .filter(it -> versions.isVacant(it.to()) && !it.from().covers(it.to()))
+        .filter(
+            it -> versions.isVacant(it.to()) && !it.from().covers(it.to()) && !skipsAnyFile(rename))
         .filter(it ->
             lookUp(
                     stored(it.from(), /* allVersions= */ true),
                     file ->
                         inputOf(file).filter(ref -> containsInput(rename.from(), ref)).isPresent())
                 .allMatch(Boolean::booleanValue));
+  }
+
+  private boolean skipsAnyFile(Renamed folder) {
+    return move.skips()
+        && !versions.isVacant(folder.to())
+        && eachFile(folder, file -> Stream.of(file).filter(this::isSkipped)).findAny().isPresent();
+  }
+
+  /// Whether a file won't move, because its new name is taken.
+  private boolean isSkipped(Renamed file) {
+    return move.skips() && versions.currentVersions(file.to()).findAny().isPresent();
   }
 
   /// Whether an input is in a folder, after following any moves since its output was made.
@@ -235,9 +247,7 @@ final class OutputMoves {
   }
 
   private Stream<Renamed> renamesForFormerInput(Renamed file) {
-    // Skip a file that is still an input, or that won't move because its new name is taken.
-    if (ownership.isInput(file.from())
-        || (move.skips() && versions.currentVersions(file.to()).findAny().isPresent())) {
+    if (ownership.isInput(file.from()) || isSkipped(file)) {
       return Stream.empty();
     }
     // Consider only the versions since the last delete marker. Older ones may belong to another

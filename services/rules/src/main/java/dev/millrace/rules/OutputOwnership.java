@@ -14,6 +14,7 @@ import dev.millrace.model.Listed;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.StoredVersion;
+import dev.millrace.model.catalog.MoveRecord;
 import dev.millrace.rules.OutputSources.OutputSource;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -235,7 +236,8 @@ final class OutputOwnership {
 
   /// Returns whether an existing output belongs to this input. It does in either of these cases:
   ///
-  /// - The ledger lists the job that wrote the output as this input's job.
+  /// - The ledger lists the job that wrote the output as this input's job, and that job didn't
+  ///   compute the output from another input.
   /// - The job's record shows that the output was made from this input, or from a deleted input
   ///   with the same name. The input and the output may have been moved since.
   ///
@@ -244,7 +246,14 @@ final class OutputOwnership {
   private boolean belongsToInput(StoredVersion output, TrackedFile file) {
     if (Stream.of(file.producer(), file.job())
         .anyMatch(job -> job.isPresent() && job.equals(output.stored().producer()))) {
-      return !jobs.isUnrelated(output.stored().producer().orElseThrow(), action.program(file));
+      // The output of an input in a subfolder, such as `x/y/` inside `x/`, isn't in the way.
+      boolean nested =
+          outputsAreFolders()
+              && source(output)
+                  .filter(it -> !it.output().equals(names.outputPathOf(file)))
+                  .isPresent();
+      return !jobs.isUnrelated(output.stored().producer().orElseThrow(), action.program(file))
+          && (file.job().isPresent() || nested || !isFromAnotherInput(output, file));
     }
     // An input's label is its path within the input folder, or just its base name for an analysis.
     String label =
@@ -261,6 +270,24 @@ final class OutputOwnership {
                 sources.nameAfterMoves(source.input()).stream()
                     .allMatch(KeyScope.of(scope.bucket(), file.input())::equals))
             .isPresent();
+  }
+
+  /// Whether an output was computed from a version that is stored under another name than this
+  /// file's. One job writes the outputs of many inputs, so its id alone doesn't tell them apart.
+  /// For example, after the input folder is edited from `in/` to `in/sub/`, the file `in/sub/a`
+  /// maps to the output of `in/a`.
+  private boolean isFromAnotherInput(StoredVersion output, TrackedFile file) {
+    Predicate<ObjectRef> hasAnotherName =
+        input -> !input.bucket().equals(scope.bucket()) || !input.key().equals(file.input());
+    return sources
+        .ofMoved(output)
+        .or(() -> source(output))
+        .map(OutputSource::input)
+        .filter(hasAnotherName)
+        .map(input -> MoveRecord.present(parts.catalog()::query, input))
+        .filter(hasAnotherName)
+        .flatMap(parts.versions()::find)
+        .isPresent();
   }
 
   /// Whether the input from which an output was made has this file's name, after following moves.
@@ -313,10 +340,14 @@ final class OutputOwnership {
 
   /// Deletes the files that the rule produced from an input.
   void delete(TrackedFile file, Files files) {
+    if (file.producer().filter(job -> !jobs.isUnrelated(job, action.program(file))).isEmpty()) {
+      return;
+    }
     BucketName bucket = scope.output().bucket();
     files(file)
         .flatMap(it -> parts.versions().find(it.in(bucket)).stream())
-        .filter(it -> file.producer().isPresent() && file.producer().equals(it.stored().producer()))
+        .filter(
+            it -> file.producer().equals(it.stored().producer()) && !isFromAnotherInput(it, file))
         .forEach(it -> {
           var _ = unlessMissing(() -> files.delete(bucket, it.key(), Optional.of(it.id())));
         });

@@ -9,7 +9,6 @@ import dev.millrace.model.ImportOrigin;
 import dev.millrace.model.KeyScope;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
-import dev.millrace.model.Program;
 import dev.millrace.model.StoredVersion;
 import dev.millrace.model.VersionId;
 import dev.millrace.records.DeltaTables;
@@ -167,7 +166,7 @@ record RulePlanner(
           && wasSupersededInQuietTime(version)) {
         return new Plan(file, Optional.empty(), Finding.NO_INPUT);
       }
-      if (version.stored().file().link() && !archivesInputs(file)) {
+      if (version.stored().file().link()) {
         TrackedFile link = file.withVersionAndProducer(Optional.of(version.id()), file.producer());
         return new Plan(file, Optional.of(link.failed(LINK_REASON)), finding);
       }
@@ -181,12 +180,6 @@ record RulePlanner(
     } catch (UncheckedIOException e) {
       return new Plan(file, Optional.of(file.failed(String.valueOf(e.getMessage()))), finding);
     }
-  }
-
-  /// Whether the rule creates archives, which store a symbolic link as a link.
-  private boolean archivesInputs(TrackedFile file) {
-    return action.program(file) instanceof Program.Instruction named
-        && named.name().equals("archive");
   }
 
   /// Returns whether a file's record matches the rule's `--each-version` setting, which an edit may

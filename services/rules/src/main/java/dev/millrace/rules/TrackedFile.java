@@ -205,8 +205,11 @@ record TrackedFile(
     return to(State.DONE, job, "", setbacks);
   }
 
+  /// Adds a warning about the result, unless the file has failed.
   TrackedFile withWarning(String warning) {
-    return edit(it -> it.reason = Text.printable(warning, REASON_CHARACTERS));
+    return state == State.DONE
+        ? edit(it -> it.reason = Text.printable(warning, REASON_CHARACTERS))
+        : this;
   }
 
   boolean hasWarning() {
