@@ -34,6 +34,8 @@ final class Snakemake implements Engine {
               "apptainer.sh",
               "conda.sh",
               "job.py",
+              "local_paths.py",
+              "replaced.py",
               "software.py",
               "sources.py",
               "step.py",

@@ -193,13 +193,20 @@ final class SnakemakeJobs {
       unfitImages.put(request.image, reason);
       return Optional.of(reason);
     }
+    String output = request.endedJob.map(step -> output(job, step)).orElse("");
     if (status == SnakemakeSteps.JOB_NOT_STARTED || status == StepRunner.NOT_RUN) {
-      return Optional.of("Snakemake couldn't start it on the cluster, for the reason above");
+      return StepFailure.refusal(output)
+          .map(Text::printable)
+          .or(() -> Optional.of("Snakemake couldn't start it in a step, which printed the reason"));
+    }
+    if (StepFailure.exceededMemory(output)) {
+      notice(
+          "%s needs more memory: set its mem_mb, or add --memory before the engine's command"
+              .formatted(subject(job)));
     }
     if (status != 1) {
       return Optional.empty();
     }
-    String output = output(job, request.endedJob.orElseThrow());
     boolean offline = StepFailure.neededNetwork(output);
     Optional<String> need =
         offline

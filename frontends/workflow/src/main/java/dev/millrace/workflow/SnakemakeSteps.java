@@ -81,8 +81,7 @@ final class SnakemakeSteps {
             .distinct()
             .toList();
     // An image has its own programs. Otherwise, a rule finds those that it would find on this PC,
-    // as
-    // far as the step has them.
+    // as far as the step has them.
     Stream<String> programs =
         job.searchPath().stream()
             .filter(entry -> image.isEmpty())

@@ -16,11 +16,18 @@ final class StepFailure {
               + "|name or service not known|network is unreachable|UnknownHostException|no such host"
               + "|failed to connect to|cannot open (the connection to 'http|URL)|connection refused");
 
+  private static final Pattern NO_MEMORY = Pattern.compile("(?m)^millrace: the step .* of memory");
+
+  /// What `step.py` prints for a job that depends on this PC's files.
+  private static final Pattern REFUSAL =
+      Pattern.compile("millrace: a step can't run this job, because (.+)");
+
   private static final Pattern NO_COMMAND =
       Pattern.compile(
           "(?m)(?:^|[ '‘])([\\w.+-]+)(?:: (?:command )?not found|['’]: No such file or directory)");
   private static final Pattern NO_PACKAGE =
-      Pattern.compile("(?:No module named|there is no package called) ['‘]([\\w.]+)");
+      Pattern.compile(
+          "(?:(?:No module named|there is no package called) ['‘]|does not have the conda environment )([\\w./-]+)");
   private static final Pattern NO_FILE =
       Pattern.compile("No such file or directory|Read-only file system");
   private static final Pattern ABSOLUTE_PATH = Pattern.compile("(?<![\\w./])/[^\\s:'\"‘’]+");
@@ -29,6 +36,16 @@ final class StepFailure {
 
   static boolean neededNetwork(String output) {
     return NO_NETWORK.matcher(output).find();
+  }
+
+  /// Returns the reason that a step gave for not starting its job.
+  static Optional<String> refusal(String output) {
+    return REFUSAL.matcher(output).results().map(match -> match.group(1)).findFirst();
+  }
+
+  /// Whether the worker has reported that it killed a process for lack of memory.
+  static boolean exceededMemory(String output) {
+    return NO_MEMORY.matcher(output).find();
   }
 
   /// Returns the program, package or file that the step lacked, if this PC may have it.

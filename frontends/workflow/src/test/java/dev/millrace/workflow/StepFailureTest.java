@@ -32,6 +32,7 @@ final class StepFailureTest {
         "FileNotFoundError: [Errno 2] No such file or directory: '/data/ref.fa' | /data/ref.fa",
         "ModuleNotFoundError: No module named 'pysam' | pysam",
         "there is no package called ‘DESeq2’ | DESeq2",
+        "millrace: this step does not have the conda environment qc-1.2 | qc-1.2",
         "/usr/bin/bash: line 1: misspelt: command not found |",
         "cat: results/data/ref.fa: No such file or directory |",
         "cat: /data/absent.fa: No such file or directory |"

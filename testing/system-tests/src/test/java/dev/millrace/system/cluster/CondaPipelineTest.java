@@ -227,13 +227,22 @@ final class CondaPipelineTest {
   @Test
   void jobsThatNeedThisPcRunThere() throws Exception {
     sh(
-        "mkdir own listed; touch listed/a listed/b; echo 'echo own' > own/own-tool; chmod +x own/own-tool");
+        "mkdir own listed; touch listed/a listed/b marker; echo 'echo own' > own/own-tool; chmod +x own/own-tool");
     store(
         "mixed",
         """
-        import glob, os
+        import glob, os, sys, threading
+        if "--target-jobs" in sys.argv:
+            threading.Thread(target=threading.Event().wait).start()
         rule all:
-            input: "tool", "joined", "%1$s/outside"
+            input: "tool", "joined", "%1$s/outside", "option", "kept", "each/a,b'"
+        rule option:
+            output: "option"
+            params: "--trim" if os.path.exists("%1$s/marker") else ""
+            shell: "echo {params} > {output}"
+        rule keep:
+            output: touch("kept")
+            shell: "mkdir -p ~/archive; echo kept > ~/archive/result"
         rule tool:
             output: "tool"
             shell: "own-tool > {output}"
@@ -241,7 +250,8 @@ final class CondaPipelineTest {
             output: "%1$s/outside"
             shell: "touch {output}"
         rule each:
-            output: touch("each/{name}")
+            output: "each/{name}"
+            shell: "touch {output:q}"
         rule join:
             input: ["each/" + os.path.basename(path) for path in sorted(glob.glob("%1$s/listed/*"))]
             output: "joined"
@@ -255,9 +265,36 @@ final class CondaPipelineTest {
         .contains(
             "the rule tool runs on this PC, because it needs own-tool",
             "it writes outside the workflow's folder",
-            "has different inputs here",
-            "and 3 on this PC");
-    assertThat(inFolder("mixed", "cat tool joined")).isEqualTo("own\neach/a each/b\n");
+            "the rule join runs on this PC, because it has different inputs",
+            "the rule option runs on this PC, because it has different parameters",
+            "the rule keep runs on this PC, because it uses " + work + "/user/archive",
+            "and 5 on this PC");
+    assertThat(inFolder("mixed", "cat tool joined option"))
+        .isEqualTo("own\neach/a each/b\n--trim\n");
+    assertThat(work.resolve("user/archive/result")).hasContent("kept");
+  }
+
+  @Test
+  void anInputOrScriptThatIsReplacedByAnOlderFileCountsAsChanged() throws Exception {
+    store(
+        "older",
+        """
+        rule copy:
+            input: "in"
+            output: "out"
+            script: "copy.py"
+        """);
+    String run = "$MILLRACE workflow anna/older -- snakemake >&2; $MILLRACE cat anna/older/out";
+    String put = "echo '%s' > old; touch -d '%d days ago' old; $MILLRACE put old anna/older/%s;";
+    String script = "open(\"out\", \"w\").write(open(\"in\").read()%s)";
+
+    sh(put.formatted("one", 3, "in") + put.formatted(script.formatted(""), 3, "copy.py") + run);
+
+    assertThat(sh(put.formatted("two", 2, "in") + run)).endsWith("two\n");
+    assertThat(sh(put.formatted(script.formatted(".upper()"), 4, "copy.py") + run))
+        .endsWith("TWO\n");
+    assertThat(sh("$MILLRACE workflow anna/older -- snakemake 2>&1"))
+        .contains("Nothing to be done");
   }
 
   /// On other clusters, jobs fail to download a module (snakemake/snakemake#1946), and miss the
@@ -269,7 +306,7 @@ final class CondaPipelineTest {
         served.resolve("Snakefile"),
         """
         rule remote:
-            output: "made"
+            output: "made", temp(touch("unused"))
             retries: 1
             resources: attempt=lambda wildcards, attempt: attempt
             script: "make.py"

@@ -4,6 +4,7 @@
 options, so they see the settings of profiles too, and work however it was started:
 
 - `sources` records the files that the pipeline is made of.
+- `local_paths` and `replaced` find what Snakemake would overlook: undeclared files of the PC, and older inputs.
 - `submit` makes the main process, on the PC, hand each job to Millrace.
 - `step` prepares the process that runs one such job on a worker.
 
@@ -16,7 +17,9 @@ import argparse
 import functools
 import importlib
 import os
+import re
 import sys
+import threading
 from collections.abc import Callable
 from typing import Any
 
@@ -30,6 +33,12 @@ NO_CONTAINERS = "MILLRACE_SNAKEMAKE_NO_CONTAINERS"
 
 # Set in a step, to the folder that holds its job.
 STEP_FOLDER = "MILLRACE_SNAKEMAKE_STEP"
+
+# Snakemake can't pass a wildcard with these characters to a job, so `submit` escapes them.
+WILDCARD_ESCAPES = {ord(character): f"%millrace{ord(character)}%" for character in ",'\"\\"}
+
+# Has an entry for each Snakefile that is being parsed, once `track_parsing` has been called.
+parsing: list[bool] = []
 
 # Like `functools.cache`, which needs Python 3.9.
 once = functools.lru_cache(maxsize=None)
@@ -54,6 +63,10 @@ def wrap(owner: Any, name: str) -> Callable[[Callable[..., Any]], None]:
 
 
 def install() -> None:
+    # A job starts with `python -m snakemake`, so a pipeline's `copy.py` would hide Python's own module.
+    if sys.argv[:1] == ["-m"] and sys.path[0] == os.getcwd():
+        sys.path.append(sys.path.pop(0))
+
     @wrap(argparse.ArgumentParser, "parse_known_args")
     def parse(original: Any, *arguments: Any, **keywords: Any) -> Any:
         options, rest = original(*arguments, **keywords)
@@ -66,8 +79,6 @@ def adapt(options: Any) -> None:
     """Changes Snakemake's options. With a profile, they are parsed twice."""
     if major_version() < MIN_VERSION:
         return
-
-
     methods = {str(method).lower() for method in getattr(options, "software_deployment_method", None) or ()}
     Deployment.conda = options.use_conda or any("conda" in method for method in methods)
     # `millrace workflow` puts its own option first.
@@ -77,6 +88,12 @@ def adapt(options: Any) -> None:
         os.environ[IMPLIED_CONTAINERS] = "1"
     Deployment.implied_containers = IMPLIED_CONTAINERS in os.environ
     choose_containers()
+    if not is_main(options):
+        abandon_snakefile_threads()
+    if getattr(options, "target_jobs", None):
+        unescape_wildcards(options.target_jobs)
+        # In version 9, a job of the default rule would delete a temporary output that the main process waits for.
+        options.notemp = options.notemp or len(options.target_jobs) == 1
     if STEP_FOLDER in os.environ:
         from . import step
 
@@ -86,6 +103,47 @@ def adapt(options: Any) -> None:
 
         sources.record()
         submit.adapt(options)
+
+
+def is_main(options: Any) -> bool:
+    return str(options.mode).lower() in ("0", "default", "execmode.default")
+
+
+@once
+def track_parsing() -> None:
+    @wrap(module("workflow").Workflow, "include")
+    def include(original: Any, *arguments: Any, **options: Any) -> Any:
+        parsing.append(True)
+        try:
+            return original(*arguments, **options)
+        finally:
+            parsing.pop()
+
+
+@once
+def abandon_snakefile_threads() -> None:
+    """A job would never exit if its Snakefile has started a thread that waits for the whole workflow."""
+    track_parsing()
+
+    @wrap(threading.Thread, "start")
+    def start(original: Any, thread: threading.Thread) -> None:
+        if parsing:
+            thread.daemon = True
+        original(thread)
+
+
+def unescape_wildcards(targets: list[Any]) -> None:
+    """Version 7 has yet to parse the targets."""
+
+    def unescaped(text: str) -> str:
+        return re.sub(r"%millrace(\d+)%", lambda match: chr(int(match[1])), text)
+
+    @wrap(module("target_jobs"), "parse_key_value_arg")
+    def parse(original: Any, *arguments: Any, **options: Any) -> Any:
+        return tuple(map(unescaped, original(*arguments, **options)))
+
+    for wildcards in (getattr(target, "wildcards_dict", {}) for target in targets):
+        wildcards.update({name: unescaped(value) for name, value in wildcards.items()})
 
 
 def major_version() -> int:

@@ -19,7 +19,7 @@ from collections.abc import Iterable
 from pathlib import Path
 from typing import Any
 
-from . import IMPLIED_CONTAINERS, STEP_FOLDER, Deployment, module, once, software, sources, step
+from . import IMPLIED_CONTAINERS, STEP_FOLDER, Deployment, local_paths, module, once, software, sources, step
 
 # The folder in a step for its job script, these hooks, and the scripts that replace conda and Apptainer.
 FOLDER = "/millrace"
@@ -62,8 +62,14 @@ def write(executor: Any, job: Any, script: str) -> None:
     entries = sorted({*downloaded, *(entry for entry in list(sources.cached) if os.path.abspath(entry) in awaited)})
     engine = software.engine()
     mentioned = sources.mentioned_variables()
+    has_image = any(one.container_img for one in jobs) or "MILLRACE_DEFAULT_IMAGE" in os.environ
+    commands = sources.without_tokens(" ".join(map(step.command, jobs)))
+    # Some values are known only when the job runs: its temporary folder, and what depends on the files of its group.
+    may_differ = local_paths.probed and not job.is_group() and "<TBD>" not in commands
     plan = {
         "jobs": {step.identity(one): len(one.input) for one in jobs},
+        "digest": step.digest(sources.without_tokens(f"{commands} {job.input}")) if may_differ else "",
+        "localPaths": [] if has_image else local_paths.mentioned(commands),
         "modulePath": engine.module_path,
         "runtimeCache": str(workflow.sourcecache.runtime_cache_path),
     }
@@ -144,6 +150,8 @@ def local_need(job: Any) -> str:
         is_cached = getattr(getattr(job.rule, "cache", None), "output", False)
     if is_cached and options.cache is not None:
         return "the output cache"
+    if any(re.fullmatch("(nvidia_)?gpus?", name) and str(count) != "0" for name, count in job.resources.items()):
+        return "a GPU"
     methods = str(getattr(options, "software_deployment_method", "")).lower()
     return "environment modules" if job.rule.env_modules and (options.use_envmodules or "modules" in methods) else ""
 
@@ -183,19 +191,20 @@ def pipeline_files(workflow: Any, jobs: list[Any], provided: list[str]) -> list[
     used = {*sources.parsed, *software.imported_files()}
     for job in jobs:
         # A command may use the pipeline's own scripts, through `workflow.basedir`.
-        with contextlib.suppress(Exception):
-            mentioned = re.findall(re.escape(f"{project}/") + r"[^\s'\",;:|)]+", f"{job.shellcmd} {job.params}")
-            used.update(path for path in absolute(mentioned) if Path(path) not in (base, project))
+        mentioned = re.findall(re.escape(f"{project}/") + r"[^\s'\",;:|)]+", step.command(job))
+        used.update(path for path in absolute(mentioned) if Path(path) not in (base, project))
     # A library that the Snakefile imports may have read its credentials, which are in hidden files.
     files = {path for path in used if not re.search(r"/(\.|__pycache__)", path.replace(f"{project}/", "/", 1))}
     files.update(filter(None, dict(sources.cached).values()), absolute(workflow.overwrite_configfiles or ()))
-    needed = set()
-    for file in map(Path, files):
-        if not any(software.is_inside(file, folder) for folder in [*provided, str(HOOKS)]):
-            # Scripts find other files next to themselves, so a file in `scripts` brings that whole folder.
-            in_subfolder = project in file.parent.parents and file.parent.name in ("scripts", "bin", "lib", "src")
-            needed.add(str(file.parent if in_subfolder else file))
-    return sorted(needed)
+    needed = (file for file in files if not any(software.is_inside(file, one) for one in [*provided, str(HOOKS)]))
+    return sorted({str(with_neighbours(Path(file), project)) for file in needed})
+
+
+def with_neighbours(file: Path, project: Path) -> Path:
+    """Scripts find other files next to themselves, so a script in a subfolder of the pipeline brings that folder."""
+    folders = [folder for folder in file.parents if project in folder.parents]
+    is_script = file.suffix in (".py", ".R", ".Rmd", ".ipynb") or file.parent.name in ("bin", "lib", "src")
+    return next((one for one in folders if one.name == "scripts"), folders[0] if folders and is_script else file)
 
 
 @once

@@ -11,7 +11,7 @@ import sys
 from pathlib import Path
 from typing import Any
 
-from . import module, once, wrap
+from . import module, once, parsing, track_parsing, wrap
 
 # The cache entries that this run has used. Each maps to its original if that is a local file.
 cached: dict[str, str | None] = {}
@@ -36,7 +36,7 @@ initial_path = list(sys.path)
 
 @once
 def record() -> None:
-    parsing: list[bool] = []
+    track_parsing()
 
     @wrap(module("sourcecache").SourceCache, "_cache")
     def cache(original: Any, sourcecache: Any, source: Any, *arguments: Any, **options: Any) -> Any:
@@ -48,14 +48,6 @@ def record() -> None:
             with open(os.environ["MILLRACE_SNAKEMAKE_SOURCES"], "a", encoding="utf-8") as listing:
                 listing.write(f"{entry}\n")
         return entry
-
-    @wrap(module("workflow").Workflow, "include")
-    def include(original: Any, *arguments: Any, **options: Any) -> Any:
-        parsing.append(True)
-        try:
-            return original(*arguments, **options)
-        finally:
-            parsing.pop()
 
     def note_open(event: str, arguments: tuple[Any, ...]) -> None:
         if parsing and event == "open" and isinstance(arguments[0], (str, os.PathLike)):

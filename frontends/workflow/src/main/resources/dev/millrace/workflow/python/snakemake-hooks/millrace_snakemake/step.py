@@ -6,9 +6,12 @@ scripts in place of conda and Apptainer.
 
 from __future__ import annotations
 
+import glob
+import hashlib
 import json
 import logging
 import os
+import re
 import sys
 from pathlib import Path
 from typing import Any
@@ -67,11 +70,26 @@ def add_hooks(folder: Path) -> None:
             raise module("exceptions").WorkflowError(f"{source.get_filename()} isn't cached, and steps have no network")
         return original(cache, source, *arguments, **options)
 
+    # A pipeline may name a scratch folder of the PC, or of the cluster that it was written for.
+    @wrap(module("rules").Rule, "expand_resources")
+    def replace_tmpdir(original: Any, *arguments: Any, **options: Any) -> Any:
+        resources = original(*arguments, **options)
+        try:
+            if str(resources.get("tmpdir")).startswith("/"):
+                os.makedirs(resources.tmpdir, exist_ok=True)
+        except OSError:
+            return type(resources)(fromdict={**dict(resources.items()), "tmpdir": os.environ["TMPDIR"]})
+        return resources
+
     @wrap(module("workflow").JobScheduler, "schedule")
     def schedule(original: Any, scheduler: Any) -> Any:
         dag = getattr(scheduler, "dag", None) or scheduler.workflow.dag
         if not (folder / "started").exists():
-            require_same_inputs(dag, plan["jobs"])
+            reason = difference(dag, plan)
+            if reason:
+                # `StepFailure.java` reads this line. For any exception, Snakemake would add a traceback.
+                print(f"millrace: a step can't run this job, because {reason}", file=sys.stderr, flush=True)
+                os._exit(1)
             (folder / "started").touch()
         return original(scheduler)
 
@@ -80,9 +98,28 @@ def identity(job: Any) -> str:
     return repr((job.rule.name, sorted((name, str(value)) for name, value in job.wildcards_dict.items())))
 
 
-def require_same_inputs(dag: Any, expected: dict[str, int]) -> None:
-    """A Snakefile that lists a folder of the PC finds fewer files here, and its job would miss some inputs."""
-    for job in dag.jobs:
-        if len(job.input) != expected.get(identity(job), len(job.input)):
-            message = f"the rule {job.rule.name} has different inputs here than on the PC"
-            raise module("exceptions").WorkflowError(message)
+def command(job: Any) -> str:
+    """A job's shell command and parameters. Snakemake reports any error in them when the job starts."""
+    try:
+        return f"{job.shellcmd} {' '.join(map(str, job.params))}"
+    except Exception:
+        return ""
+
+
+def digest(text: str) -> str:
+    """Ignores what differs between any two processes: the order of sets, and the addresses of objects."""
+    words = set(re.findall(r"[\w./-]+", re.sub(r" at 0x\w+", "", text)))
+    return hashlib.sha256(ascii(sorted(words)).encode()).hexdigest()
+
+
+def difference(dag: Any, plan: dict[str, Any]) -> str:
+    """Says why the job could give another result than on the PC, whose files the step lacks. Otherwise, it is empty."""
+    for path in plan["localPaths"]:
+        if not any(glob.iglob(glob.escape(path) + "*")):
+            return f"it uses {path}, which is outside the workflow's folder and isn't one of its inputs"
+    for job in (job for job in dag.jobs if identity(job) in plan["jobs"]):
+        if len(job.input) != plan["jobs"][identity(job)]:
+            return "it has different inputs without the files of this PC"
+        if plan["digest"] and digest(f"{command(job)} {job.input}") != plan["digest"]:
+            return "it has different parameters without the files of this PC"
+    return ""

@@ -11,7 +11,7 @@ import time
 from pathlib import Path
 from typing import Any
 
-from . import Deployment, job, module, once, wrap
+from . import WILDCARD_ESCAPES, Deployment, is_main, job, local_paths, module, once, replaced, wrap
 
 COMMAND = "millrace-snakemake"
 
@@ -32,8 +32,9 @@ def adapt(options: Any) -> None:
         setattr(options, prefix, os.environ["MILLRACE_SNAKEMAKE_PLACEHOLDERS"])
     if USAGE_FILE in os.environ:
         correct_benchmarks()
-    is_main = str(options.mode).lower() in ("0", "default", "execmode.default")
-    if not is_main or wants_local_execution(options):
+    if is_main(options):
+        replaced.watch()
+    if not is_main(options) or wants_local_execution(options):
         return
     if Deployment.conda and (not options.conda_prefix or job.is_in_mount(options.conda_prefix)):
         options.conda_prefix = os.environ["MILLRACE_SNAKEMAKE_ENVIRONMENTS"]
@@ -56,6 +57,9 @@ def adapt(options: Any) -> None:
             options.singularity_args = options.singularity_args.rstrip() + " "
         adapt_version_7()
     job.Launch.options = options
+    local_paths.record_probes()
+    if hasattr(options, "target_jobs"):
+        escape_wildcards()
     # Only a job that Millrace sends back to this PC needs `snakemake-shell.sh`.
     os.environ.pop("BASH_ENV", None)
     if os.environ.get("MILLRACE_SNAKEMAKE_OWN_BASH_ENV"):
@@ -65,6 +69,18 @@ def adapt(options: Any) -> None:
 def wants_local_execution(options: Any) -> bool:
     typed = re.search(r"(^| )(--executor[ =]|-e ?)local( |$)", " ".join(sys.argv[1:]))
     return bool(typed or options.debug or options.edit_notebook)
+
+
+@once
+def escape_wildcards() -> None:
+    def escaped(wildcards: dict[str, Any]) -> dict[str, str]:
+        return {name: str(value).translate(WILDCARD_ESCAPES) for name, value in wildcards.items()}
+
+    def targets(original: Any, one: Any) -> Any:
+        return [target._replace(wildcards_dict=escaped(target.wildcards_dict)) for target in original(one)]
+
+    for kind in (module("jobs").Job, module("jobs").GroupJob):
+        wrap(kind, "get_target_spec")(targets)
 
 
 @once
