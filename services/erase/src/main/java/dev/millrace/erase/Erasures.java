@@ -185,7 +185,8 @@ public final class Erasures implements AutoCloseable {
     long untilMillis = Math.min(nowMillis, request.storedUntilMillis().orElse(nowMillis));
     var order = new EraseOrder(target, request.upTo(), request.except(), untilMillis);
     var eraser = new Eraser(parts, order);
-    Eraser.Round round = eraser.search();
+    Eraser.Round first = eraser.search();
+    Eraser.Round round = first;
     List<Item> items = round.items();
     // Fail if there is nothing to erase: no version, nothing derived, and nothing in backups.
     if (newestMillis.isEmpty()
@@ -214,16 +215,9 @@ public final class Erasures implements AutoCloseable {
           List.of(EraseOrder.KIND.put(id, order), audit.entryAsChange(caller, "erase", subject)));
       round = eraser.finish(id, round, this::cancel);
       items = eraser.destroyed();
-      awaitCacheEviction(cached)
-          .forEach(it ->
-              leftovers.add(
-                  new Remain(
-                      "cache",
-                      "encrypted parts of %s in the caches of nodes, until the leading master answers"
-                          .formatted(it.name()),
-                      Optional.empty())));
+      awaitCacheEviction(cached).forEach(it -> leftovers.add(RemainingData.cached(it)));
     }
-    leftovers.addAll(RemainingData.of(parts, round));
+    leftovers.addAll(RemainingData.of(parts, first, round));
     TraceResults remaining = round.trace().results();
     return new Erasure(
         target.toString(),

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// Lists the data that an erasure can't remove, and how long it will remain.
 final class RemainingData {
@@ -29,8 +30,10 @@ final class RemainingData {
   /// Returns one entry for each thing that remains. An entry has a kind, a description for the
   /// user, and the time until which the data remains, if that is known.
   ///
-  /// @param round the result of the erasure's search: what it found, and what it plans to destroy
-  static List<Remain> of(EraseParts parts, Eraser.Round round) {
+  /// @param first the erasure's first search. Only that one could compare other files with the
+  ///   versions that have been destroyed since
+  /// @param round the erasure's last search: what it found, and what it plans to destroy
+  static List<Remain> of(EraseParts parts, Eraser.Round first, Eraser.Round round) {
     long now = parts.clock().currentMillis();
     TraceResults results = round.trace().results();
     List<Remain> remains = new ArrayList<>();
@@ -50,9 +53,8 @@ final class RemainingData {
               "the files that were moved away from this name; erase them by their current names if you mean them too",
               Optional.empty()));
     }
-    round
-        .trace()
-        .unreadableFiles()
+    Stream.concat(first.trace().unreadableFiles(), round.trace().unreadableFiles())
+        .distinct()
         .forEach(name ->
             remains.add(
                 new Remain(
@@ -81,6 +83,14 @@ final class RemainingData {
             "file names, which remain permanently in the audit log, and in job records as long as those jobs have other results",
             Optional.empty()));
     return remains;
+  }
+
+  static Remain cached(TracedVersion version) {
+    return new Remain(
+        "cache",
+        "encrypted parts of %s in the caches of nodes, until the leading master answers"
+            .formatted(version.name()),
+        Optional.empty());
   }
 
   private static Remain untraced(TracedVersion version) {
