@@ -16,7 +16,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A snapshot from before a move or an erasure gives what the erasure has spared, and nothing else.
+/// Restoring a real backup from before an erasure brings back what the erasure kept, and nothing
+/// else.
 @Tag("full")
 final class EraseInSnapshotsTest {
   @TempDir Path temp;
@@ -61,41 +62,7 @@ final class EraseInSnapshotsTest {
   }
 
   @Test
-  void aSparedFileStaysUnderItsFormerNameWithItsResult() {
-    inNode(node -> Lab.put(node, "lab/bed/ecg", "adams\n"));
-    shell.ok("run sort mr://lab/bed/ecg -o mr://lab/result");
-    String before = shell.snapshot();
-    inNode(node -> {
-      Erasing.rename(node, "lab/bed/ecg", "lab/adams/ecg");
-      Lab.put(node, "lab/bed/ecg", "baker\n");
-    });
-    shell.ok("erase --yes lab/bed/ --except lab/adams/");
-    shell.snapshot();
-    assertThat(contents(before)).containsExactly("adams", "adams");
-  }
-
-  @Test
-  void aRenamedFileStaysInASnapshotEvenIfItsOldVersionHadLeftTheTrash() {
-    inNode(node -> {
-      Lab.put(node, "lab/bed/ecg", "adams\n");
-      Erasing.rename(node, "lab/bed/ecg", "lab/adams/ecg");
-    });
-    String before = shell.snapshot();
-    inNode(node -> {
-      Erasing.purge(node, "lab/bed/");
-      Lab.put(node, "lab/bed/ecg", "baker\n");
-    });
-    shell.ok("erase --yes lab/bed/");
-    shell.snapshot();
-    assertThat(contents(before)).containsExactly("adams", "adams");
-
-    shell.ok("erase --yes lab/adams/");
-    shell.snapshot();
-    assertThat(contents(before)).isEmpty();
-  }
-
-  @Test
-  void aMixedResultThatOnlyASnapshotHasIsListedApartAndGoesWithMixed() {
+  void aMixedResultThatOnlyASnapshotHasIsListedAndErasedOnRequest() {
     inNode(node -> List.of("adams", "baker").forEach(it -> Lab.put(node, "lab/" + it, it + "\n")));
     shell.ok("run sort mr://lab/adams mr://lab/baker -o mr://lab/both");
     String before = shell.snapshot();

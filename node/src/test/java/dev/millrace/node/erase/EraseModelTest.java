@@ -4,28 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.balancer.JobCleanup;
 import dev.millrace.base.Clock;
-import dev.millrace.base.Id128;
 import dev.millrace.client.operation.BackupOperations;
 import dev.millrace.client.operation.BackupOperations.StartBackupTask;
 import dev.millrace.client.operation.EraseOperations.Erasure;
 import dev.millrace.client.operation.EraseOperations.Group;
 import dev.millrace.client.operation.MoveOperations;
 import dev.millrace.client.operation.SnapshotFileOperations.GetFiles;
-import dev.millrace.model.JobId;
-import dev.millrace.model.ObjectKey;
 import dev.millrace.model.Program;
 import dev.millrace.model.ProgramSettings;
-import dev.millrace.model.Stored;
-import dev.millrace.model.VersionId;
-import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
-import dev.millrace.model.catalog.Precondition;
 import dev.millrace.model.catalog.RecordChange;
 import dev.millrace.model.catalog.SourceRecords;
 import dev.millrace.node.EmbeddedNode;
 import dev.millrace.node.fixture.Lab;
 import dev.millrace.records.Records;
-import dev.millrace.records.UncheckedVersionLookup;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -48,18 +40,39 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/// An erasure takes all that derives from a file, and nothing else, after any history of jobs,
-/// copies, losses, expired records and `backup get`. Many results of different patients are equal.
+/// An erasure destroys everything that derives from a file, and nothing else, after any history of
+/// real jobs, copies, deletions, expired records and `backup get`. Many results of different
+/// patients are equal.
 @Tag("slow")
 final class EraseModelTest {
+  private enum Action {
+    SORT_EACH,
+    FILTER_EACH,
+    SORT_TOGETHER,
+    COPY,
+    COPY_THROUGH_MOUNT,
+    BACK_UP,
+    GET_FROM_BACKUP,
+    DESTROY_HALF,
+    DESTROY_ALL,
+    COPY_IN_PARTS
+  }
+
+  /// The actions to draw from. Two kinds of copy are twice as likely as the others.
+  private static final List<Action> ACTIONS =
+      Stream.concat(Stream.of(Action.values()), Stream.of(Action.COPY, Action.COPY_IN_PARTS))
+          .toList();
+
   private static final List<String> PATIENTS = List.of("adams", "baker", "clark");
   private static final Program SORT = new Program.Instruction("sort", List.of());
   private static final Program SAME = new Program.Instruction("grep", List.of("same"));
 
   /// The patients from whom each file derives.
   private final Map<String, Set<String>> model = new TreeMap<>();
+
+  /// The files from which each file was directly made. A name is never used twice.
+  private final Map<String, List<String>> sources = new TreeMap<>();
 
   private final List<String> story = new ArrayList<>();
   private Map<String, Set<String>> saved = Map.of();
@@ -100,7 +113,7 @@ final class EraseModelTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
-  void anErasureTakesWhatDerivesAndNothingElse(long seed) {
+  void anErasureDestroysExactlyTheFilesThatDeriveFromItsTarget(long seed) {
     var random = new Random(new SplittableRandom(seed).nextLong());
     for (int step = 0; step < 30; step++) {
       step(random, "lab/s" + step);
@@ -118,9 +131,12 @@ final class EraseModelTest {
     }
   }
 
+  /// Release 0.4 recorded neither the chunks of a source nor the input from which it was computed.
+  /// A file must still be erased if every file between it and the recording exists. Any other file
+  /// that derives from the recording may be kept, but must then be reported.
   @ParameterizedTest
   @MethodSource("seeds")
-  void whatTheRecordsOfAnEarlierReleaseDoNotProveIsNamedAndStays(long seed) {
+  void withRecordsOfAnEarlierReleaseEveryDerivedFileIsErasedOrReported(long seed) {
     var random = new Random(new SplittableRandom(~seed).nextLong());
     PATIENTS.forEach(it -> copyInParts("lab/out/" + it, "lab/parts-" + it));
     for (int step = 0; step < 20; step++) {
@@ -133,43 +149,27 @@ final class EraseModelTest {
             .change(RecordChange.put(kind, record.key(), SourceRecords.encode(old)));
       }
     }
+    List<String> unrelated =
+        model.keySet().stream().filter(it -> !patients(List.of(it)).contains("adams")).toList();
+    List<String> mayBeKept =
+        model.keySet().stream().filter(it -> !hasUnbrokenChain(it, "lab/adams")).toList();
 
-    List<String> named = untraced(Erasing.erase(node, "lab/adams", Group.POSSIBLE));
-    model
-        .entrySet()
-        .removeIf(it -> it.getValue().contains("adams") && !named.contains(it.getKey()));
-    assertThat(Erasing.holding(node, "").stream().filter(it -> it.startsWith("lab/")))
+    Erasure erasure = Erasing.erase(node, "lab/adams", Group.POSSIBLE);
+
+    List<String> kept =
+        Erasing.holding(node, "").stream().filter(it -> it.startsWith("lab/")).toList();
+    assertThat(kept).as("seed %s: %s", seed, story).containsAll(unrelated).isSubsetOf(mayBeKept);
+    assertThat(kept)
         .as("seed %s: %s", seed, story)
-        .hasSameElementsAs(model.keySet());
+        .filteredOn(it -> !unrelated.contains(it))
+        .isSubsetOf(untraced(erasure));
   }
 
-  @Test
-  void theResultOfAnEqualInputThatIsGoneIsNamedAndStays() {
-    Lab.put(node, "lab/twin", recording("adams"));
-    copy("lab/adams", "lab/copy");
-    Erasing.run(node, SORT, "lab/of-twin", "lab/twin");
-    Erasing.run(node, SORT, "lab/of-copy", "lab/copy");
-    lose(List.of("lab/twin", "lab/copy"));
-
-    for (Group upTo : List.of(Group.OWN, Group.POSSIBLE)) {
-      var erasure = Erasing.erase(node, "lab/adams", upTo);
-      assertThat(Erasing.holding(node, "of adams"))
-          .containsExactly("lab/of-twin")
-          .isEqualTo(untraced(erasure));
-      assertThat(erasure.complete()).isFalse();
-    }
-    Erasing.erase(node, "lab/of-twin", Group.OWN);
-    assertThat(Erasing.erase(node, "lab/adams", Group.POSSIBLE).complete()).isTrue();
-  }
-
-  @Test
-  void anUploadTakesEqualUploadsButNoResultsOfOtherFiles() {
-    String result = Lab.get(node, Lab.ref("lab/out/baker"));
-    List.of("lab/upload", "lab/again").forEach(name -> Lab.put(node, name, result));
-
-    assertThat(untraced(Erasing.erase(node, "lab/upload", Group.POSSIBLE)))
-        .contains("lab/out/baker");
-    assertThat(Erasing.holding(node, "same")).hasSameElementsAs(model.keySet());
+  private boolean hasUnbrokenChain(String file, String recording) {
+    return file.equals(recording)
+        || (model.containsKey(file)
+            && sources.getOrDefault(file, List.of()).stream()
+                .anyMatch(source -> hasUnbrokenChain(source, recording)));
   }
 
   private static List<String> untraced(Erasure erasure) {
@@ -180,50 +180,15 @@ final class EraseModelTest {
   }
 
   @Test
-  void aResultWithUnknownInputsIsNamedAndNeverDestroyed() {
-    Stored stored =
-        new UncheckedVersionLookup(node.catalog())
-            .find(Lab.ref("lab/out/baker"))
-            .orElseThrow()
-            .stored();
-    var id = new Id128(1, 2);
-    node.catalog()
-        .execute(
-            new CatalogCommand.CommitVersion(
-                Lab.LAB,
-                new ObjectKey("orphan"),
-                new VersionId(new Id128(3, 4)),
-                Stored.plain(
-                    stored.sizeBytes(),
-                    stored.etag(),
-                    stored.content(),
-                    stored.key(),
-                    Optional.of(new JobId(id))),
-                new Precondition.None()));
-    var erasure = Erasing.erase(node, "lab/adams", Group.POSSIBLE);
-    assertThat(erasure.complete()).isFalse();
-    assertThat(erasure.remains().getFirst().what()).contains("lab/orphan", "backup get");
-    assertThat(Erasing.holding(node, "same")).contains("lab/orphan");
-  }
-
-  @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "",
-        "lab/out/adams",
-        "lab/adams-1 lab/adams-2",
-        "lab/out/adams lab/out/baker",
-        "lab/adams-3 lab/baker-3"
-      })
-  void equalResultsStayApartWhenTheirBytesAreCopied(String lost) {
+  void copiesOfEqualResultsStayDistinctAfterBackupGet() {
     for (String patient : PATIENTS) {
-      noteCopy("lab/out/" + patient, "lab/" + patient + "-1");
-      noteCopy("lab/" + patient + "-1", "lab/" + patient + "-2");
+      copyThroughMount("lab/out/" + patient, "lab/" + patient + "-1");
+      copyThroughMount("lab/" + patient + "-1", "lab/" + patient + "-2");
       copyInParts("lab/out/" + patient, "lab/" + patient + "-3");
       copy("lab/" + patient + "-3", "lab/" + patient + "-4");
     }
     snapshot();
-    lose(Stream.of(lost.split(" ")).filter(it -> !it.isEmpty()).toList());
+    destroy(List.of("lab/out/adams", "lab/out/baker"));
 
     assertThat(Erasing.erase(node, "lab/adams", Group.POSSIBLE).complete()).isTrue();
     Stream.of(model, saved).forEach(files -> files.values().removeIf(it -> it.contains("adams")));
@@ -235,23 +200,37 @@ final class EraseModelTest {
   private void step(Random random, String name) {
     List<String> files = new ArrayList<>(model.keySet());
     Collections.shuffle(files, random);
-    String one = files.getFirst();
+    List<String> one = files.subList(0, 1);
     List<String> two = files.subList(0, 2);
-    int kind = random.nextInt(12);
-    story.add(kind + " " + name + " " + two);
-    switch (kind) {
-      case 0, 1 -> each(kind == 0 ? SORT : SAME, name, two);
-      case 2 -> {
-        Erasing.run(node, SORT, name, two.toArray(String[]::new));
-        model.put(name, patients(two));
+    Action action = ACTIONS.get(random.nextInt(ACTIONS.size()));
+    List<String> inputs =
+        switch (action) {
+          case SORT_EACH, FILTER_EACH, SORT_TOGETHER -> two;
+          case COPY, COPY_THROUGH_MOUNT, COPY_IN_PARTS -> one;
+          case BACK_UP, GET_FROM_BACKUP -> List.of();
+          case DESTROY_HALF -> files.subList(0, files.size() / 2);
+          case DESTROY_ALL -> files;
+        };
+    story.add(name + ": " + action + " " + inputs);
+    switch (action) {
+      case SORT_EACH -> each(SORT, name, inputs);
+      case FILTER_EACH -> each(SAME, name, inputs);
+      case SORT_TOGETHER -> {
+        Erasing.run(node, SORT, name, inputs.toArray(String[]::new));
+        derive(name, inputs);
       }
-      case 3, 9 -> copy(one, name);
-      case 4 -> noteCopy(one, name);
-      case 10, 11 -> copyInParts(one, name);
-      case 5 -> snapshot();
-      case 6 -> get(name + "/");
-      default -> lose(kind == 7 ? files.subList(0, files.size() / 2) : files);
+      case COPY -> copy(inputs.getFirst(), name);
+      case COPY_THROUGH_MOUNT -> copyThroughMount(inputs.getFirst(), name);
+      case COPY_IN_PARTS -> copyInParts(inputs.getFirst(), name);
+      case BACK_UP -> snapshot();
+      case GET_FROM_BACKUP -> get(name + "/");
+      case DESTROY_HALF, DESTROY_ALL -> destroy(inputs);
     }
+  }
+
+  private void derive(String name, List<String> from) {
+    model.put(name, patients(from));
+    sources.put(name, from);
   }
 
   private Set<String> patients(List<String> files) {
@@ -266,30 +245,29 @@ final class EraseModelTest {
         program.with(ProgramSettings.NONE.withEach(true)),
         folder,
         inputs.toArray(String[]::new));
-    inputs.forEach(it -> model.put(folder + "/" + Lab.ref(it).key(), patients(List.of(it))));
+    inputs.forEach(it -> derive(folder + "/" + Lab.ref(it).key(), List.of(it)));
   }
 
   private void copy(String from, String to) {
     node.files().copy(Lab.ref(from), Lab.LAB, Lab.ref(to).key());
-    model.put(to, patients(List.of(from)));
+    derive(to, List.of(from));
   }
 
   private void copyInParts(String from, String to) {
     Erasing.copyInParts(node, from, to);
-    model.put(to, patients(List.of(from)));
+    derive(to, List.of(from));
   }
 
-  /// Copies as a mount does.
-  private void noteCopy(String from, String to) {
+  private void copyThroughMount(String from, String to) {
     String text = Lab.get(node, Lab.ref(from));
     node.call(
         MoveOperations.NOTE_COPY,
         new MoveOperations.Copied(Lab.put(node, to, text).ref(), List.of(Lab.ref(from))));
-    model.put(to, patients(List.of(from)));
+    derive(to, List.of(from));
   }
 
-  /// Destroys files but for the recordings, and lets the unused records of jobs expire.
-  private void lose(List<String> files) {
+  /// Destroys files other than the recordings, and lets the unused records of jobs expire.
+  private void destroy(List<String> files) {
     for (String file : files) {
       if (!PATIENTS.contains(Lab.ref(file).key().value())) {
         node.files().destroy(node.files().stat(Lab.ref(file)).ref());
@@ -298,7 +276,7 @@ final class EraseModelTest {
     }
     var cleanup = new JobCleanup(node.catalog(), Clock.system(), Duration.ZERO);
     while (cleanup.step(true).jobs() > 0) {
-      story.add("expired");
+      story.add("job records expire");
     }
   }
 
@@ -312,7 +290,10 @@ final class EraseModelTest {
         StartBackupTask.get(
             target,
             new GetFiles(Optional.empty(), "lab/", List.of(), folder, false, false, false)));
-    saved.forEach((name, patients) -> model.put(folder + Lab.ref(name).key(), patients));
+    saved.forEach((name, patients) -> {
+      model.put(folder + Lab.ref(name).key(), patients);
+      sources.put(folder + Lab.ref(name).key(), List.of(name));
+    });
   }
 
   private void finish(StartBackupTask request) {

@@ -9,7 +9,6 @@ import static dev.millrace.node.fixture.Lab.assertFails;
 import static dev.millrace.node.fixture.Lab.put;
 import static dev.millrace.node.fixture.Lab.ref;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
@@ -18,23 +17,18 @@ import dev.millrace.client.ObjectStore;
 import dev.millrace.client.access.Role;
 import dev.millrace.client.operation.AccessKeyOperations;
 import dev.millrace.client.operation.ChangePlan;
-import dev.millrace.client.operation.EraseOperations.Erase;
 import dev.millrace.client.operation.EraseOperations.Erasure;
 import dev.millrace.client.operation.EraseOperations.Group;
 import dev.millrace.client.operation.EraseOperations.Item;
-import dev.millrace.client.operation.EraseOperations.Remain;
 import dev.millrace.client.operation.LinkOperations;
 import dev.millrace.client.operation.MoveOperations;
 import dev.millrace.client.operation.TrashOperations;
 import dev.millrace.client.operation.UseOperations;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.BucketSettings;
-import dev.millrace.model.ByteRange;
 import dev.millrace.model.Encryption;
 import dev.millrace.model.JobInfo;
-import dev.millrace.model.ObjectRef;
 import dev.millrace.model.Program;
-import dev.millrace.model.ProgramSettings;
 import dev.millrace.model.catalog.Amendment;
 import dev.millrace.mount.BucketTree;
 import dev.millrace.mount.FileTree;
@@ -56,13 +50,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// What an erasure destroys, and what it leaves alone. Each test has a folder and a marker of its
-/// own.
+/// Erases files that real jobs, S3 and a mount have used. The `erase` module tests the individual
+/// rules. Each test has a folder and a marker of its own.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("slow")
 final class EraseTest {
   private static final Program SORT = new Program.Instruction("sort", List.of());
-  private static final Program SORT_EACH = SORT.with(ProgramSettings.NONE.withEach(true));
 
   private Lab lab;
   private Millrace node;
@@ -111,6 +104,8 @@ final class EraseTest {
     assertThat(holding(node, marker)).hasSize(9).isSubsetOf(names(plan.items()));
     assertThat(plan.items()).extracting(Item::kind).contains("link", "job");
     assertThat(plan.complete()).isFalse();
+    assertFails(
+        ErrorCode.ACCESS_DENIED, () -> dryRun(lab.user("anna" + rows), "anna" + rows + "/"));
 
     Erasure done = erase(lab.asHome(), in + "file", Group.OWN);
     assertThat(done.items()).containsExactlyInAnyOrderElementsOf(plan.items());
@@ -122,62 +117,6 @@ final class EraseTest {
     assertThat(node.call(UseOperations.USES, scope(in)).any()).isFalse();
     assertThat(node.jobs().list().toString()).doesNotContain(rows + "/sorted");
     assertFails(ErrorCode.NO_SUCH_KEY, () -> dryRun(node, in + "file"));
-  }
-
-  @Test
-  void aChainIsFollowedAcrossVersionsThatAreGone() {
-    put(node, "plain/gone", "GONE b\nGONE a\n");
-    run(SORT, "plain/middle", "plain/gone");
-    move("plain/middle", "plain/renamed");
-    run(SORT, "plain/end", "plain/renamed");
-    node.files().destroy(node.files().stat(ref("plain/renamed")).ref());
-    move("plain/gone", "plain/patient");
-    assertThat(erase(node, "plain/patient", Group.OWN).complete()).isTrue();
-    assertThat(holding(node, "GONE")).isEmpty();
-  }
-
-  @Test
-  void aMixedResultStaysUntilItIsAskedFor() {
-    put(node, "lab/mix/first", "MIXED\n");
-    put(node, "lab/mix/other", "bystander\n");
-    run(SORT, "lab/mix/both", "lab/mix/first", "lab/mix/other");
-    run(SORT, "lab/mix/further", "lab/mix/both");
-    run(SORT_EACH, "lab/mix/each", "lab/mix/first", "lab/mix/other");
-    move("lab/mix/first", "lab/mix/own");
-    Erasure first = erase(node, "lab/mix/own", Group.OWN);
-    assertThat(first.complete()).isFalse();
-    assertThat(holding(node, "MIXED"))
-        .containsExactly("lab/mix/both", "lab/mix/further")
-        .hasSameElementsAs(names(first.apart()));
-    assertThat(erase(node, "lab/mix/own", Group.MIXED).complete()).isTrue();
-    assertThat(holding(node, "MIXED")).isEmpty();
-    assertThat(holding(node, "bystander"))
-        .containsExactly("lab/mix/each/mix/other", "lab/mix/other");
-  }
-
-  @Test
-  void theFilesOfOthersStayAlthoughTheyAreEqualOrOnceHadTheSameName() {
-    for (String patient : List.of("a", "b")) {
-      put(node, "lab/eq/" + patient + "/form", "FORM\n");
-      put(node, "lab/eq/" + patient + "/empty", "");
-    }
-    run(SORT_EACH, "lab/eq/out", "lab/eq/a/form", "lab/eq/b/form");
-    put(node, "lab/eq/inbox", "EARLIER");
-    copy("lab/eq/inbox", "lab/eq/b/rows");
-    put(node, "lab/eq/inbox", "LATER");
-    move("lab/eq/inbox", "lab/eq/a/rows");
-    put(node, "lab/eq/leaflet", "LEAFLET");
-    copy("lab/eq/leaflet", "lab/eq/a/leaflet");
-    Erasure done = erase(node, "lab/eq/a/", Group.OWN, "lab/eq/a/leaflet");
-    assertThat(names(done.apart()))
-        .containsExactlyInAnyOrder(
-            "lab/eq/b/form", "lab/eq/out/eq/b/form", "lab/eq/b/rows", "lab/eq/inbox");
-    assertThat(done.apart()).extracting(Item::group).containsOnly(Group.POSSIBLE);
-    assertThat(done.remains()).extracting(Remain::kind).contains("excepted", "workers");
-    assertThat(holding(node, "FORM")).hasSize(2);
-    assertThat(holding(node, "LEAFLET")).hasSize(2);
-    assertThat(holding(node, "LATER")).isEmpty();
-    assertThat(Lab.get(node, ref("lab/eq/b/empty"))).isEmpty();
   }
 
   @Test
@@ -243,39 +182,7 @@ final class EraseTest {
   }
 
   @Test
-  void aDownloadedResultIsToldByItsBytes() {
-    put(node, "lab/bytes/file", "BYTES b\nBYTES a\n".repeat(50));
-    run(new Program.Instruction("grep", List.of("a")), "lab/bytes/result", "lab/bytes/file");
-    assertThat(node.files().stat(ref("lab/bytes/result")).etag()).contains("-");
-    String result = Lab.get(node, ref("lab/bytes/result"));
-    put(node, ".inputs/downloaded", result);
-    put(node, ".inputs/same-size", result.replace("BYTES", "OTHER"));
-    erase(node, "lab/bytes/file", Group.OWN);
-    assertThat(holding(node, "BYTES")).isEmpty();
-    assertThat(holding(node, "OTHER")).hasSize(1);
-  }
-
-  @Test
-  void aLockedVersionIsNamedAndGoesWithTheNextErasure() {
-    ObjectStore objects = node.files().objects();
-    objects.createBucket(
-        new BucketName("vault"),
-        new BucketSettings(
-            BucketSettings.Versioning.ENABLED, true, Optional.empty(), Encryption.NONE));
-    put(node, "lab/held", "HELD");
-    copy("lab/held", "vault/copy");
-    objects.amend(ref("vault/copy"), new Amendment.LegalHold(true));
-    Erasure first = erase(node, "lab/held", Group.OWN);
-    assertThat(first.complete()).isFalse();
-    assertThat(names(first.items())).containsExactly("lab/held");
-    assertThat(first.remains().getFirst().what()).contains("vault/copy", "legal hold");
-    objects.amend(ref("vault/copy"), new Amendment.LegalHold(false));
-    assertThat(erase(node, "lab/held", Group.OWN).complete()).isTrue();
-    assertThat(holding(node, "HELD")).isEmpty();
-  }
-
-  @Test
-  void theTrashNamesTheEarlierVersionsThatGoBesideALockedOne() {
+  void emptyingTheTrashListsTheEarlierVersionsThatItDestroysAndThoseThatAreLocked() {
     var bucket = new BucketName("partly");
     ObjectStore objects = node.files().objects();
     objects.createBucket(
@@ -292,32 +199,6 @@ final class EraseTest {
                 .items())
         .map(ChangePlan.Item::consequence)
         .containsExactly(ChangePlan.Consequence.DESTROYED_BENEATH, ChangePlan.Consequence.HELD);
-  }
-
-  @Test
-  void aReaderInPartsGetsNoFurtherPart() {
-    ObjectRef version = put(node, "lab/parts", "PARTS".repeat(2000)).ref();
-    node.files().openPart(version, new ByteRange.Between(0, 9)).close();
-    assertFails(ErrorCode.ACCESS_DENIED, () -> dryRun(lab.user("anna"), "anna/"));
-    erase(node, "lab/parts", Group.OWN);
-    assertThatThrownBy(() -> node.files().openPart(version, new ByteRange.Between(10, 19)))
-        .hasMessageContaining("no such");
-  }
-
-  @Test
-  void whatIsStoredAfterTheDryRunStays() {
-    put(node, "lab/bed/a", "SEEN");
-    long until = dryRun(node, "lab/bed/").storedUntilMillis();
-    while (Clock.system().currentMillis() <= until) {
-      Thread.onSpinWait();
-    }
-    put(node, "lab/bed/a", "NEWCOMER");
-    node.erase(
-        new Erase(
-            scope("lab/bed/"), Group.OWN, List.of(), false, Optional.of(until), Optional.empty()),
-        () -> {});
-    assertThat(holding(node, "SEEN")).isEmpty();
-    assertThat(Lab.get(node, ref("lab/bed/a"))).isEqualTo("NEWCOMER");
   }
 
   private JobInfo run(Program program, String output, String... inputs) {

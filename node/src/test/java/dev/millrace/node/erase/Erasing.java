@@ -14,7 +14,6 @@ import dev.millrace.client.operation.EraseOperations.Erasure;
 import dev.millrace.client.operation.EraseOperations.Group;
 import dev.millrace.client.operation.EraseOperations.Item;
 import dev.millrace.client.operation.MoveOperations;
-import dev.millrace.client.operation.TrashOperations;
 import dev.millrace.model.Bucket;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.JobInfo;
@@ -86,11 +85,6 @@ public final class Erasing {
         List.of(1),
         _ -> new MultipartUpload.Whole(etag + "-1", Optional.empty()),
         ObjectCondition.NONE);
-  }
-
-  /// Empties the trash of a file or a folder.
-  static void purge(Millrace who, String name) {
-    who.call(TrashOperations.PURGE, new TrashOperations.Purge(scope(name), Optional.empty()));
   }
 
   public static JobInfo run(Millrace node, Program program, String output, String... inputs) {

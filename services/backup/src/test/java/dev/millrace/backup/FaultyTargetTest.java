@@ -45,7 +45,8 @@ final class FaultyTargetTest {
   private final Set<String> acknowledged = new HashSet<>();
 
   @Test
-  void noFaultThatPassesCostsAnythingAndWhatIsListedAsCompleteRestores(@TempDir Path folder) {
+  void temporaryFaultsLoseNoDataAndEverySnapshotListedAsCompleteCanBeRestored(
+      @TempDir Path folder) {
     for (int round = 0; round < Seeds.rounds(3); round++) {
       saved.clear();
       readable.clear();

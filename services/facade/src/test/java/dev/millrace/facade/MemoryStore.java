@@ -2,7 +2,6 @@ package dev.millrace.facade;
 
 import dev.millrace.client.access.Caller;
 import dev.millrace.client.operation.Operation;
-import dev.millrace.erase.EraseParts;
 import dev.millrace.files.retention.DownloadCounter;
 import dev.millrace.net.duty.Duties;
 import dev.millrace.testkit.engine.MemoryEngine;
@@ -21,10 +20,6 @@ public final class MemoryStore extends MemoryEngine {
   public MemoryStore() {
     onDownload(downloadCounter::countDownload);
     service = gateway();
-  }
-
-  public EraseParts eraseParts() {
-    return new EraseParts(catalog, content, keys, ids, clock);
   }
 
   public FrontendService gateway() {
