@@ -4,17 +4,21 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.millrace.model.JobId;
 import dev.millrace.model.Listed;
+import dev.millrace.model.Step;
 import dev.millrace.node.fixture.Content;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
@@ -35,6 +39,7 @@ final class RandomFileOperationsTest {
   private static final long SEED = Long.getLong("millrace.seed", 1);
   private static final int ROUNDS = Integer.getInteger("millrace.rounds", 6);
   private static final int OPERATIONS = 60;
+  private static final int LOOKS = 8;
   private static final List<String> NAMES = List.of("a", "b", "c d", "e");
 
   /// Sizes around the limits for inline content, for memory, and for uploading early.
@@ -56,7 +61,7 @@ final class RandomFileOperationsTest {
         node.breakFuse();
       }
       for (int round = 0; round < ROUNDS; round++) {
-        String script = script(random);
+        String script = script(random, RandomFileOperationsTest::operation);
         String out =
             node.out(
                 StepNode.shell(script, StepNode.writable("/w", "p/")).withWorkingDirectory("/w"));
@@ -69,10 +74,82 @@ final class RandomFileOperationsTest {
     }
   }
 
-  private static String script(SplittableRandom random) {
+  /// In each round, one step changes the folder and is then killed with unflushed writes. Two
+  /// others share its large files, keep some of them open, and must never see a change.
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  @Tag("needs:python3")
+  void concurrentStepsMappingsAndKillsDoToo(boolean cacheWrites) throws Exception {
+    var random = new SplittableRandom(SEED + (cacheWrites ? 2000 : 3000));
+    Path real = Files.createDirectory(temp.resolve("real"));
+    try (var node = new StepNode(temp.resolve("home"))) {
+      if (cacheWrites) {
+        node.cacheWritesOf("random", /* withImage= */ false);
+      }
+      for (int round = 0; round < ROUNDS; round++) {
+        // Without a new name, the round's own writes could turn the cache on.
+        String name = cacheWrites ? "random" : "round " + (char) ('a' + round % 26);
+        String fill =
+            "for f in a b; do busybox rm -rf $f; busybox yes %d | busybox head -c 8500000 > $f; done"
+                .formatted(random.nextInt());
+        assertThat(node.await(start(node, name, fill)).out()).isEqualTo(runIn(real, fill));
+        String look = "busybox md5sum a b; busybox stat -c '%n %s %a %h' a b; ";
+        String seen = runIn(real, look);
+        List<JobId> readers =
+            Stream.of("exec 3< a; ", "")
+                .map(hold -> start(node, name, hold + (look + "busybox sleep 0.2; ").repeat(LOOKS)))
+                .toList();
+        String script =
+            script(random, RandomFileOperationsTest::operationOrMapping)
+                + "exec 3>> last; echo unflushed >&3; kill -9 $$";
+
+        StepNode.Ended ended = node.await(start(node, name, script));
+
+        String context = "seed %d, round %d:%n%s".formatted(SEED, round, script);
+        assertThat(ended.out())
+            .as(context)
+            .isEqualTo(runIn(real, "busybox sh -c \"$0\"; true", script));
+        for (JobId reader : readers) {
+          assertThat(node.await(reader).out()).as(context).isEqualTo(seen.repeat(LOOKS));
+        }
+        assertThat(describeStore(node)).as(context).isEqualTo(describe(real));
+        separateHardLinks(real);
+      }
+    }
+  }
+
+  private static JobId start(StepNode node, String name, String script) {
+    return node.submitWithoutImage(
+        Step.of(List.of("busybox", "sh", "-c", script))
+            .withName(name)
+            .withBinds(List.of(StepNode.writable("/w", "p/")))
+            .withWorkingDirectory("/w"));
+  }
+
+  /// Some of the programs are killed while their change is only in the page cache.
+  private static String operationOrMapping(SplittableRandom random) {
+    String change =
+        switch (random.nextInt(12)) {
+          case 0, 1 -> "m = mmap.mmap(fd, 0); m[n % len(m)] = 33; m[-1] = 63";
+          case 2 ->
+              "os.pwrite(fd, b'patch', n); print(mmap.mmap(fd, 0)[n - 2 : n + 9], flush=True)";
+          default -> "";
+        };
+    return change.isEmpty()
+        ? operation(random)
+        : "/usr/bin/python3 -S -c \"import mmap, os, sys; fd = os.open(sys.argv[1], os.O_RDWR); n = %d; %s; %s\" %s; echo $?"
+            .formatted(
+                SIZES.get(random.nextInt(SIZES.size())) + 2,
+                change,
+                random.nextBoolean() ? "os.kill(os.getpid(), 9)" : "pass",
+                path(random));
+  }
+
+  private static String script(
+      SplittableRandom random, Function<SplittableRandom, String> operation) {
     var script = new StringBuilder("umask 022; exec 2> /dev/null\n");
     for (int i = 0; i < OPERATIONS; i++) {
-      script.append("(%s); echo %d: $?\n".formatted(operation(random), i));
+      script.append("(%s); echo %d: $?\n".formatted(operation.apply(random), i));
     }
     return script.toString();
   }
@@ -109,9 +186,10 @@ final class RandomFileOperationsTest {
     return "'" + String.join("/", names.subList(random.nextInt(names.size()), names.size())) + "'";
   }
 
-  private static String runIn(Path folder, String script) throws Exception {
-    Process shell =
-        new ProcessBuilder("/bin/busybox", "sh", "-c", script).directory(folder.toFile()).start();
+  private static String runIn(Path folder, String... script) throws Exception {
+    List<String> command = new ArrayList<>(List.of("/bin/busybox", "sh", "-c"));
+    command.addAll(List.of(script));
+    Process shell = new ProcessBuilder(command).directory(folder.toFile()).start();
     String out = new String(shell.getInputStream().readAllBytes(), UTF_8);
     assertThat(shell.waitFor()).isZero();
     return out;

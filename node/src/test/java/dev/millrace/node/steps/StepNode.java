@@ -4,6 +4,7 @@ import static dev.millrace.node.fixture.Lab.LAB;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.millrace.base.ByteUnits;
 import dev.millrace.client.Files.PutRequest;
 import dev.millrace.client.Millrace;
 import dev.millrace.client.Steps;
@@ -77,6 +78,24 @@ final class StepNode implements AutoCloseable {
     return Step.of(List.of("sh", "-c", script)).withEntrypoint(List.of()).withBinds(List.of(binds));
   }
 
+  /// Makes the kernel cache the writes of later steps that have this name and use this image.
+  void cacheWritesOf(String name, boolean withImage) {
+    Step lines = shell("i=0; while [ $i -lt 2500 ]; do echo $i; i=$((i + 1)); done > /tmp/lines");
+    Step probe = shell("grep -m 1 fuse.millrace /proc/self/mountinfo | cut -d ' ' -f 3");
+    List<String> devices = new ArrayList<>();
+    for (Step step : List.of(probe, lines, probe)) {
+      Step named = step.withName(name);
+      devices.add(withImage ? out(named) : await(submitWithoutImage(named)).out());
+    }
+    assertThat(devices.getLast()).as("the mount").isNotEqualTo(devices.getFirst());
+  }
+
+  /// Starts a step that sees this machine's programs, and leaves room for others beside it.
+  JobId submitWithoutImage(Step step) {
+    TaskLimits limits = Step.limits(500, 256 * ByteUnits.MIB);
+    return steps.submit(step, Optional.empty(), limits, List.of()).job().id();
+  }
+
   static Step.Bind writable(String path, String key) {
     return new Step.Bind(path, LAB, key, true);
   }
@@ -94,9 +113,13 @@ final class StepNode implements AutoCloseable {
   }
 
   Ended run(Step step, TaskLimits limits) {
+    return await(submit(step, limits));
+  }
+
+  Ended await(JobId id) {
     var out = new ByteArrayOutputStream();
     var err = new ByteArrayOutputStream();
-    JobInfo job = steps.follow(submit(step, limits), out, err, false);
+    JobInfo job = steps.follow(id, out, err, false);
     assertThat(job.state()).as("%s", job.failure()).isEqualTo(JobState.SUCCEEDED);
     int status = job.stepResult().orElseThrow().exitStatus();
     return new Ended(job.id(), status, out.toString(UTF_8), err.toString(UTF_8));

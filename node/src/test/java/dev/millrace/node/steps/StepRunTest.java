@@ -249,6 +249,36 @@ final class StepRunTest {
     assertThat(node.keys("over/")).isEmpty();
   }
 
+  /// `yes` never learns that its cached writes fail, so the worker must stop it.
+  @Test
+  void aCachedWriteThatFailsAtTheScratchLimitPublishesNothing() {
+    node.cacheWritesOf("late", /* withImage= */ true);
+    var limits = new TaskLimits(ByteUnits.GIB, 64, 1000, ByteUnits.MIB, ByteUnits.GIB, 3_600_000);
+
+    for (String script : List.of("seq 300000 > /w/cut; true", "echo > /w/a; yes > /tmp/endless")) {
+      Step step = shell(script, writable("/w", "late/")).withName("late");
+      JobInfo job = node.steps.await(node.submit(step, limits));
+
+      assertThat(job.state()).isEqualTo(JobState.FAILED);
+      assertThat(job.failure().toString()).contains("exceeded 1.00 MiB", "raise its scratch limit");
+      assertThat(node.keys("late/")).isEmpty();
+    }
+  }
+
+  @Test
+  void cachedWritesCanExceedTheMemoryAndSurviveAKill() {
+    node.cacheWritesOf("cached", /* withImage= */ true);
+    String script =
+        "exec 3> /w/open; echo kept >&3; yes | head -c 150000000 > /w/large; kill -9 $$";
+    Step step = shell(script, writable("/w", "cached/")).withName("cached");
+
+    StepNode.Ended ended = node.run(step, Step.limits(1000, 32 * ByteUnits.MIB));
+
+    assertThat(ended.err()).doesNotContain("memory");
+    assertThat(node.text("cached/open")).isEqualTo("kept\n");
+    assertThat(node.list("cached/large").getFirst().sizeBytes()).isEqualTo(150_000_000);
+  }
+
   @Test
   void theStreamsAreCompleteAndACommandMayStopReading() {
     String lines = "line\n".repeat(400_000);

@@ -31,25 +31,37 @@ final class AnonymousMemory {
 
   private AnonymousMemory() {}
 
-  /// Returns memory that is freed when `arena` is closed, or nothing if the kernel refuses.
-  static Optional<MemorySegment> map(long sizeBytes, Arena arena) {
+  /// Returns memory for [#unmap] to free, or nothing if the kernel refuses. Its pages take no space
+  /// until they are used.
+  static Optional<MemorySegment> map(long sizeBytes) {
     try {
       var start =
           (MemorySegment)
               MMAP.invokeExact(0L, sizeBytes, PROT_READ_WRITE, MAP_PRIVATE_ANONYMOUS, -1, 0L);
-      if (start.address() == MAP_FAILED) {
-        return Optional.empty();
-      }
-      MADVISE.invokeExact(start, sizeBytes, MADV_HUGEPAGE);
-      return Optional.of(start.reinterpret(sizeBytes, arena, it -> unmap(it, sizeBytes)));
+      return start.address() == MAP_FAILED
+          ? Optional.empty()
+          : Optional.of(start.reinterpret(sizeBytes));
     } catch (Throwable e) {
       throw new IllegalStateException("bug: mmap", e);
     }
   }
 
-  private static void unmap(MemorySegment start, long sizeBytes) {
+  /// Like [#map], for memory that will all be used, and is freed when `arena` is closed.
+  static Optional<MemorySegment> mapHugePages(long sizeBytes, Arena arena) {
+    return map(sizeBytes)
+        .map(memory -> {
+          try {
+            MADVISE.invokeExact(memory, sizeBytes, MADV_HUGEPAGE);
+          } catch (Throwable e) {
+            throw new IllegalStateException("bug: madvise", e);
+          }
+          return memory.reinterpret(arena, _ -> unmap(memory));
+        });
+  }
+
+  static void unmap(MemorySegment memory) {
     try {
-      MUNMAP.invokeExact(start, sizeBytes);
+      MUNMAP.invokeExact(memory, memory.byteSize());
     } catch (Throwable e) {
       throw new IllegalStateException("bug: munmap", e);
     }

@@ -108,6 +108,12 @@ public interface FileTree {
       throw EBADF.errnoException();
     }
 
+    /// Whether a write should wait briefly for an earlier part of the file, because the file is
+    /// cheaper to store if its parts arrive in order. Only an [InodeMount] asks.
+    default boolean isEarly(long offset, int length) {
+      return false;
+    }
+
     /// Writes at the end of the file. It takes no offset, because the one that the kernel supplies
     /// may be the size of an older version of the file.
     default void append(ByteBuffer source) {

@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Locks, named pipes and sockets need no code, because the kernel implements them itself. A
 /// request that isn't implemented here gets ENOSYS, and the kernel then stops sending requests of
-/// that type. As a result, `fsync` and `close` succeed at once, and extended attributes are
-/// unsupported.
+/// that type. As a result, `fsync` and `close` only flush cached writes, and extended attributes
+/// are unsupported.
 ///
 /// A request is a header, followed by a structure that depends on the opcode, and then any file
 /// names. The numeric offsets and most constants in this class come from `linux/fuse.h`.
@@ -81,7 +81,13 @@ final class FuseProtocol {
   /// BIG_WRITES, PARALLEL_DIROPS, MAX_PAGES and CACHE_SYMLINKS.
   private static final int WANTED_FEATURES = 1 | 1 << 3 | 1 << 5 | 1 << 18 | 1 << 22 | 1 << 23;
 
+  private static final int WRITEBACK_CACHE = 1 << 16;
+
   private static final short MAX_BACKGROUND = 32;
+
+  /// Beyond `max_background`, the kernel queues the requests of all trees behind each other. With a
+  /// high limit, one file's slow flush waits in [WriteQueues] instead.
+  private static final short MAX_BACKGROUND_WITH_CACHE = 4096;
 
   private static final int FATTR_MODE = 1;
   private static final int FATTR_UID = 2;
@@ -90,6 +96,7 @@ final class FuseProtocol {
   private static final int FATTR_MTIME = 32;
   private static final int FATTR_FH = 64;
   private static final int FATTR_MTIME_NOW = 256;
+  private static final int FATTR_CTIME = 1024;
   private static final int FOPEN_DIRECT_IO = 1;
   private static final int FOPEN_KEEP_CACHE = 2;
   private static final int O_ACCMODE = 3;
@@ -109,6 +116,7 @@ final class FuseProtocol {
   private static final Entry MOUNT_ROOT = new Entry(Entry.Kind.FOLDER, 0, Instant.EPOCH, 0555, 1);
 
   private final Owner owner;
+  private final boolean cachesWrites;
   private final SlowRequests slowRequests;
   private final Consumer<Throwable> onBug;
   private final MountedTrees trees;
@@ -118,14 +126,19 @@ final class FuseProtocol {
   /// refreshed when the program reads the folder from the start again.
   private final Map<Long, List<Map.Entry<String, Node>>> listings = new ConcurrentHashMap<>();
 
-  /// Whether the kernel's protocol version is at least [#COHERENT_DIRECT_WRITES].
+  /// Whether files that are open only for writing bypass the page cache.
   private volatile boolean directWrites;
 
   /// @param owner the user and group that all files are reported to belong to
   /// @param onBug receives unexpected exceptions, for which the program gets EIO
   FuseProtocol(
-      MountedTrees trees, Owner owner, Consumer<Throwable> onBug, SlowRequests slowRequests) {
+      MountedTrees trees,
+      Owner owner,
+      boolean cachesWrites,
+      Consumer<Throwable> onBug,
+      SlowRequests slowRequests) {
     this.trees = trees;
+    this.cachesWrites = cachesWrites;
     this.shared = trees.shared();
     this.slowRequests = slowRequests;
     this.owner = owner;
@@ -134,6 +147,20 @@ final class FuseProtocol {
 
   SlowRequests slowRequests() {
     return slowRequests;
+  }
+
+  /// Whether a request is a write that belongs in the [WriteQueues].
+  boolean isQueued(ByteBuffer request) {
+    return cachesWrites && request.getInt(4) == WRITE;
+  }
+
+  /// Describes a WRITE request, which `run` performs.
+  WriteQueues.Write queued(ByteBuffer request, Runnable run) {
+    long handle = request.getLong(IN_HEADER_BYTES);
+    long offset = request.getLong(IN_HEADER_BYTES + 8);
+    int length = request.getInt(IN_HEADER_BYTES + 16);
+    return new WriteQueues.Write(
+        request.getLong(16), offset, () -> trees.isEarlyWrite(handle, offset, length), run);
   }
 
   /// Replaces the request in `buffer` with its response, and returns the response's length, or 0 if
@@ -340,13 +367,14 @@ final class FuseProtocol {
     }
 
     private void init() {
-      int minor = intAt(4);
       int readAheadBytes = intAt(8);
-      int features = intAt(12) & WANTED_FEATURES;
-      directWrites = minor >= COHERENT_DIRECT_WRITES;
+      int features = intAt(12) & (WANTED_FEATURES | (cachesWrites ? WRITEBACK_CACHE : 0));
+      // With the write-back cache, a direct write wouldn't advance the file's modification time.
+      directWrites = intAt(4) >= COHERENT_DIRECT_WRITES && !cachesWrites;
+      short background = cachesWrites ? MAX_BACKGROUND_WITH_CACHE : MAX_BACKGROUND;
       out.putInt(MAJOR_VERSION).putInt(MINOR_VERSION).putInt(readAheadBytes).putInt(features);
       // max_background, congestion_threshold, max_write, and a time granularity of 1 nanosecond.
-      out.putShort(MAX_BACKGROUND).putShort(MAX_BACKGROUND).putInt(MAX_WRITE_BYTES).putInt(1);
+      out.putShort(background).putShort(background).putInt(MAX_WRITE_BYTES).putInt(1);
       // max_pages. The kernel counts in its own pages, which may be larger than 4 KiB.
       out.putShort((short) (MAX_WRITE_BYTES / FuseDevice.pageBytes()));
       out.put(new byte[INIT_OUT_UNUSED_BYTES]);
@@ -415,8 +443,12 @@ final class FuseProtocol {
     /// Handles SETATTR. The numeric offsets are those of `struct fuse_setattr_in`: size at 16,
     /// mtime at 40 with its nanoseconds at 60, mode at 68, uid at 76 and gid at 80.
     private void setAttributes() {
-      InodeTree tree = tree();
       int validFields = intAt(0);
+      if (isShared(nodeId) && keepsSharedTime(validFields)) {
+        attributes();
+        return;
+      }
+      InodeTree tree = tree();
       // The `FATTR_` bits say which attributes to set. The owner and group can't be changed.
       if (((validFields & FATTR_UID) != 0 && intAt(76) != owner.user())
           || ((validFields & FATTR_GID) != 0 && intAt(80) != owner.group())) {
@@ -444,6 +476,16 @@ final class FuseProtocol {
         tree.setModified(inode(), Optional.of(Instant.ofEpochSecond(seconds, intAt(60))));
       }
       attributes();
+    }
+
+    /// Whether a SETATTR only repeats a shared file's time, as the kernel's own does after a
+    /// rename.
+    private boolean keepsSharedTime(int validFields) {
+      Instant stored = shared.key(nodeId).entry().modified();
+      return (validFields & ~FATTR_FH) == (FATTR_MTIME | FATTR_CTIME)
+          && longAt(40) == stored.getEpochSecond()
+          && intAt(60) == stored.getNano()
+          && shared.owner(nodeId).isEmpty();
     }
 
     private void access(int permissions) {
@@ -515,8 +557,7 @@ final class FuseProtocol {
     }
 
     /// Writes the handle of an open file to the response. A file that is open only for writing
-    /// can't be memory-mapped, so its writes can bypass the page cache. This is only done if the
-    /// kernel invalidates the cache after such a write (`directWrites`).
+    /// can't be memory-mapped, so its writes can bypass the page cache.
     private void opened(long number, int flags) {
       boolean direct = directWrites && (flags & O_ACCMODE) == O_WRONLY;
       // The kernel may keep its cached pages, unless the file has just been truncated.

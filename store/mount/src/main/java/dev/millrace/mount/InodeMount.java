@@ -4,10 +4,9 @@ import dev.millrace.base.Clock;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.ProcessUser;
 import dev.millrace.model.ObjectRef;
+import dev.millrace.mount.RequestBuffers.Buffer;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -37,6 +36,8 @@ public final class InodeMount implements AutoCloseable {
   /// A helper process that unmounts the folder if this process dies.
   private final Process guard;
 
+  private final RequestBuffers buffers = new RequestBuffers();
+  private final WriteQueues writes = new WriteQueues();
   private final AtomicInteger threads = new AtomicInteger();
   private final AtomicInteger idleThreads = new AtomicInteger();
 
@@ -59,12 +60,14 @@ public final class InodeMount implements AutoCloseable {
   /// (`allow_other`). Its parent folder must then keep out those who shouldn't have access.
   ///
   /// @param owner supplies the owner of all files; called only if FUSE is available
+  /// @param cachesWrites whether the kernel collects writes in its page cache, and sends them later
   /// @param onBug receives unexpected exceptions from the trees, on any thread
   /// @throws MillraceException UNSUPPORTED if FUSE does not work here; PRECONDITION_FAILED or
   ///   IO_ERROR if the folder is unusable
   public static InodeMount start(
       MountPoint point,
       Supplier<Owner> owner,
+      boolean cachesWrites,
       Clock clock,
       Consumer<Throwable> onBug,
       Consumer<SlowRequests.Report> onSlow) {
@@ -80,7 +83,8 @@ public final class InodeMount implements AutoCloseable {
       FuseDevice device = FuseDevice.mount(library, point, options);
       var trees = new MountedTrees(clock, device::dropPages);
       var protocol =
-          new FuseProtocol(trees, fileOwner, onBug, new SlowRequests(Clock.system(), onSlow));
+          new FuseProtocol(
+              trees, fileOwner, cachesWrites, onBug, new SlowRequests(Clock.system(), onSlow));
       var mount = new InodeMount(point, device, trees, protocol, guard);
       protocol.slowRequests().startWatching();
       mount.addThread();
@@ -108,6 +112,7 @@ public final class InodeMount implements AutoCloseable {
 
   /// Drops the cached pages of shared files that are idle or no longer stored. Call it regularly.
   public void dropUnneededPages(Predicate<ObjectRef> isStored) {
+    buffers.trim();
     trees.shared().dropUnneededPages(isStored);
   }
 
@@ -129,33 +134,46 @@ public final class InodeMount implements AutoCloseable {
   /// Serves requests on one thread. A request may block on the store, so a thread that accepts one
   /// first makes sure that another thread is listening.
   private void serve() {
+    Buffer buffer = buffers.take();
     try (Arena arena = Arena.ofConfined()) {
-      // `callState` receives `errno`. `memory` holds each request, and then its response.
+      // `callState` receives `errno`.
       MemorySegment callState = arena.allocate(FuseDevice.CALL_STATE);
-      MemorySegment memory = arena.allocate(FuseProtocol.BUFFER_BYTES, Long.BYTES);
-      ByteBuffer buffer = memory.asByteBuffer().order(ByteOrder.nativeOrder());
       // `receive` waits for the next request, and returns -1 when the mount has ended.
-      for (int length; (length = device.receive(memory, callState)) >= 0; ) {
+      for (int length; (length = device.receive(buffer.memory(), callState)) >= 0; ) {
         if (idleThreads.decrementAndGet() == 0 && threads.get() < MAX_THREADS) {
           addThread();
         }
-        int responseLength = protocol.handle(buffer.clear().limit(length));
+        int responseLength = 0;
+        if (protocol.isQueued(buffer.bytes().clear().limit(length))) {
+          Buffer queued = buffer;
+          buffer = buffers.take();
+          writes.submit(protocol.queued(queued.bytes(), () -> write(queued)));
+        } else {
+          responseLength = protocol.handle(buffer.bytes());
+        }
         // Count this thread as idle again. If enough threads are idle already, it exits instead.
         boolean tooManyIdleThreads =
             idleThreads.getAndUpdate(InodeMount::oneMoreIdle) == MAX_IDLE_THREADS;
         // Some requests need no response.
         if (responseLength > 0) {
-          device.send(memory, responseLength);
+          device.send(buffer.memory(), responseLength);
         }
         if (tooManyIdleThreads) {
           return;
         }
       }
     } finally {
+      buffers.release(buffer);
       if (threads.decrementAndGet() == 0) {
         device.close();
+        buffers.trim();
       }
     }
+  }
+
+  private void write(Buffer request) {
+    device.send(request.memory(), protocol.handle(request.bytes()));
+    buffers.release(request);
   }
 
   private static int oneMoreIdle(int idle) {

@@ -53,7 +53,10 @@ public interface InodeTree {
   void requireAccess(int inode, int permissions);
 
   /// Opens a file. If `truncate` is true, the file is truncated, as with `O_TRUNC`.
-  FileTree.Handle open(int file, boolean truncate);
+  ///
+  /// The kernel may cache writes, and send them later through any handle that `writes`. It sends
+  /// all of them before it closes the last such handle. The program may never see their errors.
+  FileTree.Handle open(int file, boolean writes, boolean truncate);
 
   /// Creates a file, folder, named pipe or socket.
   Node make(int folder, String name, Entry.Kind kind, int mode);

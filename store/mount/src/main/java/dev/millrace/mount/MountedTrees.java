@@ -123,7 +123,7 @@ final class MountedTrees {
         writes && !isShared ? shared.addHandleIfStale(file) : Optional.empty();
     Runnable release = isShared ? shared.addHandle(file) : stale.orElse(() -> {});
     try {
-      Handle handle = tree.open(file.inode(), truncate);
+      Handle handle = tree.open(file.inode(), writes, truncate);
       long number = newHandleNumber();
       Handle guarded = stale.isEmpty() ? handle : new Unchangeable(handle, tree, file.inode());
       files.put(number, new Open(nodeId, guarded, release));
@@ -140,6 +140,11 @@ final class MountedTrees {
       throw Errno.EBADF.errnoException();
     }
     return file.handle();
+  }
+
+  boolean isEarlyWrite(long number, long offset, int length) {
+    Open file = files.get(number);
+    return file != null && file.handle().isEarly(offset, length);
   }
 
   void close(long number) {

@@ -163,7 +163,7 @@ public final class RandomReadCache {
     private boolean hasSpace() {
       if (restOfSlab.byteSize() == 0 && arena != null && freeSlabs.tryAcquire()) {
         slabs++;
-        restOfSlab = AnonymousMemory.map(SLAB_BYTES, arena).orElse(MemorySegment.NULL);
+        restOfSlab = AnonymousMemory.mapHugePages(SLAB_BYTES, arena).orElse(MemorySegment.NULL);
       }
       return restOfSlab.byteSize() > 0;
     }

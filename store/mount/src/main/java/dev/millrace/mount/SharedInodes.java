@@ -196,11 +196,10 @@ final class SharedInodes {
 
   @GuardedBy("this")
   private void await(BooleanSupplier condition) {
-    long deadline = System.nanoTime() + RELEASE_WAIT.toNanos(); // NOLINT: the kernel's own delay
-    for (long left = RELEASE_WAIT.toNanos(); left > 0 && !condition.getAsBoolean(); ) {
-      long nanos = left;
-      Waits.uninterrupted(() -> TimeUnit.NANOSECONDS.timedWait(this, nanos));
-      left = deadline - System.nanoTime(); // NOLINT: as above
+    Clock real = Clock.system();
+    long deadline = real.nanoTime() + RELEASE_WAIT.toNanos();
+    while (!condition.getAsBoolean() && deadline - real.nanoTime() > 0) {
+      Waits.uninterrupted(() -> TimeUnit.NANOSECONDS.timedWait(this, deadline - real.nanoTime()));
     }
   }
 

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 /// Runs the command of a workflow step in a sandboxed container image, and returns the same exit
 /// statuses as `docker run`. A *step* is a container that a workflow engine has started, and that
@@ -46,12 +47,14 @@ public record ContainerRun(
   /// Runs the command to its end, and returns its exit status.
   ///
   /// @param root the container image's files, which replace those of the machine
+  /// @param onStart receives an action that kills the command
   /// @throws MillraceException CANCELLED, or any error from reading or writing a stream
   public int run(
       ImageRoot root,
       List<String> command,
       Map<String, String> variables,
-      Optional<StoredFile> stdin) {
+      Optional<StoredFile> stdin,
+      Consumer<Runnable> onStart) {
     TaskLimits limits = Shell.limits(options, context);
     RunningProgram running;
     try {
@@ -69,6 +72,7 @@ public record ContainerRun(
     } catch (MillraceException e) {
       return reportStartFailure(e);
     }
+    onStart.accept(running::kill);
     // This is printed at once, because a program may wait forever for the process that it lost.
     CompletableFuture<Void> oomReport =
         running

@@ -1,46 +1,35 @@
 package dev.millrace.worker.scratch;
 
-import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.millrace.base.ByteUnits;
 import dev.millrace.base.Clock;
 import dev.millrace.base.MillraceException;
-import dev.millrace.base.ProcessUser;
 import dev.millrace.base.Text;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.mount.BlockCache;
 import dev.millrace.mount.InodeMount;
-import dev.millrace.mount.MountPoint;
-import dev.millrace.mount.Owner;
 import dev.millrace.mount.RandomReadCache;
-import dev.millrace.mount.SlowRequests;
 import dev.millrace.sandbox.DiskScratch;
 import dev.millrace.sandbox.cgroup.MachineSize;
-import dev.millrace.sandbox.files.RunAs;
 import dev.millrace.sandbox.os.Folders;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
-import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Provides disk-backed folders for workflow steps, and for the temporary files of commands whose
 /// scratch limit is larger than their memory. Each such execution gets its own [ScratchTree], a
-/// writable file system that appears as a randomly named folder in one shared FUSE mount.
+/// writable file system that appears as a randomly named folder in a shared FUSE mount. There are
+/// two such mounts, because the kernel caches either all writes to a mount or none.
 ///
 /// Each tree's data is encrypted with a key that exists only in memory, so data left behind by a
 /// killed process or a power cut can't be read. Nothing on the machine is changed before first use.
 /// Thread-safe. See decision 118.
 public final class EncryptedScratch implements DiskScratch {
-  private static final Logger LOG = LoggerFactory.getLogger(EncryptedScratch.class);
-
   /// File names may use at most the heap size divided by this.
   private static final int NAME_HEAP_DIVISOR = 6;
 
@@ -55,9 +44,6 @@ public final class EncryptedScratch implements DiskScratch {
 
   private static final long MAX_RANDOM_READ_BYTES = 4 * ByteUnits.GIB;
 
-  /// How long to wait before retrying a failed mount.
-  private static final Duration RETRY_AFTER = Duration.ofMinutes(1);
-
   private final ScratchDisk disk;
   private final Clock clock;
   private final RandomReadCache cache =
@@ -65,16 +51,15 @@ public final class EncryptedScratch implements DiskScratch {
   private final ScratchSpace.Heap heap =
       new ScratchSpace.Heap(partOfHeap(NAME_HEAP_DIVISOR), partOfHeap(CONTENT_HEAP_DIVISOR));
 
-  @GuardedBy("this")
-  private @Nullable InodeMount mount;
-
-  @GuardedBy("this")
-  private long nextTryNanos;
+  private final WriteCachePolicy writeCachePolicy = new WriteCachePolicy();
+  private final OnDemandMount plain;
+  private final OnDemandMount caching;
 
   public EncryptedScratch(ScratchDisk disk, Clock clock) {
     this.disk = disk;
     this.clock = clock;
-    this.nextTryNanos = clock.nanoTime();
+    this.plain = new OnDemandMount(/* cachesWrites= */ false, clock);
+    this.caching = new OnDemandMount(/* cachesWrites= */ true, clock);
   }
 
   private static long randomReadBytes() {
@@ -90,8 +75,13 @@ public final class EncryptedScratch implements DiskScratch {
 
   @Override
   public Optional<Folder> open(Path mountPoint, long sizeBytes) {
-    return mount(mountPoint)
+    return plain
+        .get(mountPoint)
         .map(mounted -> expose(mounted, newTree(sizeBytes, Upload.Source.NONE)));
+  }
+
+  public WriteCachePolicy writeCachePolicy() {
+    return writeCachePolicy;
   }
 
   /// Creates an empty tree that isn't visible yet. The caller closes it.
@@ -106,8 +96,13 @@ public final class EncryptedScratch implements DiskScratch {
 
   /// Makes a tree visible as a folder, or returns nothing if FUSE doesn't work. Removing the folder
   /// closes the tree.
-  public Optional<Folder> expose(Path mountPoint, ScratchTree tree) {
-    return mount(mountPoint).map(mounted -> expose(mounted, tree));
+  ///
+  /// @param cacheWrites whether the kernel should cache writes. The caller must then check
+  ///   [TreeWrites#anyLost]
+  public Optional<Folder> expose(Path mountPoint, ScratchTree tree, boolean cacheWrites) {
+    Optional<InodeMount> cached = cacheWrites ? caching.get(mountPoint) : Optional.empty();
+    tree.writes().setCached(cached.isPresent());
+    return cached.or(() -> plain.get(mountPoint)).map(mounted -> expose(mounted, tree));
   }
 
   private static Folder expose(InodeMount mount, ScratchTree tree) {
@@ -124,18 +119,8 @@ public final class EncryptedScratch implements DiskScratch {
 
   /// Drops the cached pages of files that steps share, once they are idle or have been erased.
   public void dropUnneededPages(Predicate<ObjectRef> isStored) {
-    InodeMount current;
-    synchronized (this) {
-      current = mount;
-    }
-    try {
-      if (current != null) {
-        current.dropUnneededPages(isStored);
-      }
-    } catch (MillraceException e) {
-      // Without the catalog, the pages are still dropped once they are idle.
-      LOG.debug("event=shared-pages-unchecked reason=\"{}\"", e.getMessage());
-    }
+    plain.dropUnneededPages(isStored);
+    caching.dropUnneededPages(isStored);
   }
 
   private static String randomName() {
@@ -157,61 +142,11 @@ public final class EncryptedScratch implements DiskScratch {
     }
   }
 
-  /// Returns the FUSE mount, and starts it if it is missing or has died. If that fails, the result
-  /// is empty, and the next attempt waits for `RETRY_AFTER`.
-  private synchronized Optional<InodeMount> mount(Path point) {
-    if ((mount == null || !mount.mounted()) && clock.nanoTime() - nextTryNanos >= 0) {
-      unmount();
-      try {
-        mount =
-            InodeMount.start(
-                new MountPoint(point),
-                EncryptedScratch::owner,
-                clock,
-                this::logBug,
-                EncryptedScratch::logSlow);
-      } catch (MillraceException e) {
-        LOG.warn("event=fuse-unavailable reason=\"{}\"", e.getMessage());
-        nextTryNanos = clock.nanoTime() + RETRY_AFTER.toNanos();
-      }
-    }
-    return Optional.ofNullable(mount);
-  }
-
-  /// Returns the owner that the files appear to have, which is the user that commands run as. That
-  /// is an unprivileged user if this process is root, and otherwise this process's own user.
-  private static Owner owner() {
-    return ProcessUser.isRoot()
-        ? new Owner(RunAs.UNPRIVILEGED_HOST_ID, RunAs.UNPRIVILEGED_HOST_ID)
-        : Owner.ofThisProcess();
-  }
-
-  private static void logSlow(SlowRequests.Report request) {
-    LOG.warn(
-        "event=slow-file-request operation={} path={} millis={} ended={}",
-        request.operation(),
-        request.path(),
-        request.time().toMillis(),
-        request.ended());
-  }
-
-  private void logBug(Throwable bug) {
-    LOG.error("event=view-failed reason=\"{}\"", bug, bug);
-  }
-
-  @GuardedBy("this")
-  private void unmount() {
-    if (mount != null) {
-      mount.close();
-      mount = null;
-    }
-  }
-
   /// Unmounts and removes all scratch data, including the leftovers of a killed process.
   @Override
-  public synchronized void clear(Path mountPoint) {
-    unmount();
-    new MountPoint(mountPoint).removeDeadMount();
+  public void clear(Path mountPoint) {
+    plain.clear(mountPoint);
+    caching.clear(mountPoint);
     Folders.remove(disk.folder());
   }
 }

@@ -32,6 +32,9 @@ final class FileContent {
   /// The size at which a file that has only been appended to starts to be uploaded.
   static final long UPLOAD_AFTER_BYTES = 8 * ByteUnits.MIB;
 
+  /// A write that is further beyond the end of the file is a seek, and hasn't overtaken others.
+  private static final long MAX_OVERTAKEN_BYTES = 64 * ByteUnits.MIB;
+
   private static final int COPY_BYTES = (int) (128 * ByteUnits.KIB);
   private static final byte[] EMPTY = {};
 
@@ -57,11 +60,20 @@ final class FileContent {
   @GuardedBy("this")
   private @Nullable Upload upload;
 
-  /// Whether the file may be uploaded while it is being written. It becomes false after a write
-  /// anywhere but at the end, a resize, or a write to a file that is in the store. Truncating the
-  /// file to 0 bytes makes it true again.
+  /// Present while the upload is in progress.
+  @GuardedBy("this")
+  private @Nullable UploadTail tail;
+
+  /// Whether the file may be uploaded while it is being written. It becomes false after a change to
+  /// earlier bytes, a resize, or a write to a file that is in the store. Truncating the file to 0
+  /// bytes makes it true again.
   @GuardedBy("this")
   private boolean onlyAppended = true;
+
+  /// How many bytes were skipped by writes that overtook others, and haven't arrived since. A wrong
+  /// estimate only makes the file slower to store.
+  @GuardedBy("this")
+  private long missingBytes;
 
   /// @param number unique among the files of `space`
   FileContent(ScratchSpace space, int number) {
@@ -82,6 +94,7 @@ final class FileContent {
   /// Returns the stored file if the bytes are in the store, first finishing any upload in progress.
   synchronized Optional<StoredFile> finishUploadAndGetStored() {
     if (upload != null && stored == null) {
+      tail = null;
       stored = upload.finish();
     }
     return Optional.ofNullable(stored);
@@ -91,6 +104,11 @@ final class FileContent {
   /// are in the store, it reads nothing and returns the stored file, so that the caller can fetch
   /// them without holding the lock.
   synchronized Optional<StoredFile> read(ByteBuffer target, long offset) {
+    // The kernel reads the last page again if it has evicted it, which needn't end the upload.
+    if (tail != null && (tail.covers(offset) || offset > sizeBytes)) {
+      tail.read(target, offset);
+      return Optional.empty();
+    }
     Optional<StoredFile> remote = finishUploadAndGetStored();
     int length = Math.clamp(sizeBytes - offset, 0, target.remaining());
     if (remote.isEmpty() && length > 0) {
@@ -108,28 +126,56 @@ final class FileContent {
   /// @param uploads begins an upload for this file, or returns empty if the file must stay local
   synchronized void write(ByteBuffer source, long offset, Supplier<Optional<Upload>> uploads) {
     long end = offset + source.remaining();
-    onlyAppended &= offset == sizeBytes && stored == null;
-    // Only the write that crosses the threshold tries to start an upload.
-    if (onlyAppended && sizeBytes < UPLOAD_AFTER_BYTES && end >= UPLOAD_AFTER_BYTES) {
-      uploads.get().ifPresent(this::beginUpload);
+    onlyAppended &= stored == null;
+    if (onlyAppended && upload == null) {
+      trackOrder(offset, end);
+      // Only the first write that reaches the threshold tries to start an upload.
+      if (onlyAppended && end >= UPLOAD_AFTER_BYTES) {
+        onlyAppended = false;
+        if (missingBytes == 0) {
+          uploads.get().ifPresent(this::beginUpload);
+        }
+      }
     }
-    if (onlyAppended && upload != null) {
-      send(source, upload.stream());
-      sizeBytes = end;
+    if (tail != null && tail.tryAppend(source, offset)) {
+      onlyAppended = true;
+      sizeBytes = Math.max(sizeBytes, end);
       return;
     }
+    onlyAppended &= upload == null;
     copyFromStore(sizeBytes);
     writeLocally(source, offset);
   }
 
+  /// Notes a write to a local file. It still counts as appending if it overtakes other writes,
+  /// fills the gap that such a write left, or repeats the file's last pages.
+  @GuardedBy("this")
+  private void trackOrder(long offset, long end) {
+    long overlapBytes = Math.max(0, Math.min(end, sizeBytes) - offset);
+    onlyAppended = overlapBytes <= missingBytes || sizeBytes - offset <= UploadTail.BYTES;
+    missingBytes = Math.max(0, missingBytes - overlapBytes) + Math.max(0, offset - sizeBytes);
+  }
+
+  /// Whether a write would keep the file from being uploaded, only because earlier writes that are
+  /// probably on their way haven't arrived yet.
+  synchronized boolean isEarly(long offset, int length) {
+    return onlyAppended
+        && stored == null
+        && offset + length >= UPLOAD_AFTER_BYTES
+        && (offset > sizeBytes || missingBytes > 0)
+        && offset - sizeBytes <= MAX_OVERTAKEN_BYTES;
+  }
+
   /// Sends the bytes written so far to the upload, and frees their local space.
   private synchronized void beginUpload(Upload begun) {
-    transferTo(0, sizeBytes, begun.stream());
+    var sent = new UploadTail(begun.stream());
+    transferTo(0, sizeBytes, sent);
     // Freeing the local space sets `sizeBytes` to 0, so restore it afterwards.
     long sentBytes = sizeBytes;
     resizeLocally(0);
     memory = null;
     upload = begun;
+    tail = sent;
     sizeBytes = sentBytes;
   }
 
@@ -153,8 +199,10 @@ final class FileContent {
     }
     stored = null;
     upload = null;
+    tail = null;
     memory = EMPTY;
     sizeBytes = 0;
+    missingBytes = 0;
     onlyAppended = true;
   }
 
@@ -270,24 +318,11 @@ final class FileContent {
         remote.get().transferTo(offset + done, length - done, sink);
         return;
       }
-      send(block.flip(), sink);
-    }
-  }
-
-  private static void send(ByteBuffer source, OutputStream sink) {
-    try {
-      if (source.hasArray()) {
-        sink.write(source.array(), source.arrayOffset() + source.position(), source.remaining());
-        return;
+      try {
+        sink.write(block.array(), 0, block.position());
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
       }
-      byte[] block = new byte[Math.min(source.remaining(), MAX_IN_MEMORY_BYTES)];
-      while (source.hasRemaining()) {
-        int length = Math.min(block.length, source.remaining());
-        source.get(block, 0, length);
-        sink.write(block, 0, length);
-      }
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
     }
   }
 }

@@ -59,6 +59,10 @@ final class Inode {
   int mode;
   volatile Instant modified;
 
+  /// Whether the kernel has set [#modified] since the file was last opened for writing. It knows
+  /// when the program wrote, whereas the tree only sees when the bytes were flushed.
+  boolean timeFromKernel;
+
   /// The number of names (hard links) that refer to this inode.
   int links;
 

@@ -3,6 +3,7 @@ package dev.millrace.worker.scratch;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.millrace.base.MillraceException;
 import dev.millrace.mount.Entry;
+import dev.millrace.mount.Errno;
 import dev.millrace.mount.FileTree;
 import dev.millrace.mount.RandomReadCache;
 import dev.millrace.program.StoredFile;
@@ -19,11 +20,14 @@ final class OpenFile implements FileTree.Handle {
   private final Inode file;
   private final ScratchSpace space;
   private final RandomReadCache cache;
+  private final boolean writes;
 
   @GuardedBy("this")
   private @Nullable Reader reader;
 
-  OpenFile(ScratchTree tree, Inode file, ScratchSpace space, RandomReadCache cache) {
+  OpenFile(
+      ScratchTree tree, Inode file, ScratchSpace space, RandomReadCache cache, boolean writes) {
+    this.writes = writes;
     this.tree = tree;
     this.file = file;
     this.space = space;
@@ -71,7 +75,17 @@ final class OpenFile implements FileTree.Handle {
 
   @Override
   public void write(ByteBuffer source, long offset) {
-    tree.change(file, content -> content.write(source, offset, () -> tree.beginUpload(file)));
+    tree.writes().begin(source.remaining());
+    try {
+      tree.change(file, content -> content.write(source, offset, () -> tree.beginUpload(file)));
+    } catch (Errno.ErrnoException e) {
+      throw tree.writes().areCached() ? tree.writes().lose(e) : e;
+    }
+  }
+
+  @Override
+  public boolean isEarly(long offset, int length) {
+    return file.content.isEarly(offset, length);
   }
 
   @Override
@@ -87,6 +101,12 @@ final class OpenFile implements FileTree.Handle {
   @Override
   public void close() {
     closeReader();
-    tree.onHandleClosed(file);
+    try {
+      tree.onHandleClosed(file);
+    } finally {
+      if (writes) {
+        tree.writes().onClosed();
+      }
+    }
   }
 }

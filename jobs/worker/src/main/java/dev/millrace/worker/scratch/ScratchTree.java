@@ -57,7 +57,7 @@ public final class ScratchTree implements InodeTree, AutoCloseable {
   private final ScratchSpace space;
   private final RandomReadCache cache;
   private final Upload.Source uploads;
-  private final Clock clock;
+  private final TreeClock clock;
 
   /// Changed only under the tree's lock. [#describe] reads it without that lock.
   private final Map<Integer, Inode> inodes = new ConcurrentHashMap<>();
@@ -74,11 +74,13 @@ public final class ScratchTree implements InodeTree, AutoCloseable {
   @GuardedBy("this")
   private int lastNumber;
 
+  private final TreeWrites treeWrites = new TreeWrites();
+
   ScratchTree(ScratchSpace space, RandomReadCache cache, Upload.Source uploads, Clock clock) {
     this.space = space;
     this.cache = cache;
     this.uploads = uploads;
-    this.clock = clock;
+    this.clock = new TreeClock(clock);
     // The first inode is the root. It counts as having one name, so that it is never dropped.
     newInode(Entry.Kind.FOLDER, TEMPORARY_MODE, now()).links = 1;
   }
@@ -120,7 +122,7 @@ public final class ScratchTree implements InodeTree, AutoCloseable {
   }
 
   private Instant now() {
-    return Instant.ofEpochMilli(clock.currentMillis());
+    return clock.now();
   }
 
   /// Shows a stored file or folder at an absolute path, in place of whatever is there. As with a
@@ -347,7 +349,7 @@ public final class ScratchTree implements InodeTree, AutoCloseable {
   }
 
   @Override
-  public FileTree.Handle open(int number, boolean truncate) {
+  public FileTree.Handle open(int number, boolean writes, boolean truncate) {
     if (truncate) {
       resize(number, 0);
     }
@@ -355,6 +357,10 @@ public final class ScratchTree implements InodeTree, AutoCloseable {
       Inode file = inode(number);
       space.takeHeap(HANDLE_BYTES);
       file.handles++;
+      if (writes) {
+        treeWrites.onOpened();
+        file.timeFromKernel = false;
+      }
       // A workflow step reports which stored files it has read. A file that is opened with
       // truncation doesn't count, because the command never sees its stored bytes.
       if (truncate) {
@@ -362,7 +368,7 @@ public final class ScratchTree implements InodeTree, AutoCloseable {
       } else if (file.origin != null) {
         file.origin.noteOpened();
       }
-      return new OpenFile(this, file, space, cache);
+      return new OpenFile(this, file, space, cache, writes);
     }
   }
 
@@ -380,13 +386,22 @@ public final class ScratchTree implements InodeTree, AutoCloseable {
     }
   }
 
-  /// Changes a file's bytes, and updates its modification time.
+  /// Changes a file's bytes. It also updates the modification time, unless the kernel has done so.
+  /// With cached writes that is the kernel's job, but its update is lost if its process is killed
+  /// at the wrong moment.
   void change(Inode file, Consumer<FileContent> change) {
-    file.modified =
+    Instant time =
         space.withStore(() -> {
           change.accept(file.content);
           return now();
         });
+    if (!treeWrites.areCached()) {
+      file.modified = time;
+      return;
+    }
+    synchronized (this) {
+      file.modified = file.timeFromKernel ? file.modified : time;
+    }
   }
 
   /// Starts uploading a file to the store while the command is still writing it. Returns empty if
@@ -407,6 +422,7 @@ public final class ScratchTree implements InodeTree, AutoCloseable {
     Inode file;
     synchronized (this) {
       file = requireWritable(number);
+      file.timeFromKernel = false;
       // Any size but 0 keeps some of the stored bytes, so the stored file counts as read.
       if (sizeBytes > 0 && file.origin != null) {
         file.origin.noteOpened();
@@ -522,17 +538,21 @@ public final class ScratchTree implements InodeTree, AutoCloseable {
 
   @Override
   public synchronized void setModified(int inode, Optional<Instant> modified) {
-    requireWritable(inode).modified = modified.orElseGet(this::now);
+    Inode changed = requireWritable(inode);
+    modified.ifPresent(clock::observe);
+    changed.modified = modified.orElseGet(this::now);
+    changed.timeFromKernel = true;
   }
 
   @Override
   public Errno.ErrnoException refuseChange(int file) {
-    return space.fail(
-        Errno.ETXTBSY,
-        new MillraceException(
-            ErrorCode.PROGRAM_FAILED,
-            "file '%s': the step changed it while both this step and another were reading it: close the file before changing it, or change a copy"
-                .formatted(Text.printable(describe(file)))));
+    return treeWrites.lose(
+        space.fail(
+            Errno.ETXTBSY,
+            new MillraceException(
+                ErrorCode.PROGRAM_FAILED,
+                "file '%s': the step changed it while both this step and another were reading it: close the file before changing it, or change a copy"
+                    .formatted(Text.printable(describe(file))))));
   }
 
   @Override
@@ -549,6 +569,10 @@ public final class ScratchTree implements InodeTree, AutoCloseable {
   /// Whether a write has been refused because of the size limit.
   public boolean wasFull() {
     return space.wasFull();
+  }
+
+  public TreeWrites writes() {
+    return treeWrites;
   }
 
   /// Frees the scratch space. Uploads are not discarded here, because their [Upload.Source] owns

@@ -1,9 +1,11 @@
 package dev.millrace.worker.step;
 
+import dev.millrace.base.ByteUnits;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Limits;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
+import dev.millrace.base.Waits;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.Step;
 import dev.millrace.mount.Entry;
@@ -17,8 +19,10 @@ import dev.millrace.worker.scratch.EncryptedScratch;
 import dev.millrace.worker.scratch.ScratchTree;
 import dev.millrace.worker.scratch.TreeEntry;
 import dev.millrace.worker.scratch.Upload;
+import dev.millrace.worker.scratch.WriteCachePolicy;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -45,7 +49,11 @@ final class StepFolders implements AutoCloseable {
   /// The sandbox provides this folder in memory.
   private static final String SHARED_MEMORY = "/dev/shm";
 
+  private static final Duration FLUSH_TIMEOUT = Duration.ofMinutes(30);
+  private static final Duration FLUSH_POLL = Duration.ofSeconds(1);
+
   private final Step step;
+  private final long scratchBytes;
 
   /// The stored files, as they were when the step was accepted.
   private final Snapshot snapshot;
@@ -74,6 +82,7 @@ final class StepFolders implements AutoCloseable {
       EncryptedScratch scratch,
       long scratchBytes) {
     this.step = step;
+    this.scratchBytes = scratchBytes;
     this.snapshot = snapshot;
     this.writer = writer;
     this.sandbox = sandbox;
@@ -102,8 +111,10 @@ final class StepFolders implements AutoCloseable {
   /// container. The working folder is created in the tree if it is inside a bind or temporary
   /// folder, or if the image lacks it.
   ///
+  /// @param kind decides whether the kernel caches the command's writes
   /// @param progress is called regularly while files are copied
-  ImageRoot mountIn(ImageRoot image, String workingFolder, Runnable progress) {
+  ImageRoot mountIn(
+      ImageRoot image, String workingFolder, WriteCachePolicy.Kind kind, Runnable progress) {
     return runCheckingTree(() -> {
       var files = new ImageFiles(image.host());
       if (image.isSystem()) {
@@ -117,7 +128,7 @@ final class StepFolders implements AutoCloseable {
         tree.makeFolders(workingFolder);
         needed.add(workingFolder);
       }
-      Path host = expose(progress);
+      Path host = expose(scratch.writeCachePolicy().cachesWrites(kind), progress);
       if (copy != null && !isBind(MountPoints.TMP)) {
         // The copy is unencrypted, so leave the sandbox's own /tmp in place, which is in memory.
         needed.remove(MountPoints.TMP);
@@ -150,8 +161,8 @@ final class StepFolders implements AutoCloseable {
   }
 
   /// Exposes the tree through FUSE, or else as a copy, and returns the local path of its root.
-  private Path expose(Runnable progress) {
-    mounted = scratch.expose(sandbox.scratchMountPoint(), tree).orElse(null);
+  private Path expose(boolean cacheWrites, Runnable progress) {
+    mounted = scratch.expose(sandbox.scratchMountPoint(), tree, cacheWrites).orElse(null);
     if (mounted != null) {
       return mounted.path();
     }
@@ -206,9 +217,17 @@ final class StepFolders implements AutoCloseable {
     return tree.wasFull();
   }
 
+  /// Lets later steps of the same kind benefit from how this command wrote.
+  void recordWrites(WriteCachePolicy.Kind kind) {
+    scratch.writeCachePolicy().record(kind, tree.writes().areCached(), tree.writes().counts());
+  }
+
   /// Returns what the command has changed. All of its processes must have ended.
-  ChangeDetector changes() {
+  ///
+  /// @param checkCancelled is called regularly while the kernel flushes the command's last writes
+  ChangeDetector changes(Runnable checkCancelled) {
     return runCheckingTree(() -> {
+      awaitFlushed(checkCancelled);
       var changes = new ChangeDetector(paths);
       TreeEntry root = copy == null ? tree.root() : copy.root();
       for (Step.Bind bind : step.writableBinds()) {
@@ -220,6 +239,40 @@ final class StepFolders implements AutoCloseable {
       }
       return changes;
     });
+  }
+
+  private void awaitFlushed(Runnable checkCancelled) {
+    try {
+      for (long waits = FLUSH_TIMEOUT.dividedBy(FLUSH_POLL);
+          !tree.writes().awaitFlushed(FLUSH_POLL);
+          waits--) {
+        checkCancelled.run();
+        if (waits == 0) {
+          throw new MillraceException(
+              ErrorCode.TIMEOUT,
+              "step: its files were still being written %d minutes after it ended: check the worker's disk and network, and run it again"
+                  .formatted(FLUSH_TIMEOUT.toMinutes()));
+        }
+      }
+    } catch (InterruptedException e) {
+      throw Waits.interrupted("step: interrupted while its files were flushed: run it again", e);
+    }
+  }
+
+  /// Runs an action once one of the command's writes has been lost, and the step can't succeed.
+  void whenWriteIsLost(Runnable action) {
+    tree.writes().whenLost(action);
+  }
+
+  private void requireNoLostWrite() {
+    if (tree.writes().anyLost()) {
+      throw tree.failure()
+          .orElseGet(() ->
+              new MillraceException(
+                  ErrorCode.TOO_LARGE,
+                  "step: its files exceeded %s, so some of its writes were lost: raise its scratch limit"
+                      .formatted(ByteUnits.format(scratchBytes))));
+    }
   }
 
   /// Returns the error for a removed mount point, which is only possible in a `TreeCopy`.
@@ -249,6 +302,7 @@ final class StepFolders implements AutoCloseable {
     if (failure.isPresent()) {
       throw failure.get();
     }
+    requireNoLostWrite();
   }
 
   @Override

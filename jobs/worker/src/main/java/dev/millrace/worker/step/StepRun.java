@@ -14,6 +14,7 @@ import dev.millrace.worker.data.TaskData;
 import dev.millrace.worker.executable.ContainerRun;
 import dev.millrace.worker.executable.StepCall;
 import dev.millrace.worker.executable.UnpackedImage;
+import dev.millrace.worker.scratch.WriteCachePolicy;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -88,12 +89,14 @@ public final class StepRun {
         }
       });
       UnpackedImage unpacked = software.root(image);
+      var kind = WriteCachePolicy.Kind.of(account, image, step);
       ImageRoot root;
       try {
         root =
             folders.mountIn(
                 unpacked.root().withEnvironments(software.mounts(step.environments())),
                 workingFolder(unpacked),
+                kind,
                 context::check);
       } catch (MillraceException e) {
         // A mistake in the step, such as an invalid bind, becomes an exit status and a message on
@@ -109,13 +112,16 @@ public final class StepRun {
             /* opened= */ List.of());
       }
       Optional<StoredFile> stdin = step.stdin().map(file -> open(data, file));
-      int status = container.run(root, command(unpacked), variables(unpacked), stdin);
+      int status =
+          container.run(
+              root, command(unpacked), variables(unpacked), stdin, folders::whenWriteIsLost);
+      // Store the new files. If the tree has had a disk or store failure, `runCheckingTree` throws
+      // that failure as the real cause.
+      ChangeDetector changes = folders.changes(context::check);
+      folders.recordWrites(kind);
       if (folders.wasFull()) {
         container.reportFullScratch();
       }
-      // Store the new files. If the tree has had a disk or store failure, `runCheckingTree` throws
-      // that failure as the real cause.
-      ChangeDetector changes = folders.changes();
       return new StepReport(
           status,
           stdout.finishStream(),

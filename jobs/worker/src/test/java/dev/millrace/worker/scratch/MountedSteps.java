@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.base.ByteUnits;
 import dev.millrace.base.Clock;
-import dev.millrace.base.ErrorCode;
-import dev.millrace.base.MillraceException;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
@@ -14,7 +12,6 @@ import dev.millrace.mount.Entry;
 import dev.millrace.mount.SharingKey;
 import dev.millrace.program.StoredFile;
 import dev.millrace.sandbox.DiskScratch;
-import dev.millrace.testkit.SettableClock;
 import java.io.BufferedReader;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -63,16 +60,17 @@ final class MountedSteps implements AutoCloseable {
               print(errno.errorcode[e.errno], flush=True)
       """;
 
-  final SettableClock clock = new SettableClock(Clock.system().currentMillis());
   final AtomicLong headRoom = new AtomicLong();
   final AtomicLong fetchedBytes = new AtomicLong();
   final byte[] ref = new byte[REF_BYTES];
   final EncryptedScratch scratch;
 
   private final Path mountPoint;
+  private final boolean cacheWrites;
   private final List<Step> steps = new ArrayList<>();
 
-  MountedSteps(Path folder) {
+  MountedSteps(Path folder, Clock clock, boolean cacheWrites) {
+    this.cacheWrites = cacheWrites;
     new SplittableRandom(1).nextBytes(ref);
     mountPoint = folder.resolve("mount");
     var disk = new ScratchDisk(folder.resolve("disk"), _ -> headRoom.get());
@@ -139,7 +137,7 @@ final class MountedSteps implements AutoCloseable {
     final Set<String> opened = ConcurrentHashMap.newKeySet();
     final DiskScratch.Folder folder;
     final Python python;
-    volatile boolean storeIsDown;
+    volatile Runnable beforeFetch = () -> {};
 
     private Step(String account, boolean writable, ScratchTree tree) throws IOException {
       this.tree = tree;
@@ -150,7 +148,7 @@ final class MountedSteps implements AutoCloseable {
               "twin",
               new Stored(this, account, "twin", Map.of()));
       tree.attach("/w", new Stored(this, account, "", new TreeMap<>(files)), writable);
-      folder = scratch.expose(mountPoint, tree).orElseThrow();
+      folder = scratch.expose(mountPoint, tree, cacheWrites).orElseThrow();
       python = new Python(folder.path().resolve("w"));
     }
 
@@ -220,9 +218,7 @@ final class MountedSteps implements AutoCloseable {
 
     @Override
     public void transferTo(long offset, long length, OutputStream sink) {
-      if (step.storeIsDown) {
-        throw new MillraceException(ErrorCode.UNAVAILABLE, "the store is down");
-      }
+      step.beforeFetch.run();
       fetchedBytes.addAndGet(length);
       try {
         sink.write(ref, (int) offset, (int) length);

@@ -3,7 +3,11 @@ package dev.millrace.worker.scratch;
 import static dev.millrace.worker.scratch.MountedSteps.REF_BYTES;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.millrace.base.Clock;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
 import dev.millrace.testkit.Await;
+import dev.millrace.testkit.SettableClock;
 import dev.millrace.worker.scratch.MountedSteps.Step;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -25,18 +29,23 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("needs:fuse")
 @Tag("needs:python3")
 @SuppressWarnings("NullAway.Init") // JUnit calls open first
-final class SharedFilesTest {
+class SharedFilesTest {
   private static final String READ = "hashlib.md5(cat('ref')).hexdigest()";
   private static final String HOLD = "held = open('ref', O_RDONLY); len(whole(held))";
   private static final String STAT =
       "s = stat('ref'); s.st_size, s.st_mtime, s.st_mode, s.st_nlink";
   private static final String ALL = "" + REF_BYTES;
 
+  private final SettableClock clock = new SettableClock(Clock.system().currentMillis());
   private MountedSteps steps;
+
+  boolean cacheWrites() {
+    return false;
+  }
 
   @BeforeEach
   void open(@TempDir Path folder) {
-    steps = new MountedSteps(folder);
+    steps = new MountedSteps(folder, clock, cacheWrites());
   }
 
   @AfterEach
@@ -97,7 +106,10 @@ final class SharedFilesTest {
     lucky.eval("held = open('ref', O_RDONLY); 0");
 
     for (Step step : unlucky) {
-      step.storeIsDown = true;
+      step.beforeFetch =
+          () -> {
+            throw new MillraceException(ErrorCode.UNAVAILABLE, "the store is down");
+          };
       assertThat(step.eval(READ)).isEqualTo("EIO");
       assertThat(step.tree.failure()).isPresent();
     }
@@ -206,7 +218,7 @@ final class SharedFilesTest {
   void sharedPagesStayUntilTheyAreIdleOrErased() throws Exception {
     Step step = steps.start("anna");
     step.eval(READ);
-    steps.clock.advanceMillis(Duration.ofMinutes(4).toMillis());
+    clock.advanceMillis(Duration.ofMinutes(4).toMillis());
     steps.scratch.dropUnneededPages(_ -> true);
     assertThat(step.eval("cached('ref')")).isEqualTo(ALL);
 
@@ -216,7 +228,7 @@ final class SharedFilesTest {
     awaitDropped(
         step,
         () -> {
-          steps.clock.advanceMillis(Duration.ofMinutes(5).toMillis());
+          clock.advanceMillis(Duration.ofMinutes(5).toMillis());
           steps.scratch.dropUnneededPages(_ -> true);
         });
   }
