@@ -60,12 +60,12 @@ final class ContractTable {
       case COMMAND -> checked("OutputSetsTest#aRunReportsTheEarlierResultsThatItDeleted");
       case RULE ->
           checked(
-              "RuleOwnershipTest#aNewRuleKeepsTheResultsOfAnotherPersonOrProgram",
-              "RuleOwnershipTest#aRestoredStoreKnowsWhoseResultsItHas");
-      case QUERY -> checked("RuleOwnershipTest#aSummaryRuleKeepsAColleaguesSummary");
+              "OutputOwnershipTest#aNewRuleKeepsTheResultsOfAnotherPersonOrProgram",
+              "RestoredRulesTest#aRestoredRuleReplacesOnlyItsOwnResults");
+      case QUERY -> checked("SummaryRuleTest#aColleaguesSummaryIsKept");
       case ANALYSIS ->
           checked(
-              "RuleOwnershipTest#anAnalysisRuleKeepsAColleaguesResultAndCohortTable",
+              "AnalysisRuleTest#aColleaguesResultAndCohortTableAreKept",
               "ConsoleReplaceTest#analysingAgainListsTheEarlierResult");
       case SHARE_LINK -> ONLY_READS;
     };
