@@ -11,6 +11,7 @@ import dev.millrace.files.retention.ExpiryPlan.Entry;
 import dev.millrace.files.retention.RetentionRecords.Count;
 import dev.millrace.files.retention.RetentionRecords.Mark;
 import dev.millrace.model.BucketName;
+import dev.millrace.model.BucketSettings;
 import dev.millrace.model.Listed;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
@@ -193,7 +194,8 @@ final class KeyExpiry {
 
     /// Destroys the key's expired versions, and returns when to examine the key again.
     private Optional<Long> expire(Row<StoredKeepRule> rule) {
-      lockable = catalog.query(new CatalogQuery.GetBucket(bucket)).settings().objectLock();
+      BucketSettings settings = catalog.query(new CatalogQuery.GetBucket(bucket)).settings();
+      lockable = settings.objectLock();
       ExpiryPlan plan =
           ExpiryPlan.of(
               List.copyOf(history), entry -> expiryMillis(rule.value(), entry), nowMillis);
@@ -201,6 +203,11 @@ final class KeyExpiry {
         // `plan.hide()` means that the current version expires while an older one stays. A delete
         // marker must be added first, or the older version would become current.
         if (plan.hide() && current.equals(Optional.of(listed.version()))) {
+          // While versioning is suspended, a new marker would destroy the null version. If that
+          // version must stay, the current version waits until both have expired.
+          if (settings.replaces() && keepsNullVersion(plan)) {
+            break;
+          }
           hide(rule, listed);
         }
         // Delete the version together with its count record. An expected revision of 0 means that
@@ -214,6 +221,12 @@ final class KeyExpiry {
       }
       // If only the oldest part of a long history was examined, continue in the next run.
       return truncated && destroyed > 0 ? Optional.of(nowMillis + 1) : plan.nextMillis();
+    }
+
+    private boolean keepsNullVersion(ExpiryPlan plan) {
+      return history.stream()
+          .map(Entry::listed)
+          .anyMatch(it -> it.nullVersion() && !it.deleteMarker() && !plan.destroy().contains(it));
     }
 
     /// Hides the current version by adding a delete marker. To make the command conditional on an
