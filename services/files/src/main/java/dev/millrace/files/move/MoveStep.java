@@ -258,6 +258,7 @@ final class MoveStep {
           after = after.plus(0, files, Optional.empty());
         } else if (key.to().path().isEmpty()) {
           deleteFolderMarker(key);
+          after = after.plus(0, files, problem(key, "a file can't become the root of a bucket"));
         } else {
           moving.put(key, occupants.get(i));
           after = after.plus(files, 0, Optional.empty());
