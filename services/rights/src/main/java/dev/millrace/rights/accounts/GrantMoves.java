@@ -23,7 +23,6 @@ import dev.millrace.records.move.MoveParticipant;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
@@ -58,8 +57,7 @@ public final class GrantMoves implements MoveParticipant {
   @Override
   public List<Effect> plan(Move move) {
     List<Effect> effects = new ArrayList<>();
-    List<Account> all = accountLookup.accounts();
-    for (Account account : all) {
+    for (Account account : accountLookup.accounts()) {
       effects.addAll(plan(move, account.name(), account.grants()));
       accounts
           .caller(account.id())
@@ -69,7 +67,7 @@ public final class GrantMoves implements MoveParticipant {
     accountLookup
         .groups()
         .forEach(group -> effects.addAll(plan(move, "the group " + group.name(), group.grants())));
-    Map<String, String> names = all.stream().collect(Collectors.toMap(Account::id, Account::name));
+
     // Check all permanent S3 access keys, and then all tokens. The empty prefix lists every record.
     records.stream(StoredKey.PERMANENT, "")
         .map(Row::value)
@@ -78,10 +76,7 @@ public final class GrantMoves implements MoveParticipant {
                 .ifPresent(effects::add));
     records.stream(Credentials.KIND, "")
         .forEach(row ->
-            credentialLimitEffect(
-                    move,
-                    "A token of " + names.getOrDefault(row.value().user(), row.value().user()),
-                    row.value().limit())
+            credentialLimitEffect(move, "A token of " + row.value().user(), row.value().limit())
                 .ifPresent(effects::add));
     return effects;
   }
