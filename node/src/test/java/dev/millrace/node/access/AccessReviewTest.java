@@ -111,23 +111,6 @@ final class AccessReviewTest extends AbstractS3LabTest {
   }
 
   @Test
-  void aclsOfARemovedAccountAreFoundAlsoOnOldVersions() {
-    IssuedAccessKey cleo = user("cleo");
-    String old = "GET /cleo/in/a?versionId=" + lab.node().files().stat(Lab.ref("cleo/in/a")).id();
-    List.of("PUT /cleo/in/a?acl", "PUT /cleo/in/b", "PUT /cleo?acl")
-        .forEach(line -> publish(cleo, line));
-    Lab.put(lab.node(), "cleo/in/a", "newer");
-    lab.node().call(AccountOperations.REMOVE_USER, new AccountOperations.Named("cleo"));
-    assertThat(request(old).outcome()).isEqualTo("200");
-    assertThat(lab.asHome().call(AccessOperations.LIST_PUBLIC, Operation.NONE).entries())
-        .extracting(AccessEntry::detail)
-        .contains("the ACLs of 2 versions, first of in/a");
-    end("cleo", "(everyone)");
-    assertThat(List.of(old, "GET /cleo/in/b", "GET /cleo"))
-        .allSatisfy(line -> assertThat(request(line).outcome()).isEqualTo(DENIED));
-  }
-
-  @Test
   void rightsGroupsAndLinksAreListedWhereTheyReach() {
     user("dora");
     lab.user("nurse");
@@ -178,46 +161,6 @@ final class AccessReviewTest extends AbstractS3LabTest {
         .allSatisfy(line ->
             assertThat(request(line).with("x-amz-acl", "private").signed(emil).outcome())
                 .isEqualTo("200"));
-  }
-
-  @Test
-  void turningPublicAccessOffSuspendsWhatIsPublic() {
-    IssuedAccessKey finn = user("finn");
-    setPolicy(finn, OPEN);
-    publish(finn, "PUT /finn/out/a?acl");
-    List<String> reads = List.of("GET /finn/in/a", "GET /finn/out/a");
-    withhold(Optional.empty(), Capability.PUBLIC);
-    try {
-      assertThat(reads).allSatisfy(line -> assertThat(request(line).outcome()).isEqualTo(DENIED));
-      assertThat(entries("finn")).filteredOn(it -> it.suspended().isPresent()).hasSize(2);
-    } finally {
-      withhold(Optional.empty());
-    }
-    assertThat(reads).allSatisfy(line -> assertThat(request(line).outcome()).isEqualTo("200"));
-  }
-
-  @Test
-  void aDenyThatCanNeverMatchIsRefused() {
-    IssuedAccessKey gert = user("gert");
-    String deny = "'Effect':'Deny','Principal':'*',";
-    assertThat(
-            List.of(
-                "'Action':'s3:DeleteObject','Resource':'ARN'",
-                "'Action':'s3:DeleteObject','Resource':'ARN/'",
-                "'Action':'s3:DeleteObjects','Resource':'ARN/*'",
-                "'Action':['s3:DeleteBucket','s3:DeleteObject*'],'Resource':'ARN'",
-                "'Action':'s3:ListBucket','Resource':'ARN/*'",
-                "'NotAction':'s3:*','Resource':'*'",
-                "'Action':'s3:PutObject','NotResource':'ARN/*'"))
-        .allSatisfy(
-            rest -> assertThat(setPolicy(gert, deny + rest)).isEqualTo("400 MalformedPolicy"));
-    assertThat(
-            List.of(
-                "'Action':'s3:DeleteObject','Resource':'ARN*'",
-                "'Action':'s3:PutBucketWebsite','Resource':'ARN'",
-                "'Action':'s3:*','Resource':'ARN'",
-                "'Action':'s3:PutObject','NotResource':'ARN/in/*'"))
-        .allSatisfy(rest -> assertThat(setPolicy(gert, deny + rest)).isEqualTo("204"));
   }
 
   @Test

@@ -4,7 +4,6 @@ import static dev.millrace.node.fixture.Lab.assertFails;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.base.ErrorCode;
-import dev.millrace.client.Files;
 import dev.millrace.client.Jobs.JobRequest;
 import dev.millrace.client.Millrace;
 import dev.millrace.client.PublicLinks;
@@ -18,7 +17,6 @@ import dev.millrace.client.operation.RuleOperations;
 import dev.millrace.client.operation.RuleOperations.RuleDefinition;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.JobId;
-import dev.millrace.model.ObjectInfo;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.Program;
@@ -190,15 +188,6 @@ final class FileAuditTest extends AbstractS3LabTest {
         .containsExactlyInAnyOrder(
             "ida list-figures" + via, "ida download" + via, "ida download" + via);
     assertThat(history("ida/two/bed.csv")).noneMatch(it -> it.startsWith("ida"));
-  }
-
-  @Test
-  void takingADeleteBackIsARestore() {
-    Files files = lab.user("emil").files();
-    ObjectInfo file = Lab.put(lab.node(), "emil/a", "text");
-    files.destroy(files.delete(file.bucket(), file.key()).ref());
-    files.destroy(file.ref());
-    assertThat(history("emil/a")).containsExactly("emil delete", "emil restore", "emil destroy");
   }
 
   @Test

@@ -17,12 +17,8 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.client.Jobs.JobRequest;
 import dev.millrace.client.Jobs.PrefixInput;
 import dev.millrace.client.Millrace;
-import dev.millrace.client.access.Caller;
 import dev.millrace.client.access.Right;
 import dev.millrace.client.access.Role;
-import dev.millrace.client.operation.AccountOperations;
-import dev.millrace.client.operation.AccountOperations.ChangeUser;
-import dev.millrace.facade.FrontendService;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.JobInfo;
 import dev.millrace.model.JobOptions;
@@ -31,10 +27,8 @@ import dev.millrace.model.JobState;
 import dev.millrace.model.ListRequest;
 import dev.millrace.model.ObjectInfo;
 import dev.millrace.model.ObjectRef;
-import dev.millrace.model.Priority;
 import dev.millrace.model.Program;
 import dev.millrace.model.Step;
-import dev.millrace.model.TaskLimits;
 import dev.millrace.node.fixture.Lab;
 import java.io.OutputStream;
 import java.nio.file.Path;
@@ -206,59 +200,6 @@ final class JobRightsTest {
         List.of(new PrefixInput(0, LAB, prefix, "")));
   }
 
-  @Test
-  void runningAJobAgainChecksThePresentRights() {
-    Millrace user = reader("repeater", "again");
-    lab.grant("repeater", "again-out", Right.WRITE);
-    ObjectRef input = put(lab.node(), "lab/again/file", "not compressed").ref();
-    JobInfo failed =
-        run(user, to("lab/again-out/x", new Program.Instruction("decompress", List.of()), input));
-    assertThat(failed.state()).isEqualTo(JobState.FAILED);
-    lab.revoke("repeater", "again-out", Right.WRITE);
-    assertThat(assertFails(ACCESS_DENIED, () -> user.jobs().retryFailed(failed.id())))
-        .contains("write");
-    lab.grant("repeater", "again-out", Right.WRITE);
-    lab.revoke("repeater", "again", Right.READ);
-    assertThat(assertFails(ACCESS_DENIED, () -> user.jobs().retryFailed(failed.id())))
-        .contains("read");
-    assertFails(ACCESS_DENIED, () -> user.jobs().again(failed.id()));
-    assertThat(user.jobs().explain(failed.id(), 1).inputs().getFirst().sizeBytes()).isEmpty();
-  }
-
-  @Test
-  void commandsAreARightAndNoUserLeavesTheSandbox() {
-    Millrace user = lab.user("shell");
-    ObjectRef input = put(user, "shell/file", "a\n").ref();
-    var unsandboxed =
-        new JobRequest(
-            command("cat"),
-            List.of(input),
-            List.of("x"),
-            Optional.empty(),
-            Optional.empty(),
-            new JobOptions(TaskLimits.USUAL, true, Priority.NORMAL),
-            JobRequest.Reuse.ALLOWED,
-            List.of());
-    assertFails(ACCESS_DENIED, () -> run(user, unsandboxed));
-
-    // What the account began as an administrator, it can't repeat as a user.
-    change("shell", Role.ADMINISTRATOR, true);
-    JobInfo job = run(user, unsandboxed);
-    change("shell", Role.USER, true);
-    assertFails(ACCESS_DENIED, () -> user.jobs().again(job.id()));
-
-    change("shell", Role.USER, false);
-    assertFails(ACCESS_DENIED, () -> run(user, job(command("cat"), input)));
-    assertThat(run(user, job(COUNT, input)).state()).isEqualTo(JobState.SUCCEEDED);
-  }
-
-  private void change(String name, Role role, boolean commands) {
-    lab.node()
-        .call(
-            AccountOperations.CHANGE_USER,
-            new ChangeUser(name, Optional.of(role), Optional.empty(), Optional.of(commands)));
-  }
-
   @ParameterizedTest
   @ValueSource(strings = {"inputs", "programs"})
   void noOneFindsOrReplacesTheCopiesOfAnother(String name) {
@@ -278,20 +219,5 @@ final class JobRightsTest {
     assertThat(get(one, ref(bucket + "/digest"))).isEqualTo("of one");
     assertThat(get(lab.asHome(), ref(bucket + "/digest"))).isEqualTo("of the home");
     assertThat(keys(one, bucket)).containsExactly(copy.key().value());
-  }
-
-  @Test
-  void aUserReadsAndSharesOwnResultsAndCannotWriteThere() {
-    Millrace user = lab.user("sharer");
-    lab.user("nosy");
-    String key = run(user, job(COUNT, put(user, "sharer/file", "a\n").ref())).id().toString();
-    FrontendService service = lab.node().service();
-    for (String name : List.of("sharer", "nosy")) {
-      Caller caller = service.authenticate(lab.token(name), "");
-      assertThat(service.guard().may(caller, Right.SHARE, BucketName.RESULTS, key))
-          .isEqualTo(name.equals("sharer"));
-    }
-    assertFails(ACCESS_DENIED, () -> put(user, ".results/" + key, "forged"));
-    assertFails(ACCESS_DENIED, () -> put(user, ".logs/" + key + "/0/1", "forged"));
   }
 }

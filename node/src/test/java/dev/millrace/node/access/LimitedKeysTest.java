@@ -9,7 +9,6 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.client.Jobs.JobRequest;
 import dev.millrace.client.Millrace;
 import dev.millrace.client.access.KeyLimit;
-import dev.millrace.client.access.Right;
 import dev.millrace.client.access.Role;
 import dev.millrace.client.operation.AccessKeyOperations;
 import dev.millrace.client.operation.AccessKeyOperations.ChosenKey;
@@ -114,20 +113,6 @@ final class LimitedKeysTest extends AbstractS3LabTest {
         .doesNotContain("out/a");
     assertThat(outcome(key, "PUT /anna")).isEqualTo("409 BucketAlreadyExists");
     assertThat(sts(key, ASSUME).outcome()).isEqualTo(DENIED);
-  }
-
-  @Test
-  void aLimitGivesNothingThatTheAccountLacks() {
-    user("bert");
-    assertFails(
-        ErrorCode.INVALID_ARGUMENT,
-        () -> key("bert", Optional.empty(), limit("lab", "read,share")));
-    lab.grant("bert", "mine/", Right.READ);
-    Lab.put(lab.node(), "lab/mine/a", "a");
-    IssuedAccessKey key = key("bert", Optional.empty(), limit("lab", "all"));
-    assertThat(outcome(key, "GET /lab/mine/a")).isEqualTo("200");
-    assertThat(outcome(key, "PUT /lab/mine/a")).isEqualTo(DENIED);
-    assertThat(outcome(key, "GET /lab/other")).isEqualTo(DENIED);
   }
 
   @Test

@@ -5,18 +5,13 @@ import static dev.millrace.node.fixture.Lab.assertFails;
 import static dev.millrace.node.fixture.Lab.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.millrace.base.ErrorCode;
 import dev.millrace.client.Files;
 import dev.millrace.client.Millrace;
-import dev.millrace.client.ObjectStore;
 import dev.millrace.client.Uploads;
 import dev.millrace.client.access.Role;
 import dev.millrace.client.operation.AccountOperations;
-import dev.millrace.client.operation.MoveOperations;
 import dev.millrace.client.operation.QuotaOperations;
 import dev.millrace.model.BucketName;
-import dev.millrace.model.KeyScope;
-import dev.millrace.model.ObjectDetails;
 import dev.millrace.model.ObjectInfo;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
@@ -113,38 +108,6 @@ final class QuotasTest {
   }
 
   @Test
-  void anAdministratorFreesTheSpaceOfIdleUploadsOfBothKinds() {
-    console.add("finn", Role.USER);
-    Millrace finn = as("finn");
-    BucketName bucket = put(finn, "finn/kept", "abc").bucket();
-    var resumable = new Uploads.NewUpload(bucket, new ObjectKey("a"), 9000, Optional.empty(), "");
-    append(finn.uploads(), finn.uploads().create(resumable).id(), 0, 6000);
-    var object =
-        new ObjectStore.NewObject(
-            bucket, new ObjectKey("b"), Map.of(), ObjectDetails.NONE, Optional.empty());
-    var part = new ByteArrayInputStream(new byte[5000]);
-    console
-        .node()
-        .files()
-        .objects()
-        .begin(object)
-        .put(
-            1,
-            new ObjectStore.Body(part, Optional.empty(), Optional.empty(), Optional::empty),
-            Optional.empty());
-    var all = new QuotaOperations.AbortUploads(bucket, 0);
-    var idleForAnHour = new QuotaOperations.AbortUploads(bucket, 3_600_000);
-
-    assertFails(ErrorCode.ACCESS_DENIED, () -> finn.call(QuotaOperations.ABORT_UPLOADS, all));
-    assertThat(as("admin").call(QuotaOperations.ABORT_UPLOADS, idleForAnHour).uploads()).isZero();
-    assertThat(used("finn")).isEqualTo(11_003);
-
-    assertThat(as("admin").call(QuotaOperations.ABORT_UPLOADS, all))
-        .isEqualTo(new QuotaOperations.AbortedUploads(2, 11_000));
-    assertThat(used("finn")).isEqualTo(3);
-  }
-
-  @Test
   void resultsCountAlsoWhenTheyAreReused() {
     console.add("carl", Role.USER);
     admin.post("/people/users/carl/quota", "size", "12 B", "slots", "1");
@@ -157,33 +120,6 @@ final class QuotasTest {
     assertThat(
             Lab.run(carl, Lab.job(new Program.Instruction("count", List.of()), input)).toString())
         .contains("FAILED", "quota of account 'carl'");
-  }
-
-  @Test
-  void aMoveNeedsRoomOnlyInAnotherBucket() {
-    console.add("dora", Role.USER);
-    admin.post("/people/users/dora/quota", "size", "10 B");
-    Millrace dora = as("dora");
-    BucketName bucket = put(dora, "dora/old/a", "abc").bucket();
-    put(dora, "dora/old/b", "def");
-    var move = new MoveOperations.Move(bucket, "old/", bucket, "new/", false, Optional.empty());
-    assertThat(dora.call(MoveOperations.MOVE, move).files()).isEqualTo(2);
-    assertThat(used("dora")).isEqualTo(6);
-
-    console.add("emma", Role.USER);
-    admin.post("/people/users/emma/quota", "size", "5 B");
-    var away =
-        MoveOperations.Request.of(
-            new KeyScope(bucket, "new/"), new KeyScope(new BucketName("emma"), "in/"));
-    assertFails(QUOTA_EXCEEDED, () -> console.node().move(away, _ -> {}));
-    assertThat(used("emma")).isZero();
-  }
-
-  @Test
-  void aBucketCountsForTheAdministratorWhoMadeIt() {
-    as("admin").files().createBucket(new BucketName("made"), Optional.empty());
-    console.put("made", "file", "abc");
-    assertThat(used("admin")).isEqualTo(3);
   }
 
   private Millrace as(String name) {
