@@ -48,12 +48,23 @@ final class Campaign {
             new RetentionWorkload(testbed),
             new SmallWritesWorkload(testbed, Integer.getInteger("millrace.campaign.writers", 48)),
             new JobWorkload(testbed),
+            new StepWorkload(testbed),
+            new WatcherWorkload(testbed),
             new BackupWorkload(testbed, keys, machines.all().getFirst().cli()),
             keys);
   }
 
   /// Reports to the journal, and writes the histories of the keys to a file.
   void run(Duration time, SplittableRandom random, Path histories) throws Exception {
+    try {
+      runWorkloads(time, random, histories);
+    } finally {
+      workloads.forEach(Workload::stopProcesses);
+    }
+  }
+
+  private void runWorkloads(Duration time, SplittableRandom random, Path histories)
+      throws Exception {
     try (var clients = new Clients(journal, random.split())) {
       for (Workload workload : workloads) {
         workload.prepare(clients);

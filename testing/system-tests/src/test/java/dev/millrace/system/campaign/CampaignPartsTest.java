@@ -1,5 +1,7 @@
 package dev.millrace.system.campaign;
 
+import static dev.millrace.system.campaign.KeyOperation.ABSENT;
+import static dev.millrace.system.campaign.StepChecks.md5;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.base.Id128;
@@ -11,9 +13,12 @@ import dev.millrace.testkit.Seeds;
 import java.io.IOException;
 import java.lang.classfile.ClassFile;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -21,6 +26,15 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// The parts of a campaign that need no cluster.
 final class CampaignPartsTest {
+  private static final List<Commit> INPUTS =
+      List.of(
+          new Commit(1, "first", "a"),
+          new Commit(2, "large", "b"),
+          new Commit(3, "last", "c"),
+          new Commit(4, "first", "A"),
+          new Commit(5, "large", "B"),
+          new Commit(6, "last", "C"));
+
   @Test
   void anArrivalNeedsOneRightOutput() {
     List<String> one = List.of("a");
@@ -38,6 +52,79 @@ final class CampaignPartsTest {
       Map<String, String> acknowledged, List<String> inputs, List<String> outputs) {
     return RuleWorkload.violations(
         acknowledged, new Inventory(Map.of("rule/in/1", inputs, "rule/out/1", outputs)));
+  }
+
+  @Test
+  void aStepPublishesEverythingOnceOrNothing() {
+    var step = new StepChecks.Submission(2, 3, 4);
+    Map<String, List<String>> before = new HashMap<>();
+    StepChecks.FILES_BEFORE.forEach(name -> before.put(name, List.of(md5(name))));
+    Map<String, List<String>> after = folderAfterStep("a", "b", "c");
+    assertThat(StepChecks.violation(step, false, before, INPUTS)).isEmpty();
+    assertThat(StepChecks.violation(step, true, after, INPUTS)).isEmpty();
+    assertThat(StepChecks.violation(step, true, before, INPUTS)).isPresent();
+    assertThat(StepChecks.violation(step, false, after, INPUTS)).isPresent();
+    after.forEach((name, values) -> {
+      Map<String, List<String>> allButOne = new HashMap<>(after);
+      allButOne.compute(name, (_, _) -> before.get(name));
+      Map<String, List<String>> onlyOne = new HashMap<>(before);
+      onlyOne.put(name, values);
+      Map<String, List<String>> twice = new HashMap<>(after);
+      twice.put(name, Stream.concat(Stream.of(values.getFirst()), values.stream()).toList());
+      assertThat(StepChecks.violation(step, true, allButOne, INPUTS)).as(name).isPresent();
+      assertThat(StepChecks.violation(step, false, onlyOne, INPUTS)).as(name).isPresent();
+      assertThat(StepChecks.violation(step, true, twice, INPUTS)).as(name).isPresent();
+    });
+  }
+
+  @Test
+  void aStepSeesOneSnapshotFromTheTimeOfItsSubmission() {
+    var step = new StepChecks.Submission(2, 4, 6);
+    assertThat(StepChecks.violation(step, true, folderAfterStep("A", "b", "c"), INPUTS)).isEmpty();
+    assertThat(StepChecks.violation(step, true, folderAfterStep("A", "B", "c"), INPUTS)).isEmpty();
+    Map.of(
+            "stale", folderAfterStep("a", "b", "c"),
+            "mixed", folderAfterStep("a", "B", "c"),
+            "too new", folderAfterStep("A", "B", "C"))
+        .forEach((why, folder) ->
+            assertThat(StepChecks.violation(step, true, folder, INPUTS)).as(why).isPresent());
+  }
+
+  private static Map<String, List<String>> folderAfterStep(String a, String b, String c) {
+    return Map.of(
+        "deleted", List.of(ABSENT, md5("deleted")),
+        "edited", List.of(md5("edited twice"), md5("edited")),
+        "moved", List.of(ABSENT, md5("moved")),
+        "renamed", List.of(md5("moved")),
+        "numbers", List.of(md5("1\n2\n")),
+        "seen", List.of(md5("%s  first\n%s  large\n%s  last\n".formatted(a, b, c))));
+  }
+
+  @Test
+  void aWatcherStoresEachFileBeforeItsMarkerAndRespectsDeletions() {
+    assertThat(watcherViolations(Set.of(), "data=old", "data=new", "done=")).isEmpty();
+    assertThat(watcherViolations(Set.of("1/data"), "data=new", "done=", "data=" + ABSENT))
+        .isEmpty();
+    assertThat(watcherViolations(Set.of(), "data=new")).hasSize(1);
+    assertThat(watcherViolations(Set.of(), "data=new", "done=", "data=old")).hasSize(1);
+    assertThat(watcherViolations(Set.of(), "done=", "data=new")).hasSize(1);
+    assertThat(watcherViolations(Set.of(), "data=old", "done=", "data=new")).hasSize(1);
+    assertThat(watcherViolations(Set.of(), "data=new", "done=", "data=" + ABSENT)).hasSize(1);
+    assertThat(watcherViolations(Set.of(), "data=new", "done=", "other=new")).hasSize(1);
+    assertThat(watcherViolations(Set.of("1/data"), "data=new", "done=")).hasSize(1);
+    assertThat(
+            watcherViolations(Set.of("1/data"), "data=new", "done=", "data=" + ABSENT, "data=new"))
+        .hasSize(1);
+  }
+
+  /// @param commits each is `NAME=VALUE`, for a file of run 1
+  private static List<String> watcherViolations(Set<String> deleted, String... commits) {
+    List<Commit> history = new ArrayList<>();
+    for (String commit : commits) {
+      String[] parts = commit.split("=", 2);
+      history.add(new Commit(history.size(), "1/" + parts[0], parts[1]));
+    }
+    return WatcherWorkload.violations(Map.of("1/data", "new", "1/done", ""), deleted, history);
   }
 
   @Test

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// which the test must fail).
 @Tag("full")
 @Timeout(value = 24, unit = TimeUnit.HOURS)
+@Tag("needs:fuse")
 @Tag("needs:gcc")
 @Tag("needs:loop")
 @Tag("needs:netns")

@@ -11,9 +11,11 @@ import dev.millrace.system.campaign.S3Gateway.Answer;
 import dev.millrace.testkit.Await;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SplittableRandom;
 
 /// Two clients keep a bucket at its quota. At the end, all buckets and their account are recounted.
@@ -32,11 +34,22 @@ final class QuotaWorkload implements Workload {
   record Counts(long usedBytes, long usedFiles, long currentBytes, long currentFiles) {
     static Counts of(List<Listed> listing, long uploadBytes) {
       List<Listed> files = listing.stream().filter(it -> !it.deleteMarker()).toList();
-      var all = files.stream().mapToLong(Listed::sizeBytes).summaryStatistics();
+      Set<String> sharedIds = new HashSet<>();
+      var all =
+          files.stream()
+              .filter(it -> it.current() || isCharged(it, sharedIds))
+              .mapToLong(Listed::sizeBytes)
+              .summaryStatistics();
       var current =
           files.stream().filter(Listed::current).mapToLong(Listed::sizeBytes).summaryStatistics();
       return new Counts(
           all.getSum() + uploadBytes, all.getCount(), current.getSum(), current.getCount());
+    }
+
+    /// An old version that shares its data, as after a step's rename, is free if a current file has
+    /// that data or another old version has been charged for it.
+    private static boolean isCharged(Listed old, Set<String> sharedIds) {
+      return old.shared().map(it -> !it.current() && sharedIds.add(it.id())).orElse(true);
     }
   }
 

@@ -15,4 +15,7 @@ interface Workload {
 
   /// Reports its violations to the journal.
   void check(Inventory stored) throws Exception;
+
+  /// Stops any processes that the workload has started, however the campaign has ended.
+  default void stopProcesses() {}
 }

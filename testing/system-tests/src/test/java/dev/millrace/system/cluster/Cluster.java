@@ -71,7 +71,7 @@ public final class Cluster implements AutoCloseable {
         Server.upOnFreePorts("--label", "machine=" + name, "--join", ok("token").strip()));
   }
 
-  Cli cli() {
+  public Cli cli() {
     return cli;
   }
 

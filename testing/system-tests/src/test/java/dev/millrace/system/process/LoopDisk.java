@@ -210,7 +210,8 @@ public final class LoopDisk implements AutoCloseable {
 
   public void unmount() throws IOException {
     thaw();
-    run("umount", folder.toString());
+    // A worker that was killed leaves the mounts of its steps behind.
+    run("umount", "--recursive", folder.toString());
     MOUNTED.remove(this);
   }
 
