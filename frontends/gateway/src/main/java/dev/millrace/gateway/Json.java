@@ -79,8 +79,11 @@ final class Json {
         });
   }
 
+  /// A request that this node's shutdown has interrupted is reported as UNAVAILABLE, because
+  /// clients of 0.7.0 take INTERRUPTED for their own interrupt, and give up.
   static Response error(int status, ErrorCode code, String message) {
-    return error(status, AdminJson.error(code, message));
+    ErrorCode sent = code == ErrorCode.INTERRUPTED ? ErrorCode.UNAVAILABLE : code;
+    return error(status, AdminJson.error(sent, message));
   }
 
   static Response error(MillraceException failure) {

@@ -424,8 +424,21 @@ class HostileRequestTest {
       List<CompletableFuture<ErrorCode>> failures = waitingOutputs(remote, 2);
       server.close();
       for (CompletableFuture<ErrorCode> failure : failures) {
-        assertThat(failure.join()).isIn(ErrorCode.UNAVAILABLE, ErrorCode.INTERRUPTED);
+        assertThat(failure.join()).isEqualTo(ErrorCode.UNAVAILABLE);
       }
     }
+  }
+
+  @Test
+  void anInterruptedRequestIsReportedAsUnavailable() throws IOException {
+    fake.files.createBucket(new BucketName("data"), Optional.empty());
+    fake.failPuts(new MillraceException(ErrorCode.INTERRUPTED, "put: interrupted: try again"));
+    String response =
+        send(
+            "PUT /api/v1/objects/data?key=a HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n"
+                + auth
+                + "Content-Length: 10000\r\n\r\n"
+                + "x".repeat(10_000));
+    assertThat(response).startsWith("HTTP/1.1 503").contains("UNAVAILABLE", "put: interrupted");
   }
 }

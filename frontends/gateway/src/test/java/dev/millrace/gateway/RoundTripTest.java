@@ -355,15 +355,20 @@ class RoundTripTest {
     assertThat(remote.admin().doctor()).isEqualTo(fake.admin.doctor());
   }
 
+  /// A node's own interrupt reaches the client as UNAVAILABLE.
   @ParameterizedTest
   @EnumSource(ErrorCode.class)
   void everyFailureKeepsItsCodeAndMessage(ErrorCode code) {
     MillraceException failure =
         new MillraceException(code, "thing \"" + code + "\"\n: ünlikely: do that");
+    MillraceException expected =
+        code == ErrorCode.INTERRUPTED
+            ? new MillraceException(ErrorCode.UNAVAILABLE, String.valueOf(failure.getMessage()))
+            : failure;
     fake.admin.failWith(failure);
-    fails(() -> remote.admin().nodes(), failure);
+    fails(() -> remote.admin().nodes(), expected);
     fake.failPuts(failure);
-    fails(() -> put("k", random(1_000_000)), failure);
+    fails(() -> put("k", random(1_000_000)), expected);
   }
 
   private JobProgress submit() {

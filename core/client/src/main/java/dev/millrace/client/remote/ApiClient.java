@@ -392,6 +392,12 @@ final class ApiClient implements NodeDispatcher {
           e);
     }
 
+    // A stopping node of 0.7.0 or earlier sends INTERRUPTED. For the caller, that is an outage.
+    if (failure.code() == ErrorCode.INTERRUPTED) {
+      return new MillraceException(
+          ErrorCode.UNAVAILABLE, String.valueOf(failure.getMessage()), failure);
+    }
+
     // In every release, a 404 with INVALID_ARGUMENT means an unknown route. Other 404s, such as for
     // a missing file, have their own error codes.
     return response.status() == HttpURLConnection.HTTP_NOT_FOUND

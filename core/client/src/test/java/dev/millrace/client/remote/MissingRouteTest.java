@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpServer;
 import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
 import dev.millrace.client.api.AdminJson;
 import dev.millrace.client.api.BearerToken;
 import dev.millrace.model.BucketName;
@@ -17,7 +18,7 @@ import java.net.URI;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// A client asks a node of an older release for a route that it does not have.
+/// How a client reads the errors of an older release, such as for a route that it doesn't have.
 final class MissingRouteTest {
   private static List<ObjectRef> lost(int status, ErrorCode code) throws IOException {
     var server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
@@ -48,5 +49,12 @@ final class MissingRouteTest {
     assertThat(lost(404, ErrorCode.INVALID_ARGUMENT)).isEmpty();
     assertThatThrownBy(() -> lost(400, ErrorCode.INVALID_ARGUMENT)).hasMessage("any words");
     assertThatThrownBy(() -> lost(404, ErrorCode.NO_SUCH_BUCKET)).hasMessage("any words");
+  }
+
+  @Test
+  void aRequestThatAStoppingNodeInterruptsIsAnOutage() {
+    assertThatThrownBy(() -> lost(503, ErrorCode.INTERRUPTED))
+        .isInstanceOfSatisfying(
+            MillraceException.class, e -> assertThat(e.code().isOutage()).isTrue());
   }
 }
