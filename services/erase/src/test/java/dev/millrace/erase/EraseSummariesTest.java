@@ -10,6 +10,7 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.client.operation.EraseOperations.Group;
 import dev.millrace.client.operation.EraseOperations.Item;
 import dev.millrace.client.operation.RecordJson;
+import dev.millrace.testkit.engine.MemoryEngine;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -92,7 +93,8 @@ final class EraseSummariesTest {
     for (String patient : List.of("adams", "baker", "clark")) {
       store.put("lab/" + patient, patient);
       publishReport("lab/out/bed", "lab/" + patient);
-      store.put("lab/out/cohort.csv", "recording,note\nbed," + patient + "\n");
+      // This overload stores the summary in the same millisecond as the report.
+      store.put(MemoryEngine.LAB, "out/cohort.csv", "recording,note\nbed," + patient + "\n");
     }
 
     store.erase("lab/baker");

@@ -29,8 +29,10 @@ import dev.millrace.testkit.engine.MemoryEngine;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -178,6 +180,20 @@ final class ErasureRequestTest {
   }
 
   @Test
+  @Tag("slow")
+  void aCallerPollsForAnErasureThatTakesLongerThanOneRequest() {
+    store.put("lab/a", "adams");
+    var polled = new CompletableFuture<Boolean>();
+    store.beforeCommand = _ -> polled.join();
+
+    Erasure erasure =
+        store.erase(ErasableStore.request("lab/a", Group.OWN, false), () -> polled.complete(true));
+
+    assertThat(erasure.complete()).isTrue();
+    assertThat(store.stored()).isEmpty();
+  }
+
+  @Test
   void aGatewayAcceptsAnyNumberOfErasuresInARow() {
     for (int i = 0; i < 12; i++) {
       store.put("lab/a", "patient " + i);
@@ -307,6 +323,7 @@ final class ErasureRequestTest {
         .filteredOn(it -> it.kind().equals("upload"))
         .extracting(Item::name)
         .containsExactly("lab/bed/a");
+    assertThat(first.items()).extracting(Item::reason).contains("a part of an upload to lab/bed/a");
     assertThat(store.holding("adams")).isEmpty();
     assertThat(store.holding("leaflet")).hasSize(1);
 
