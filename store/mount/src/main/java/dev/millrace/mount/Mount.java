@@ -153,6 +153,7 @@ public final class Mount implements AutoCloseable {
   /// path a second time, which either prints an error or removes someone else's new mount.
   private void stopLibfuse() {
     while (device.filter(MountPoint::isInUse).isPresent()) {
+      // NOLINT: this has to poll, because jFUSE doesn't report that the kernel has let go
       Waits.pause("unmount", IN_USE_POLL_INTERVAL);
     }
     try {

@@ -23,9 +23,9 @@ import dev.millrace.testkit.Seeds;
 import dev.millrace.testkit.SettableClock;
 import dev.millrace.testkit.TestKeys;
 import java.io.ByteArrayInputStream;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Method;
-import java.lang.reflect.Proxy;
+import java.lang.reflect.InvocationTargetException; // NOLINT: as for Proxy
+import java.lang.reflect.Method; // NOLINT: as for Proxy
+import java.lang.reflect.Proxy; // NOLINT: the fake server records every method
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.security.SecureRandom;
