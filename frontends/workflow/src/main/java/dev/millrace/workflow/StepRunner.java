@@ -16,6 +16,7 @@ import dev.millrace.model.TaskLimits;
 import dev.millrace.model.image.ImageSettings;
 import dev.millrace.model.task.Resources;
 import dev.millrace.workflow.Containers.Container;
+import dev.millrace.workflow.images.Feedback;
 import dev.millrace.workflow.images.ImageStore;
 import dev.millrace.workflow.images.StoredImage;
 import java.io.IOException;
@@ -52,6 +53,7 @@ final class StepRunner {
           "(?s)(.*/)?(\\.command\\.(begin|log|out|err)|\\.exitcode|\\.nextflow.*|\\.snakemake/(log|metadata|incomplete|locks)/.*)");
 
   private final StepClient steps;
+  private final Feedback feedback;
   private final RunSettings run;
   private final WorkflowFolder folder;
   private final StandIns standIns;
@@ -63,6 +65,7 @@ final class StepRunner {
 
   StepRunner(RunContext context, Engines engines, Containers containers) {
     this.steps = new StepClient(context.host().millrace());
+    this.feedback = context.host().feedback();
     this.run = context.settings();
     this.folder = context.folder();
     this.standIns = context.standIns();
@@ -260,12 +263,13 @@ final class StepRunner {
     standIns.jobStarted(id);
     var cancellation = container.stopRequest().thenRun(() -> steps.cancel(id));
     Optional<Path> outputFile = mountedFile(call.output());
+    var errors = new FileLimitNotice(call.err(), request.stepName(), feedback::notice);
     JobInfo job;
     try {
       job =
           outputFile.isPresent()
               ? steps.await(id)
-              : steps.follow(id, call.out(), call.err(), call.output().isTerminal());
+              : steps.follow(id, call.out(), errors, call.output().isTerminal());
     } catch (RuntimeException e) {
       // It is unknown what the step has changed, so refresh the whole mount.
       container.stop(NOT_RUN);

@@ -6,6 +6,7 @@ import dev.millrace.model.FileAttributes;
 import dev.millrace.model.Manifest;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.VersionId;
+import dev.millrace.model.catalog.CatalogCommand.PublishFiles;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -31,6 +32,12 @@ public record StepReport(
 
   /// How much of a report may consist of the inline content of small files.
   public static final long MAX_INLINE_BYTES = 5 * ByteUnits.MIB;
+
+  /// The warning that a worker writes to a step's standard error, after "millrace: this step".
+  public static final String TOO_MANY_FILES =
+      "has created more than "
+          + PublishFiles.FILES
+          + " files, and will fail unless it deletes the excess before it ends";
 
   /// A file, link or folder marker with new content, which is encrypted with the job's session key.
   ///

@@ -3,6 +3,7 @@ package dev.millrace.worker.step;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.catalog.CatalogCommand.PublishFiles;
+import dev.millrace.model.task.StepReport;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 
@@ -32,9 +33,7 @@ final class NewFileLimit implements IntConsumer {
     }
     if (files > PublishFiles.FILES && !warned) {
       warned = true;
-      onWarning.accept(
-          "millrace: this step has created more than %s files, and will fail unless it deletes the excess before it ends: %s\n"
-              .formatted(PublishFiles.FILES, REMEDY));
+      onWarning.accept("millrace: this step " + StepReport.TOO_MANY_FILES + ": " + REMEDY + "\n");
     }
   }
 

@@ -102,6 +102,19 @@ final class StandInsTest {
     return builder.start();
   }
 
+  @Test
+  void theFileLimitReachesTheUserEvenIfTheEngineHidesAStepsOutput() throws Exception {
+    String script =
+        """
+        docker run --name many -v "$PWD:/w" -w /w busybox \\
+          sh -c 'for i in $(seq 20001); do : > $i; done; sleep 3' 2> "$LOCAL/hidden" || ls
+        """;
+    Cli.Result result = run("many", script);
+    assertThat(ok(result)).isEmpty();
+    assertThat(result.err()).containsOnlyOnce("the step 'many' has created more than 20000 files");
+    assertThat(work.resolve("hidden")).content().contains("which is the limit for one step");
+  }
+
   /// Outputs that an engine can't see yet are snakemake/snakemake#153.
   @Test
   void theEngineAndItsStepsSeeEachOthersChangesAtOnce() throws Exception {
