@@ -328,9 +328,9 @@ public interface Files {
 
   /// Renames a folder within its bucket. Each current file is moved as by [#move], and all of them
   /// are moved atomically. Fails with PRECONDITION_FAILED unless the new folder is missing or
-  /// empty, and with TOO_LARGE for more than 25,000 files. Fails with UNSUPPORTED if the node is
-  /// older than release 0.8 or hasn't finished its upgrade, or if a policy restricts the files'
-  /// tags.
+  /// empty, and with TOO_LARGE for more than 25,000 files, or fewer small files or long names.
+  /// Fails with UNSUPPORTED if the node is older than release 0.8 or hasn't finished its upgrade,
+  /// or if a policy restricts the files' tags.
   ///
   /// @param from a prefix that ends with `/`, as `to` does
   /// @return the new versions, in the order of their keys

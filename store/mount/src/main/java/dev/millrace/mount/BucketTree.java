@@ -149,12 +149,17 @@ public final class BucketTree implements FileTree, AutoCloseable {
   }
 
   private void readAhead(String path, int count) {
-    if (count > 0) {
+    if (count == 0) {
+      return;
+    }
+    try {
       long stamp = lookupCache.stamp();
       String folder = TreePaths.parent(path);
       store
           .findAfter(path, count)
           .forEach((name, found) -> cacheListed(folder, name, found, stamp));
+    } catch (MillraceException _) {
+      // The next lookup asks the store itself, and reports the failure.
     }
   }
 
@@ -526,8 +531,7 @@ public final class BucketTree implements FileTree, AutoCloseable {
       store.moveFolder(from, to);
     } catch (MillraceException e) {
       switch (e.code()) {
-        case UNSUPPORTED -> moveEachFile(from, to);
-        case TOO_LARGE -> throw EXDEV.errnoException();
+        case UNSUPPORTED, TOO_LARGE -> moveEachFile(from, to);
         case PRECONDITION_FAILED -> throw ENOTEMPTY.errnoException();
         case INVALID_KEY -> throw ENAMETOOLONG.errnoException();
         default -> throw e;
@@ -546,8 +550,8 @@ public final class BucketTree implements FileTree, AutoCloseable {
     });
   }
 
-  /// Renames a small folder on a node that can't do so atomically. All new names are validated
-  /// before any file is moved.
+  /// Renames a folder of few files that the node can't rename atomically. All new names are
+  /// validated before any file is moved.
   private void moveEachFile(String from, String to) {
     List<Found.File> files = store.filesUnder(from, Limits.PAGE_ENTRIES);
     if (files.size() == Limits.PAGE_ENTRIES) {

@@ -130,7 +130,7 @@ public sealed interface ObjectCommand<R> extends CatalogCommand<R> {
 
   /// Renames all current files below a prefix atomically, each as in [KeyMove.Current], and returns
   /// their number. Fails with PRECONDITION_FAILED if `to` has any file other than its marker, and
-  /// with TOO_LARGE for more than [#FILES] files.
+  /// with TOO_LARGE for more than [#FILES] files, or fewer if they would take too much memory.
   ///
   /// @param from a prefix that ends with `/`. Neither it nor `to` may be inside the other
   /// @param firstId the first of the consecutive ids for the new versions and delete markers

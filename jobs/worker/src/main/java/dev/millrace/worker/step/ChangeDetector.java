@@ -1,6 +1,8 @@
 package dev.millrace.worker.step;
 
+import dev.millrace.base.ByteUnits;
 import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Limits;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import dev.millrace.model.FileAttributes;
@@ -30,6 +32,11 @@ import org.jspecify.annotations.Nullable;
 /// a/x y`, the changes are a copy of `a/x` to `y`, the removal of `a/x`, and the new marker `a/` if
 /// `a` is now empty.
 final class ChangeDetector {
+  /// How much inline content a step may rename, link or change the attributes of. Every master
+  /// holds it in memory twice during the commit, and would crash if it didn't fit. This worker's
+  /// heap stands in for the masters', whose size it doesn't know.
+  static final long MAX_COPIED_INLINE_BYTES = Runtime.getRuntime().maxMemory() / 6;
+
   /// A file, link or folder marker whose bytes must be stored. In contrast, a `Copied` file reuses
   /// the bytes of a version that is already stored.
   record NewFile(ObjectKey key, TreeEntry content, FileAttributes attributes) {}
@@ -42,10 +49,13 @@ final class ChangeDetector {
   private final Set<ObjectKey> writtenKeys = new HashSet<>();
 
   private final Set<String> mountPoints;
+  private final long maxCopiedInlineBytes;
+  private long copiedInlineBytes;
 
   /// @param mountPoints the paths of all binds and temporary folders. Each hides whatever the
   ///   enclosing bind has at that path
-  ChangeDetector(Set<String> mountPoints) {
+  ChangeDetector(Set<String> mountPoints, long maxCopiedInlineBytes) {
+    this.maxCopiedInlineBytes = maxCopiedInlineBytes;
     this.mountPoints = mountPoints;
   }
 
@@ -119,6 +129,7 @@ final class ChangeDetector {
     if (after.storedEquivalent().orElse(null) instanceof Snapshot.PinnedFile source) {
       if (!source.equals(before) || !attributes.equals(attributes(source.entry()))) {
         recordWrittenKey(key);
+        countCopy(source.sizeBytes());
         copied.add(new Copied(key, source.version(), attributes));
       }
     } else {
@@ -172,6 +183,16 @@ final class ChangeDetector {
     if (needsMarker && !prefix.isEmpty() && !writtenKeys.contains(new ObjectKey(prefix))) {
       recordWrittenKey(new ObjectKey(prefix));
       newFiles.add(new NewFile(new ObjectKey(prefix), after, attributes(entry)));
+    }
+  }
+
+  private void countCopy(long sizeBytes) {
+    copiedInlineBytes += sizeBytes <= Limits.INLINE_BYTES ? sizeBytes : 0;
+    if (copiedInlineBytes > maxCopiedInlineBytes) {
+      throw new MillraceException(
+          ErrorCode.TOO_LARGE,
+          "step: it renamed, linked or touched more than %s in files of up to 4 KiB: do that in several steps or with 'millrace mv', or give all nodes a larger heap"
+              .formatted(ByteUnits.format(maxCopiedInlineBytes)));
     }
   }
 

@@ -228,7 +228,7 @@ final class StepFolders implements AutoCloseable {
   ChangeDetector changes(Runnable checkCancelled) {
     return runCheckingTree(() -> {
       awaitFlushed(checkCancelled);
-      var changes = new ChangeDetector(paths);
+      var changes = new ChangeDetector(paths, ChangeDetector.MAX_COPIED_INLINE_BYTES);
       TreeEntry root = copy == null ? tree.root() : copy.root();
       for (Step.Bind bind : step.writableBinds()) {
         TreeEntry after =

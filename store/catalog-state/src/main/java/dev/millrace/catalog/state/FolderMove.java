@@ -2,6 +2,7 @@ package dev.millrace.catalog.state;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.millrace.base.ByteUnits;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
@@ -12,6 +13,7 @@ import dev.millrace.model.ObjectKey;
 import dev.millrace.model.StoredVersion;
 import dev.millrace.model.catalog.KeyMove;
 import dev.millrace.model.catalog.ObjectCommand.MoveFolder;
+import dev.millrace.wire.catalog.RowCodec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -20,9 +22,20 @@ import java.util.Optional;
 /// [MoveRules]. The command doesn't list the files, so it is small, and can't miss one that was
 /// added a moment earlier.
 final class FolderMove {
+  /// The most memory that a rename may need, which a working node with a heap of 256 MiB can spare.
+  /// It can't depend on the actual heap, because every master must reach the same decision. A
+  /// command that doesn't fit would crash all of them, and again whenever they replay the log.
+  private static final long MAX_HEAP_BYTES = 110 * ByteUnits.MIB;
+
+  // The measured memory for one file. Its row includes inline content of up to 4 KiB.
+  private static final long HEAP_BYTES_PER_FILE = 2300;
+  private static final long KEY_COPIES = 9;
+  private static final long ROW_COPIES = 2;
+
   private final ObjectState state;
   private final MoveFolder command;
   private final Bucket bucket;
+  private long heapBytes;
 
   FolderMove(ObjectState state, MoveFolder command) {
     this.state = state;
@@ -54,9 +67,20 @@ final class FolderMove {
 
   private KeyMove move(ObjectKey key, int index) {
     var file = (StoredVersion) state.find(bucket, key, Optional.empty()).orElseThrow();
+    var to = new ObjectKey(command.to() + key.value().substring(command.from().length()));
+    heapBytes +=
+        HEAP_BYTES_PER_FILE
+            + KEY_COPIES * (key.utf8().length + to.utf8().length)
+            + ROW_COPIES * RowCodec.write(file).length;
+    if (heapBytes > MAX_HEAP_BYTES) {
+      throw new MillraceException(
+          ErrorCode.TOO_LARGE,
+          describe(command.from())
+              + ": it has too many small files or long names to be renamed at once: use 'millrace mv'");
+    }
     return new KeyMove.Current(
         key,
-        new ObjectKey(command.to() + key.value().substring(command.from().length())),
+        to,
         file.id(),
         command.copyId(index),
         command.markerId(index),

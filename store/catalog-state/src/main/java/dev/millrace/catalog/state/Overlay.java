@@ -23,6 +23,9 @@ public final class Overlay implements CatalogView {
   private static final Set<Table> CACHED_TABLES =
       EnumSet.of(Table.OBJECTS, Table.DELETED, Table.BUCKETS, Table.META);
 
+  /// A command that changes thousands of files would otherwise cache several rows for each.
+  private static final int MAX_CACHED_ROWS = 10_000;
+
   private record Address(Table table, Bytes key) {}
 
   private final CatalogView base;
@@ -44,6 +47,9 @@ public final class Overlay implements CatalogView {
     Optional<byte[]> changed = changes(table).get(key);
     if (changed != null) {
       return changed.orElse(null);
+    }
+    if (readCache.size() >= MAX_CACHED_ROWS) {
+      readCache.clear();
     }
     return CACHED_TABLES.contains(table)
         ? readCache

@@ -47,7 +47,10 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// [ObjectCommand.Move] on the real tables, whose invariants are checked after each command.
 final class MoveTest {
@@ -70,6 +73,25 @@ final class MoveTest {
             LOCKS, BucketSettings.VERSIONED.locking(Optional.of(day)))
         .forEach((name, settings) ->
             run(new ObjectCommand.MakeBucket(new BucketName(name), StoragePolicy.AUTO, settings)));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "20000, 150, 250, 2, true",
+    "11000, 10, 4096, 2, false",
+    "6500, 1000, 1, 2, false",
+    "11000, 10, 1, 1000, false"
+  })
+  @Tag("slow")
+  void aFolderIsRenamedOnlyIfThatFitsIntoTheSmallestHeap(
+      int files, int keyBytes, int sizeBytes, int targetBytes, boolean fits) {
+    putMany(files, keyBytes, sizeBytes);
+    String to = "b".repeat(targetBytes - 1) + "/";
+    var firstId = new VersionId(new Id128(2, 1));
+
+    assertThat(refusal(new ObjectCommand.MoveFolder(new BucketName(KEEPS), "a/", to, firstId)))
+        .isEqualTo(fits ? Optional.empty() : Optional.of(ErrorCode.TOO_LARGE));
+    assertThat(history("keeps/" + to).isEmpty()).isNotEqualTo(fits);
   }
 
   @Test
@@ -253,6 +275,23 @@ final class MoveTest {
 
   private KeyMove whole(String from, String to, Optional<KeyMove.Replaced> replaced) {
     return new KeyMove.Whole(key(from), key(to), ids(from).getFirst(), replaced);
+  }
+
+  /// Stores files with inline content under `keeps/a/`, in a single log entry.
+  private void putMany(int files, int keyBytes, int sizeBytes) {
+    var content = new Content.Inline(new ChunkId(1, 1), Bytes.copyOf(new byte[sizeBytes]));
+    var stored =
+        Stored.plain(sizeBytes, "e", content, new WrappedKey(1, Bytes.EMPTY), Optional.empty());
+    List<CatalogCommand<?>> commands = new ArrayList<>();
+    for (int i = 0; i < files; i++) {
+      var key = new ObjectKey("a/" + "x".repeat(keyBytes - 8) + (100_000 + i));
+      commands.add(
+          new CatalogCommand.CommitVersion(
+              new BucketName(KEEPS), key, newId(), stored, new Precondition.None()));
+    }
+    core.apply(
+        new Applied(1, index++),
+        new EntryCodec.Entry(index, commands, List.of(), EntryCodec.FORMAT));
   }
 
   private VersionId put(String name) {
