@@ -225,10 +225,11 @@ final class SnakemakeJobs {
     return need.map(reason -> reason + ": to skip the attempt on the cluster, add " + option);
   }
 
+  /// Steps have the system's programs, which error messages also mention, but little of `/etc`.
   private boolean isOnlyHere(Path path) {
     Path real = folder.resolve(path);
     return !folder.contains(real)
-        && !SnakemakeSteps.isSystem(real)
+        && (real.startsWith("/etc") || !SnakemakeSteps.isSystem(real))
         && folder.kind(real).isPresent();
   }
 
