@@ -25,7 +25,7 @@ final class StepOutput extends TaskOutput {
 
   StepOutput(StepCall call, TaskData data, TaskOrder order, LocalAttempt attempt) {
     super(order, attempt);
-    this.step = new StepRun(call, order.job().account());
+    this.step = new StepRun(call, order);
     this.data = data;
     this.writer = new StepWriter(data, order, attempt::check);
   }

@@ -10,12 +10,15 @@ import dev.millrace.model.JobId;
 import dev.millrace.model.JobInfo;
 import dev.millrace.model.Step;
 import dev.millrace.model.StepResult;
+import dev.millrace.model.task.LogRequest;
 import dev.millrace.node.erase.Erasing;
 import dev.millrace.node.fixture.Lab;
+import dev.millrace.testkit.Await;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -66,6 +69,29 @@ final class SharedReferencesTest {
       assertThat(inputs(anna, lists)).doesNotContain("p/ref");
       Erasing.erase(lab.asHome(), "lab/p/ref", Group.MIXED);
       assertThat(run(anna, "ls").out()).isEqualTo("listing");
+    }
+  }
+
+  @Test
+  void aStepThatChangesAFileWhichItAndAnotherHaveOpenRunsAgain(@TempDir Path home)
+      throws Exception {
+    try (var node = new StepNode(home)) {
+      node.put("p/ref", "ACGT".repeat(2_200_000));
+      Step.Bind bind = StepNode.writable("/w", "p/");
+      JobId reader =
+          node.submitWithoutImage(StepNode.shell("exec 3< /w/ref; echo open; sleep 300", bind));
+      Await.until(
+          "output",
+          () ->
+              node.client.jobs().running(reader, new LogRequest(100, Map.of(), /* stdout= */ true)),
+          tasks -> tasks.stream().anyMatch(task -> task.log().bytes().length() > 0));
+
+      String script = "echo start; exec 3< /w/ref; echo new >> /w/ref; tail -c 6 <&3";
+      StepNode.Ended ended = node.await(node.submitWithoutImage(StepNode.shell(script, bind)));
+
+      assertThat(ended.out()).isEqualTo("start\nGTnew\n");
+      assertThat(node.text("p/ref")).hasSize(8_800_004);
+      node.client.jobs().cancel(reader);
     }
   }
 }

@@ -5,7 +5,7 @@ import java.nio.ByteBuffer;
 import java.util.function.LongSupplier;
 
 /// Implements `fallocate(2)` with the writes of a [Handle]. It checks the free space, but reserves
-/// none. The kernel lets no other write to the file run meanwhile.
+/// none. Meanwhile, the kernel may flush cached writes, but lets no program write.
 final class Allocation {
   private static final int FALLOC_FL_KEEP_SIZE = 0x01;
   private static final int FALLOC_FL_PUNCH_HOLE = 0x02;
@@ -29,7 +29,7 @@ final class Allocation {
       throw Errno.ENOTSUP.errnoException();
     }
     if ((mode & FALLOC_FL_KEEP_SIZE) == 0 && end > sizeBytes) {
-      file.resize(end);
+      file.grow(end);
     }
   }
 

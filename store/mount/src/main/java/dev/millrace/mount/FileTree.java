@@ -108,6 +108,12 @@ public interface FileTree {
       throw EBADF.errnoException();
     }
 
+    /// Like [#write], for pages that the kernel flushes from its cache. The program has been told
+    /// that its write succeeded, and may never see an error.
+    default void writeBack(ByteBuffer source, long offset) {
+      write(source, offset);
+    }
+
     /// Whether a write should wait briefly for an earlier part of the file, because the file is
     /// cheaper to store if its parts arrive in order. Only an [InodeMount] asks.
     default boolean isEarly(long offset, int length) {
@@ -130,6 +136,11 @@ public interface FileTree {
 
     default void resize(long sizeBytes) {
       throw EBADF.errnoException();
+    }
+
+    /// Extends the file to `sizeBytes`, unless a concurrent [#writeBack] has made it larger.
+    default void grow(long sizeBytes) {
+      resize(sizeBytes);
     }
 
     /// Returns the file's attributes, even if it no longer has a path. Only called for writable

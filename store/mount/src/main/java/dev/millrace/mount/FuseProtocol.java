@@ -99,6 +99,7 @@ final class FuseProtocol {
   private static final int FATTR_CTIME = 1024;
   private static final int FOPEN_DIRECT_IO = 1;
   private static final int FOPEN_KEEP_CACHE = 2;
+  private static final int FUSE_WRITE_CACHE = 1;
   private static final int O_ACCMODE = 3;
   private static final int O_RDONLY = 0;
   private static final int O_WRONLY = 1;
@@ -574,7 +575,12 @@ final class FuseProtocol {
 
     private void write() {
       int length = intAt(16);
-      file().write(in.slice(IN_HEADER_BYTES + WRITE_IN_BYTES, length), longAt(8));
+      ByteBuffer source = in.slice(IN_HEADER_BYTES + WRITE_IN_BYTES, length);
+      if ((intAt(20) & FUSE_WRITE_CACHE) != 0) {
+        file().writeBack(source, longAt(8));
+      } else {
+        file().write(source, longAt(8));
+      }
       out.putInt(length).putInt(0);
     }
 

@@ -179,6 +179,10 @@ final class FileContent {
     sizeBytes = sentBytes;
   }
 
+  synchronized void grow(long minBytes) {
+    resize(Math.max(minBytes, sizeBytes));
+  }
+
   synchronized void resize(long newBytes) {
     if (newBytes == 0) {
       clear();
@@ -286,7 +290,7 @@ final class FileContent {
     } else if (newBytes <= buffer.length) {
       Arrays.fill(buffer, (int) newBytes, (int) Math.max(newBytes, sizeBytes), (byte) 0);
     } else {
-      grow(buffer, newBytes);
+      growBuffer(buffer, newBytes);
     }
     sizeBytes = newBytes;
   }
@@ -294,7 +298,7 @@ final class FileContent {
   /// Enlarges the array of a file in memory. The file moves to disk instead if it has become too
   /// large, or if the worker's memory budget for small files is used up.
   @GuardedBy("this")
-  private void grow(byte[] buffer, long newBytes) {
+  private void growBuffer(byte[] buffer, long newBytes) {
     // At least double the array, up to the limit.
     int capacity = Math.clamp(Math.max(newBytes, 2L * buffer.length), 0, MAX_IN_MEMORY_BYTES);
     if (newBytes <= capacity && space.tryTakeMemory(capacity - buffer.length)) {

@@ -76,11 +76,21 @@ final class OpenFile implements FileTree.Handle {
   @Override
   public void write(ByteBuffer source, long offset) {
     tree.writes().begin(source.remaining());
+    tree.change(file, content -> content.write(source, offset, () -> tree.beginUpload(file)));
+  }
+
+  @Override
+  public void writeBack(ByteBuffer source, long offset) {
     try {
-      tree.change(file, content -> content.write(source, offset, () -> tree.beginUpload(file)));
+      write(source, offset);
     } catch (Errno.ErrnoException e) {
-      throw tree.writes().areCached() ? tree.writes().lose(e) : e;
+      throw tree.writes().lose(e);
     }
+  }
+
+  @Override
+  public void grow(long sizeBytes) {
+    tree.change(file, content -> content.grow(sizeBytes));
   }
 
   @Override

@@ -9,6 +9,7 @@ import dev.millrace.mount.Errno;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
 
@@ -50,8 +51,7 @@ final class ScratchSpace implements AutoCloseable {
   /// Read without the lock, so that a slow disk can't delay the checks of the command's limits.
   private volatile boolean wasFull;
 
-  @GuardedBy("this")
-  private Optional<MillraceException> failure = Optional.empty();
+  private final CompletableFuture<MillraceException> failure = new CompletableFuture<>();
 
   ScratchSpace(ScratchDisk disk, EncryptedFiles files, Heap heap, long sizeBytes) {
     this.disk = disk;
@@ -176,15 +176,19 @@ final class ScratchSpace implements AutoCloseable {
   }
 
   /// Remembers `why` if it is the first failure, and returns the exception for the caller to throw.
-  synchronized Errno.ErrnoException fail(Errno number, MillraceException why) {
-    failure = failure.or(() -> Optional.of(why));
+  Errno.ErrnoException fail(Errno number, MillraceException why) {
+    failure.complete(why);
     return number.errnoException();
   }
 
   /// Returns the first failure on the worker's side, such as a full disk. The command only got an
   /// error number for it, and may have ignored that.
-  synchronized Optional<MillraceException> failure() {
-    return failure;
+  Optional<MillraceException> failure() {
+    return Optional.ofNullable(failure.getNow(null));
+  }
+
+  void whenFailed(Runnable action) {
+    var _ = failure.thenRunAsync(action, Thread::startVirtualThread);
   }
 
   @Override

@@ -247,6 +247,15 @@ public final class ScratchTree implements InodeTree, AutoCloseable {
     return inode.links == 0 && inode.handles == 0;
   }
 
+  /// A program can still reach a deleted file if it looked up the name just before. The bytes are
+  /// gone by then, and reading none would leave zeros in the pages that other steps share.
+  private Inode requireNotFreed(Inode inode) {
+    if (isUnused(inode)) {
+      throw Errno.ENOENT.errnoException();
+    }
+    return inode;
+  }
+
   /// Counts that the inode is being returned to the kernel, which releases it with `forget`.
   private Node addKernelReference(Inode inode) {
     withAttributesLoaded(inode).references++;
@@ -354,7 +363,7 @@ public final class ScratchTree implements InodeTree, AutoCloseable {
       resize(number, 0);
     }
     synchronized (this) {
-      Inode file = inode(number);
+      Inode file = requireNotFreed(inode(number));
       space.takeHeap(HANDLE_BYTES);
       file.handles++;
       if (writes) {
@@ -473,7 +482,7 @@ public final class ScratchTree implements InodeTree, AutoCloseable {
   /// Python's `shutil` then copy the file.
   @Override
   public synchronized Node link(int number, int folder, String name) {
-    Inode inode = inode(number);
+    Inode inode = requireNotFreed(inode(number));
     Inode parent = changeFolder(folder);
     if (inode.readOnly || inode.pinned) {
       throw Errno.EXDEV.errnoException();
@@ -544,14 +553,15 @@ public final class ScratchTree implements InodeTree, AutoCloseable {
     changed.timeFromKernel = true;
   }
 
+  /// The failure is retryable, because a step's later attempts share only read-only files.
   @Override
   public Errno.ErrnoException refuseChange(int file) {
     return treeWrites.lose(
         space.fail(
             Errno.ETXTBSY,
             new MillraceException(
-                ErrorCode.PROGRAM_FAILED,
-                "file '%s': the step changed it while both this step and another were reading it: close the file before changing it, or change a copy"
+                ErrorCode.UNAVAILABLE,
+                "file '%s': the step changed it while both this step and another were reading it: it must run again with a copy of its own"
                     .formatted(Text.printable(describe(file))))));
   }
 
@@ -569,6 +579,13 @@ public final class ScratchTree implements InodeTree, AutoCloseable {
   /// Whether a write has been refused because of the size limit.
   public boolean wasFull() {
     return space.wasFull();
+  }
+
+  /// Runs an action on another thread once the tree has a [#failure] or has lost a write. It may
+  /// run twice.
+  public void whenFailed(Runnable action) {
+    space.whenFailed(action);
+    treeWrites.whenLost(action);
   }
 
   public TreeWrites writes() {

@@ -75,7 +75,7 @@ public final class TreeWrites {
 
   /// Runs an action on another thread once a write has been lost. The program may never notice the
   /// loss, so the action should stop it.
-  public void whenLost(Runnable action) {
+  void whenLost(Runnable action) {
     var _ = lost.thenRunAsync(action, Thread::startVirtualThread);
   }
 

@@ -66,12 +66,15 @@ final class Snapshot implements AutoCloseable {
   private final Set<VersionId> opened = ConcurrentHashMap.newKeySet();
 
   private final Optional<String> account;
+  private final boolean sharesWritableFiles;
 
   /// @param account the step's owner. If it is unknown, the step shares no files with others
   Snapshot(
       Function<ListRequest, ListPage> lister,
       Function<ObjectRef, StoredFile> opener,
-      Optional<String> account) {
+      Optional<String> account,
+      boolean sharesWritableFiles) {
+    this.sharesWritableFiles = sharesWritableFiles;
     this.account = account;
     this.lister = lister;
     this.opener = opener;
@@ -161,7 +164,7 @@ final class Snapshot implements AutoCloseable {
 
     @Override
     public Optional<SharingKey> sharingKey(boolean readOnly) {
-      return entry.sizeBytes() < MIN_SHARED_BYTES
+      return entry.sizeBytes() < MIN_SHARED_BYTES || !(readOnly || sharesWritableFiles)
           ? Optional.empty()
           : account.map(id -> new SharingKey(id, ref, entry, readOnly));
     }

@@ -259,9 +259,9 @@ final class StepFolders implements AutoCloseable {
     }
   }
 
-  /// Runs an action once one of the command's writes has been lost, and the step can't succeed.
-  void whenWriteIsLost(Runnable action) {
-    tree.writes().whenLost(action);
+  /// Runs an action once a failed read or write means that the step can't succeed.
+  void whenFailed(Runnable action) {
+    tree.whenFailed(action);
   }
 
   private void requireNoLostWrite() {

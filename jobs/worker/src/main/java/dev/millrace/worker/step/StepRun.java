@@ -6,6 +6,7 @@ import dev.millrace.model.JobOptions;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.Step;
 import dev.millrace.model.task.StepReport;
+import dev.millrace.model.task.TaskOrder;
 import dev.millrace.program.StoredFile;
 import dev.millrace.program.TaskContext;
 import dev.millrace.sandbox.ImageRoot;
@@ -34,6 +35,10 @@ public final class StepRun {
   private final JobOptions options;
   private final Optional<String> account;
 
+  /// A later try shares no writable files with other steps, in case the first failed because of
+  /// that.
+  private final boolean isFirstTry;
+
   /// This worker's sandbox, container images (`environments`) and scratch space.
   private final StepCall.Machine machine;
 
@@ -42,9 +47,9 @@ public final class StepRun {
     void add(byte[] source, int offset, int length);
   }
 
-  /// @param account the id of the step's owner, if it is known
-  public StepRun(StepCall call, Optional<String> account) {
-    this.account = account;
+  public StepRun(StepCall call, TaskOrder order) {
+    this.account = order.job().account();
+    this.isFirstTry = order.tried().number() == 1;
     this.step = call.step();
     this.image = call.image();
     this.options = call.options();
@@ -69,7 +74,8 @@ public final class StepRun {
         new ContainerRun(machine.sandbox(), options, context, logged(stdout, stdoutLog), errors);
     // `snapshot` is a read-only view of the bound files as they were when the step was accepted.
     // `folders` is the tree that the container sees.
-    try (var snapshot = new Snapshot(data::listMounted, file -> open(data, file), account);
+    try (var snapshot =
+            new Snapshot(data::listMounted, file -> open(data, file), account, isFirstTry);
         var software = new StepSoftware(machine, context);
         var folders =
             new StepFolders(
@@ -113,8 +119,7 @@ public final class StepRun {
       }
       Optional<StoredFile> stdin = step.stdin().map(file -> open(data, file));
       int status =
-          container.run(
-              root, command(unpacked), variables(unpacked), stdin, folders::whenWriteIsLost);
+          container.run(root, command(unpacked), variables(unpacked), stdin, folders::whenFailed);
       // Store the new files. If the tree has had a disk or store failure, `runCheckingTree` throws
       // that failure as the real cause.
       ChangeDetector changes = folders.changes(context::check);

@@ -8,6 +8,7 @@ import dev.millrace.base.Clock;
 import dev.millrace.base.Digests;
 import dev.millrace.base.Text;
 import dev.millrace.base.Waits;
+import dev.millrace.mount.Entry;
 import dev.millrace.program.StoredFile;
 import dev.millrace.worker.scratch.MountedSteps.Python;
 import dev.millrace.worker.scratch.MountedSteps.Step;
@@ -15,6 +16,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -152,6 +154,20 @@ final class CachedWritesTest {
     stopped.await();
     assertThat(step.tree.writes().anyLost()).isTrue();
     assertThat(step.tree.failure().isPresent()).isEqualTo(diskIsFull);
+  }
+
+  /// `fallocate` compares its range with the size, while cached writes are still extending the
+  /// file.
+  @Test
+  void allocatingSpaceNeverCutsOffAWriteThatArrivesMeanwhile() {
+    try (ScratchTree tree = steps.scratch.newTree(MIB, Upload.Source.NONE);
+        var file = tree.open(tree.make(1, "f", Entry.Kind.FILE, 0600).number(), true, false)) {
+      file.writeBack(ByteBuffer.allocate(9000), 0);
+
+      file.grow(5000);
+
+      assertThat(file.stat().sizeBytes()).isEqualTo(9000);
+    }
   }
 
   @Test

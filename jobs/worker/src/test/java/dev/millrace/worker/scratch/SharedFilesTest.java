@@ -178,7 +178,7 @@ class SharedFilesTest {
   }
 
   @Test
-  void aChangeThatADescriptorWouldMissFailsTheStep() throws IOException {
+  void aChangeThatADescriptorWouldMissFailsTheAttempt() throws IOException {
     Step other = steps.start("anna");
     other.eval(HOLD);
     Step step = steps.start("anna");
@@ -191,6 +191,29 @@ class SharedFilesTest {
     assertThat(step.tree.failure().orElseThrow())
         .hasMessageContaining("'/w/ref': the step changed");
     assertThat(other.eval("whole(held) == cat('twin')")).isEqualTo("True");
+  }
+
+  @Test
+  void openingADeletedFileLeavesNoZerosInSharedPages() throws IOException {
+    Step other = steps.start("anna");
+    other.eval("held = open('ref', O_RDONLY); 0");
+    Step step = steps.start("anna");
+
+    assertThat(step.eval("fd = open('ref', O_PATH); unlink('ref'); cat('/proc/self/fd/%d' % fd)"))
+        .isEqualTo("ENOENT");
+
+    assertThat(other.eval("whole(held) == cat('twin')")).isEqualTo("True");
+  }
+
+  @Test
+  void aChangeThroughAMappingThatDoesNotFitIsALostWrite() throws Exception {
+    Step step = steps.start("anna", true, REF_BYTES / 2, Upload.Source.NONE);
+
+    step.eval("m = mmap.mmap(open('ref', O_RDWR), 0); m[0:3] = b'new'; 0");
+    step.python.kill();
+
+    Await.until("the flush", () -> step.tree.writes().awaitFlushed(Duration.ZERO), done -> done);
+    assertThat(step.tree.writes().anyLost()).isTrue();
   }
 
   @Test

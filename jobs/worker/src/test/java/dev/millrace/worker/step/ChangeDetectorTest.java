@@ -56,7 +56,8 @@ final class ChangeDetectorTest {
             file -> {
               throw new AssertionError("a rename must not read " + file);
             },
-            Optional.empty())
+            Optional.empty(),
+            /* sharesWritableFiles= */ false)
         .find(BIND);
   }
 }
