@@ -3,6 +3,7 @@ package dev.millrace.sync;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.base.FolderTree;
+import dev.millrace.local.Drives;
 import dev.millrace.local.SymlinkMode;
 import dev.millrace.model.FileAttributes;
 import dev.millrace.model.KeyFilter;
@@ -184,8 +185,32 @@ final class KnownDrivesTest {
     sync.write("a");
 
     assertThat(sync("a")).isEmpty();
+    assertThat(notices).hasSize(1);
     drives.save();
 
     assertThat(notices).singleElement().asString().contains("make the home writable");
+  }
+
+  @Test
+  void aSubfolderThatRelease07RecordedAsAMountPointIsCheckedForASwap() throws IOException {
+    sync.write("kept", "usb/b");
+    sync.store("deleted", "kept", "usb/a");
+    StateFiles.writeList(home.resolve("watch/drives"), List.of(sync.dir.toRealPath() + "/usb"));
+    assertThat(sync()).containsExactly("usb/a");
+
+    // The other drive now counts as mounted.
+    Files.delete(home.resolve("watch/drives"));
+
+    assertThat(sync()).containsExactly("usb/a");
+  }
+
+  @Test
+  void anotherIdOutweighsAFamiliarFile() throws IOException {
+    sync.write("familiar");
+    sync.store("a", "familiar");
+    StateFiles.writeList(idsFile(), List.of("another id\t"));
+    boolean hasId = !new Drives().driveOf(drive).id().isEmpty();
+
+    assertThat(sync().contains("a")).isEqualTo(hasId);
   }
 }

@@ -208,4 +208,16 @@ final class OrphanedOutputsTest extends AbstractRuleTest {
     assertThat(call(RuleOperations.PRUNE_RULE, "copy").more()).isTrue();
     assertThat(orphans("copy")).hasSize(1);
   }
+
+  @Test
+  void theOutputOfARenamedInputIsKeptIfItsNewNameHasFailed() {
+    putAll("in/a", "in/b", "out/taken");
+    add("copy", "in/", "out/", COPY);
+    settle("copy");
+    rename("in/a", "in/taken");
+    rename("in/b", "in/sub/b");
+    settle("copy");
+
+    assertThat(orphans("copy")).containsExactly("b");
+  }
 }

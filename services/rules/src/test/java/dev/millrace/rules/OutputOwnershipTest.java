@@ -9,6 +9,7 @@ import dev.millrace.model.JobOptions;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.Overwrite;
 import dev.millrace.model.Program;
+import dev.millrace.model.ProgramSettings;
 import dev.millrace.model.StoredVersion;
 import java.util.List;
 import java.util.Optional;
@@ -347,5 +348,35 @@ final class OutputOwnershipTest extends AbstractRuleTest {
     try (var withoutTheJob = new RuleStore()) {
       assertThat(new RuleJobs(withoutTheJob.parts, rule).ownsResult(result, COPY)).isFalse();
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void theOutputOfADeletedInputIsNotReplacedForAnotherName(boolean outputMoved) {
+    putAll("in/a.log");
+    add("copy", "in/", "out/", COPY.with(ProgramSettings.NONE.withOutputExtension("out")));
+    settle("copy");
+    delete("in/a.log");
+    settle("copy");
+    if (outputMoved) {
+      move("out/a.out", "out/b.out");
+    }
+
+    putAll(outputMoved ? "in/b.log" : "in/a.txt");
+
+    assertThat(settle("copy").rule().failed()).isOne();
+    assertThat(files("out/")).map(this::get).containsExactly("in/a.log");
+  }
+
+  @Test
+  void theOutputFolderOfAnotherInputIsKeptAfterTheInputFolderIsEdited() {
+    putAll("in/a", "in/sub/a");
+    add("parts", "in/", "out/", ONE_PART);
+    settle("parts");
+
+    edit(definition("parts", "in/sub/", "out/", ONE_PART));
+
+    assertThat(settle("parts").rule().failed()).isOne();
+    assertThat(get("out/a/xaa")).isEqualTo("in/a");
   }
 }

@@ -291,4 +291,41 @@ final class WatchCleanupTest {
 
     assertThat(watch.stored()).containsExactly("a", "a.part");
   }
+
+  @ParameterizedTest
+  @CsvSource({"'', 0", "12, 5"})
+  void anEmptyOrMuchLaterFileIsNotTakenForARename(String content, int stepsBetween)
+      throws IOException {
+    watch.writeAll("other");
+    watch.write("a.part", content);
+    watch.steps(3);
+    watch.remove("a.part");
+    watch.steps(stepsBetween);
+    watch.write("b", content);
+    watch.steps(6);
+
+    assertThat(watch.stored()).containsExactly("a.part", "b", "other");
+  }
+
+  @Test
+  void aTemporaryFileThatReturnsAfterAnInterruptedDeletionIsUploadedAgain() throws IOException {
+    watch.writeAll("a.part");
+    watch.steps(3);
+    watch.write("a", "a.part");
+    Files.move(watch.dir.resolve("a.part"), folder.resolve("away"));
+    watch.store.beforeCommand =
+        command -> {
+          if (command.toString().contains("a.part")) {
+            throw new MillraceException(ErrorCode.UNAVAILABLE, "no response");
+          }
+        };
+    watch.steps(3);
+    watch.store.accept();
+    watch.store.delete("a.part");
+    Files.move(folder.resolve("away"), watch.dir.resolve("a.part"));
+    watch.restart();
+    watch.steps(3);
+
+    assertThat(watch.stored()).containsExactly("a", "a.part");
+  }
 }

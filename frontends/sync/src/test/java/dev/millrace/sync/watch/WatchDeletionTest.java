@@ -149,8 +149,17 @@ final class WatchDeletionTest {
     watch.store.delete("a");
     watch.restart();
     watch.steps(4);
-
     assertThat(watch.problems()).isEmpty();
+
+    // The release doesn't confirm the deletion of a later file with that name.
+    watch.store.put("a", "a colleague's");
+    watch.writeAll("b");
+    watch.steps(3);
+    watch.remove("b");
+    watch.steps(4);
+    watch.confirmMissing();
+    watch.steps(2);
+    assertThat(watch.stored()).containsExactly("a");
   }
 
   @Test
@@ -195,5 +204,33 @@ final class WatchDeletionTest {
     watch.steps(6);
 
     assertThat(watch.stored()).containsExactly("a", "b", "c");
+  }
+
+  @Test
+  void aConfirmationIsUsedOnlyOnce() throws IOException {
+    for (int round = 0; round < 2; round++) {
+      watch.writeAll("a");
+      watch.steps(3);
+      watch.remove("a");
+      watch.steps(5);
+      assertThat(watch.stored()).containsExactly("a");
+      watch.confirmMissing();
+      watch.steps(1);
+      assertThat(watch.stored()).isEmpty();
+    }
+  }
+
+  @Test
+  void aDeletionThatFailsIsRetried() throws IOException {
+    watch.writeAll("a", "b");
+    watch.steps(3);
+    watch.remove("a");
+    watch.store.refuse(ErrorCode.UNAVAILABLE);
+    watch.steps(4);
+    assertThat(watch.problems()).singleElement().asString().contains("retrying");
+
+    watch.store.accept();
+    watch.steps(1);
+    assertThat(watch.stored()).containsExactly("b");
   }
 }

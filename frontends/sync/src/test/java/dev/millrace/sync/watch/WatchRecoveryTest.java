@@ -153,6 +153,9 @@ final class WatchRecoveryTest {
     watch.store.restore(backup);
     watch.steps(16);
     assertThat(watch.stored()).contains("r.db", "r.db-wal");
+    watch.store.requests.set(0);
+    watch.steps(2);
+    assertThat(watch.store.requests).as("requests while the database is away").hasValue(0);
 
     Files.move(folder.resolve("away"), watch.dir.resolve("r.db"));
     watch.steps(8);
