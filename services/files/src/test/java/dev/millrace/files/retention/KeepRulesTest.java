@@ -483,4 +483,14 @@ final class KeepRulesTest extends AbstractFilesStoreTest {
     expireAfter(1);
     assertThat(store.files().versions(LAB, current.key())).containsExactly(current);
   }
+
+  @Test
+  void aNewRuleFindsExistingOldVersionsAndMarkersOnEveryPage() {
+    store.catalog.pageEntries(4);
+    delete("lab/a");
+    List.of("lab/b", "lab/b", "lab/c", "lab/c", "lab/d").forEach(this::put);
+    keepRule(DAY, false);
+    expireAfter(2 * DAY);
+    assertThat(versions("lab")).containsExactly("b", "c", "d");
+  }
 }

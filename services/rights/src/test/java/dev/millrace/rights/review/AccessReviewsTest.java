@@ -36,6 +36,7 @@ import dev.millrace.client.operation.BackupOperations.BackupStatus;
 import dev.millrace.client.operation.LinkOperations;
 import dev.millrace.client.operation.LinkOperations.Link;
 import dev.millrace.client.operation.PolicyOperations;
+import dev.millrace.client.operation.PolicyOperations.Attach;
 import dev.millrace.client.operation.PolicyOperations.BucketDialect;
 import dev.millrace.client.operation.PolicyOperations.Dialect;
 import dev.millrace.client.operation.VolunteerOperations;
@@ -63,6 +64,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -354,6 +356,9 @@ final class AccessReviewsTest extends AbstractRightsTest {
     assertThat(report("lab").entries()).map(AccessEntry::who).contains("(home)");
     assertThat(report("lab").denials())
         .containsExactly("bert is denied read by the policy 'bert' of the account, on lab/in/*");
+    store.call(PolicyOperations.ATTACH, new Attach("nurses", true, "bert"));
+    assertThat(report("lab").denials())
+        .contains("anna is denied read by the policy 'bert' of the group nurses, on lab/in/*");
   }
 
   @Test
@@ -462,6 +467,13 @@ final class AccessReviewsTest extends AbstractRightsTest {
                   "rotate with keys: "
                       + store.call(AccessKeyOperations.LIST_ALL, NONE).keys().size());
               store.key("bert");
+              // Another key is created while that one is being deleted.
+              var once = new AtomicBoolean();
+              store.catalog.beforeCommand(_ -> {
+                if (!once.getAndSet(true)) {
+                  store.key("anna");
+                }
+              });
               return store.machines;
             },
             () -> steps.add("replace token"),
@@ -470,7 +482,7 @@ final class AccessReviewsTest extends AbstractRightsTest {
     assertThat(
             store.audited(() ->
                 assertThat(store.call(AccessOperations.END_CREDENTIALS, NONE))
-                    .isEqualTo(new EndedCredentials(2, 5, Map.of("access-key", 2L)))))
+                    .isEqualTo(new EndedCredentials(2, 5, Map.of("access-key", 3L)))))
         .contains("(home) end-credentials {access-key=1}");
     assertThat(steps).containsExactly("replace token", "rotate with keys: 0", "rotateKey");
     assertThat(store.call(AccessKeyOperations.LIST_ALL, NONE).keys()).isEmpty();
