@@ -82,6 +82,8 @@ final class CachedWritesTest {
         NEW + "pwrite(fd, b'end', 300000); link('f', 'g'); chmod('g', 0o600); stat('f').st_size",
         NEW + "pwrite(fd, b'x', 200000); pread(fd, 9, 100000), lseek(fd, 0, SEEK_END)",
         NEW + "write(fd, b'x' * 9000); posix_fallocate(fd, 0, 5000); fstat(fd).st_size",
+        // The kernel flushes while the last page is still being filled, and repeats it later.
+        NEW + "sum(write(fd, b'%1001d' % i) for i in range(40000))",
         // A header that is written last (mountpoint-s3-csi-driver 278).
         NEW + "write(fd, bytes(12000000)); fsync(fd); pwrite(fd, b'header', 0)",
         // Mappings and descriptors see each other's changes (libfuse 316, Curvine 853).
@@ -186,11 +188,10 @@ final class CachedWritesTest {
   @ValueSource(
       strings = {
         "[write(fd, block * 256) for i in range(40)]",
-        "[write(fd, block[:1001]) for i in range(40000)]",
         "[(write(fd, block * 40 + b'odd'), fsync(fd)) for i in range(150)]",
         "[(write(fd, block * 200 + b'odd'), fsync(fd), posix_fadvise(fd, 0, 0, POSIX_FADV_DONTNEED)) for i in range(30)]"
       })
-  void aLargeOutputIsUploadedHoweverItIsFlushed(String writes) throws Exception {
+  void aLargeOutputIsUploadedDespiteReorderedAndRepeatedPages(String writes) throws Exception {
     var upload = new MemoryUpload();
     Step step = steps.start("anna", true, 10 * MIB, _ -> Optional.of(upload));
     String start =
