@@ -180,10 +180,16 @@ final class UserFilesTest extends AbstractRightsTest {
       for (Right right : Right.values()) {
         Set<Right> others = EnumSet.complementOf(EnumSet.of(right));
         if (parse(call.onSource).contains(right)) {
-          assertFails(ACCESS_DENIED, () -> call.run.apply(with(others, all), file));
+          assertFails(
+              "%s without %s on its source".formatted(call.name, right),
+              ACCESS_DENIED,
+              () -> call.run.apply(with(others, all), file));
         }
         if (parse(call.onTarget).contains(right)) {
-          assertFails(ACCESS_DENIED, () -> call.run.apply(with(all, others), file));
+          assertFails(
+              "%s without %s on its target".formatted(call.name, right),
+              ACCESS_DENIED,
+              () -> call.run.apply(with(all, others), file));
         }
       }
       assertThat(allVersions()).as(call.name).isEqualTo(before);

@@ -13,9 +13,16 @@ public final class StoreAssertions {
 
   /// Asserts that a call fails with an error code, and returns the error's message.
   public static String assertFails(ErrorCode code, ThrowingCallable call) {
+    return assertFails("the call", code, call);
+  }
+
+  /// Also names the call if the assertion fails, which helps when several are checked in a loop.
+  public static String assertFails(String description, ErrorCode code, ThrowingCallable call) {
     MillraceException failure = catchThrowableOfType(MillraceException.class, call);
-    assertThat(failure).as("a failure %s", code).isNotNull();
-    assertThat(failure.code()).as(failure.getMessage()).isEqualTo(code);
+    assertThat(failure)
+        .withFailMessage("%s succeeded, but should have failed with %s", description, code)
+        .isNotNull();
+    assertThat(failure.code()).as("%s: %s", description, failure.getMessage()).isEqualTo(code);
     return String.valueOf(failure.getMessage());
   }
 }
