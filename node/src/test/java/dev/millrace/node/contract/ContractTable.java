@@ -98,7 +98,7 @@ final class ContractTable {
     return switch (entryPoint) {
       case COMMAND_LINE, SYNC, MOUNT, UPLOAD_LINK, IMPORT -> checked();
       case S3, HTTP_API ->
-          checked("QuotasTest#anAdministratorFreesTheSpaceOfIdleUploadsOfBothKinds");
+          checked("UnfinishedUploadsTest#anAdministratorFreesTheSpaceOfIdleUploadsOfBothKinds");
       case CONSOLE ->
           checked("UnpublishedOutputTest#theConsoleShowsAndDiscardsWhatAFailedCommandKeeps");
       case COMMAND, RULE, QUERY, ANALYSIS ->
