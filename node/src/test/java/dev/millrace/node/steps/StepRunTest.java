@@ -215,6 +215,18 @@ final class StepRunTest {
   }
 
   @Test
+  void aStepThatIsRefusedAFileIsStoppedAtOnce() {
+    String script = "cd /w; for i in $(seq 100001); do true > $i; done; sleep 3600";
+
+    JobInfo job =
+        node.steps.await(
+            node.submit(shell(script, writable("/w", "refused/")), Step.DEFAULT_LIMITS));
+
+    assertThat(job.failure().toString()).contains("more than 20000 files");
+    assertThat(node.keys("refused/")).isEmpty();
+  }
+
+  @Test
   void onlyOpenedFilesCountAsInputs() {
     List.of("read", "appended", "overwritten", "listed").forEach(it -> node.put("few/" + it, it));
     String script = "cd /w; ls -l > list; cat read; echo >> appended; echo > overwritten";
