@@ -238,7 +238,8 @@ public record PolicyMoves(Catalog catalog, AccessRules rules, Accounts accounts,
         && !needed.stream().allMatch(right -> move.caller().may(right, to.bucket(), to.path()))) {
       return Optional.of("you don't have these permissions at the destination");
     }
-    return new UncheckedVersionLookup(catalog).isVacant(to)
+    boolean alreadyRestricted = patterns.restricts() && patterns.values().contains(exact.moved());
+    return alreadyRestricted || new UncheckedVersionLookup(catalog).isVacant(to)
         ? Optional.empty()
         : Optional.of("the destination already contains other files, or deleted ones");
   }

@@ -114,6 +114,19 @@ final class PolicyMovesTest extends AbstractRightsTest {
   }
 
   @Test
+  void thePreviewAnnouncesThatADenyLeavesTheOldNameIfItAlreadyCoversTheNewOne() {
+    store.bucketPolicy("Deny anna GetObject lab/a/*,lab/full/*");
+    store.put("lab/full/other");
+    Move move = move(anna, "lab/a/", "lab/full/");
+    assertThat(plan(move))
+        .anyMatch(it -> it.startsWith("FOLLOWS The Deny for anna on lab/a/*"))
+        .noneMatch(it -> it.startsWith("STAYS"));
+    moves.begin(move);
+    moves.finish(move);
+    assertPolicy("Deny anna GetObject lab/full/*");
+  }
+
+  @Test
   void aWriterTakesADenyAlongButNoAllow() {
     Caller writer = anna.withGrants(List.of(new Grant("lab", "b/", Set.of(READ, WRITE))));
     store.bucketPolicy("Allow anna GetObject lab/a/file", "Deny !anna PutObject lab/a/file");
