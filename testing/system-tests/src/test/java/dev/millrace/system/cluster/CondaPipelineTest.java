@@ -127,7 +127,7 @@ final class CondaPipelineTest {
 
     assertThat(sh(RUN + " 2>&1"))
         .contains("steps ran on the cluster, and 1 on this PC")
-        .doesNotContain("runs on this PC");
+        .doesNotContain("runs on this PC", "has discarded");
 
     assertThat(inFolder("conda", RESULTS)).isEqualTo(expected);
     assertThat(inFolder("conda", "grep -rlx sandbox places").lines())
@@ -272,6 +272,27 @@ final class CondaPipelineTest {
     assertThat(inFolder("mixed", "cat tool joined option"))
         .isEqualTo("own\neach/a each/b\n--trim\n");
     assertThat(work.resolve("user/archive/result")).hasContent("kept");
+  }
+
+  @Test
+  void aFileThatAScriptLeavesInTheHomeFolderIsReportedAsDiscarded() throws Exception {
+    store(
+        "stray",
+        """
+        import pathlib
+        rule all:
+            input: "stray", "tidy"
+        rule stray:
+            output: touch("stray")
+            run: (pathlib.Path.home() / "summary.txt").write_text("wanted")
+        rule tidy:
+            output: touch("tidy")
+            run: (pathlib.Path.home() / ".history").write_text("unwanted")
+        """);
+
+    assertThat(sh("$MILLRACE workflow anna/stray -- snakemake 2>&1"))
+        .contains("has discarded " + work + "/user/summary.txt,", "--local-rules stray")
+        .containsOnlyOnce("has discarded");
   }
 
   @Test

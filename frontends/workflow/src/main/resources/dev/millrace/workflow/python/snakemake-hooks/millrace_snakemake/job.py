@@ -66,7 +66,18 @@ def write(executor: Any, job: Any, script: str) -> None:
     commands = sources.without_tokens(" ".join(map(step.command, jobs)))
     # Some values are known only when the job runs: its temporary folder, and what depends on the files of its group.
     may_differ = local_paths.probed and not job.is_group() and "<TBD>" not in commands
+    persistence = workflow.persistence
+    folders = [executor.tmpdir, persistence.path, persistence.shadow_path, persistence.conda_env_path]
+    folders += [persistence.container_img_path, os.environ.get("SNAKEMAKE_OUTPUT_CACHE"), cache_home(cache)]
+    folders += [one.resources.get("tmpdir") for one in jobs]
+    temporary = [str(folder) for folder in folders if str(folder).startswith("/")]
+    mount = os.environ["MILLRACE_SNAKEMAKE_MOUNT"]
+    user_folders = [] if has_image else [os.path.expanduser("~"), str(workflow.workdir_init)]
+    rules = sorted({one.rule.name for one in jobs})
     plan = {
+        "rules": ",".join(rules),
+        "userFolders": [one for one in user_folders if local_paths.is_local(os.path.realpath(one))],
+        "engineFolders": absolute([mount, "/tmp", *temporary, *engine.folders, *environments.values()]),
         "jobs": {step.identity(one): len(one.input) for one in jobs},
         "digest": step.digest(sources.without_tokens(f"{commands} {job.input}")) if may_differ else "",
         "localPaths": [] if has_image else local_paths.mentioned(commands),
@@ -85,13 +96,9 @@ def write(executor: Any, job: Any, script: str) -> None:
 
     logs = absolute(file for one in jobs for file in one.log)
     benchmarks = absolute(one.benchmark for one in jobs if one.benchmark)
-    persistence = workflow.persistence
-    folders = [executor.tmpdir, persistence.path, persistence.shadow_path, persistence.conda_env_path]
-    folders += [persistence.container_img_path, os.environ.get("SNAKEMAKE_OUTPUT_CACHE"), cache_home(cache)]
-    folders += [one.resources.get("tmpdir") for one in jobs]
     description = {
         "name": name_of(job, jobs),
-        "rules": sorted({one.rule.name for one in jobs}),
+        "rules": rules,
         "threads": int(job.threads),
         "memoryMegabytes": memory_megabytes(job),
         "images": sorted({str(one.container_img.url) if one.container_img else "" for one in jobs}),
@@ -106,7 +113,7 @@ def write(executor: Any, job: Any, script: str) -> None:
         "cachedSources": [sources.without_tokens(entry) for entry in downloaded],
         "outputs": [os.getcwd(), *absolute(file for one in jobs for file in one.output), *logs, *benchmarks],
         "logs": logs,
-        "temporaryFolders": [str(folder) for folder in folders if str(folder).startswith("/")],
+        "temporaryFolders": temporary,
         "variables": variables(cache),
         "mentionedVariables": mentioned,
         "usesConda": Deployment.conda,

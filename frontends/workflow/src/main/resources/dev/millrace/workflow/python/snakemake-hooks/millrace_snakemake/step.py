@@ -13,6 +13,7 @@ import logging
 import os
 import re
 import sys
+from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
@@ -84,14 +85,35 @@ def add_hooks(folder: Path) -> None:
     @wrap(module("workflow").JobScheduler, "schedule")
     def schedule(original: Any, scheduler: Any) -> Any:
         dag = getattr(scheduler, "dag", None) or scheduler.workflow.dag
-        if not (folder / "started").exists():
-            reason = difference(dag, plan)
-            if reason:
-                # `StepFailure.java` reads this line. For any exception, Snakemake would add a traceback.
-                print(f"millrace: a step can't run this job, because {reason}", file=sys.stderr, flush=True)
-                os._exit(1)
-            (folder / "started").touch()
-        return original(scheduler)
+        if (folder / "started").exists():
+            return original(scheduler)
+        reason = difference(dag, plan)
+        if reason:
+            # `StepFailure.java` reads this line. For any exception, Snakemake would add a traceback.
+            print(f"millrace: a step can't run this job, because {reason}", file=sys.stderr, flush=True)
+            os._exit(1)
+        (folder / "started").touch()
+        before = set(user_files(plan))
+        result = original(scheduler)
+        lost = sorted(set(user_files(plan)) - before)
+        if lost:
+            names = lost[0] + (f" and {len(lost) - 1} more" if lost[1:] else "")
+            print(
+                f"millrace: warning: the step has discarded {names}, outside the workflow's folder: to keep such "
+                f"files, run the job again with --local-rules {plan['rules']} before the engine's command",
+                file=sys.stderr,
+                flush=True,
+            )
+        return result
+
+
+def user_files(plan: dict[str, Any]) -> Iterator[str]:
+    """The visible files in the temporary folders that stand in for the user's own."""
+    skipped = set(plan["engineFolders"])
+    for root in set(plan["userFolders"]) - skipped:
+        for parent, folders, files in os.walk(root):
+            folders[:] = [name for name in folders if name[0] != "." and os.path.join(parent, name) not in skipped]
+            yield from (os.path.join(parent, name) for name in files if name[0] != ".")
 
 
 def identity(job: Any) -> str:
