@@ -200,7 +200,8 @@ final class ComparisonTest {
                 commands = ["echo busy; echo '| new |'", "echo '| new | - |'", "echo '| new |'; exit 1", "true"]
                 page = pathlib.Path("page.md")
                 page.write_text(text("old", "old", "old", "old"))
-                print(rewrite(page, "", {}) == commands[1:], page.read_text() == text("new", "old", "old", "old"))
+                failed = rewrite([(page, command) for command in commands], {})
+                print(failed == commands[1:], page.read_text() == text("new", "old", "old", "old"))
                 """))
         .endsWith("True True\n");
   }
