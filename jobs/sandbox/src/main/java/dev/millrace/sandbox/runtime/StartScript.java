@@ -28,19 +28,25 @@ import java.util.stream.IntStream;
 /// [LandlockStarter], the shell waits in the same way, but the node moves it into the cgroups, and
 /// its orders execute the program directly.
 final class StartScript {
-  /// Turns off core dumps and joins the cgroups. The first argument is the number of cgroups, and
-  /// their process files follow. Writing 0 to such a file moves the writer into that cgroup. In all
-  /// these scripts, status 97 means that the setup failed before the program was executed.
+  /// Joins the cgroups. The first argument is the number of cgroups, and their process files
+  /// follow. In all these scripts, status 97 means that the setup failed before the program was
+  /// executed.
+  ///
+  /// A subshell writes to the files, because the shell itself must not redirect its standard
+  /// streams before it receives [#GO]. Until then, the node may change the owner of whatever those
+  /// descriptors refer to.
   private static final String JOIN =
       """
-      ulimit -c 0 2> /dev/null
       groups=$1
       shift
-      while [ "$groups" -gt 0 ]; do
-        echo 0 > "$1" || exit 97
-        shift
-        groups=$((groups - 1))
-      done
+      [ "$groups" = 0 ] || (
+        while [ "$groups" -gt 0 ]; do
+          echo $$ > "$1" || exit
+          shift
+          groups=$((groups - 1))
+        done
+      ) || exit 97
+      shift "$groups"
       """;
 
   /// Waits for the line [#GO], and then runs the orders file, which is the remaining argument.
@@ -73,7 +79,7 @@ final class StartScript {
       """;
 
   private static final String EXEC_COMMAND =
-      "ulimit -n " + SupervisedProcess.OPEN_FILES + " 2> /dev/null\nexec \"$@\"\n";
+      "{ ulimit -c 0; ulimit -n " + SupervisedProcess.OPEN_FILES + "; } 2> /dev/null\nexec \"$@\"\n";
 
   /// The line that ends the wait.
   static final String GO = "go\n";
@@ -158,7 +164,7 @@ final class StartScript {
     long seconds =
         Math.ceilDiv(limits.timeMillis(), TimeUnit.SECONDS.toMillis(1)) * cores + SPARE_SECONDS;
     boolean unpacks = request.software().filter(EnvironmentFolder::writable).isPresent();
-    return "{ ulimit -n %d; ulimit -t %d; %s} 2> /dev/null"
+    return "{ ulimit -c 0; ulimit -n %d; ulimit -t %d; %s} 2> /dev/null"
         .formatted(
             SupervisedProcess.OPEN_FILES,
             seconds,

@@ -1,0 +1,70 @@
+package dev.millrace.sandbox.runtime;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.millrace.testkit.Await;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class StartScriptTest {
+  private static final int PIPE_PAGES = 16;
+
+  @TempDir Path temp;
+
+  /// A node that runs as root gives the shell's streams to the sandbox's user, and may do so while
+  /// the shell is still joining its cgroups. A full pipe stands in for a cgroup that is slow to
+  /// join.
+  @Test
+  void theShellKeepsItsStreamsWhileItJoinsACgroup() throws Exception {
+    Path procs = temp.toRealPath().resolve("cgroup.procs");
+    assertThat(new ProcessBuilder("mkfifo", procs.toString()).start().waitFor()).isZero();
+    Path orders = Files.writeString(temp.resolve("orders"), "exit 7\n");
+    byte[] filling = new byte[PIPE_PAGES * pageBytes()];
+    try (var cgroup = new RandomAccessFile(procs.toFile(), "rw")) {
+      cgroup.write(filling);
+      Process shell =
+          new ProcessBuilder(StartScript.waitingCommand(Path.of("/bin/sh"), List.of(procs), orders))
+              .start();
+      try {
+        Await.until("the write to the cgroup", () -> writesTo(shell, procs), writes -> writes);
+
+        assertThat(Stream.of(0, 1, 2).map(stream -> target(shell.toHandle(), stream)))
+            .allMatch(target -> target.startsWith("pipe:"));
+
+        cgroup.readFully(filling);
+        assertThat(cgroup.readLine()).isEqualTo(Long.toString(shell.pid()));
+        shell.getOutputStream().write(StartScript.GO.getBytes(US_ASCII));
+        shell.getOutputStream().close();
+        assertThat(shell.waitFor()).isEqualTo(7);
+      } finally {
+        shell.destroyForcibly();
+      }
+    }
+  }
+
+  private static int pageBytes() throws IOException {
+    Process getconf = new ProcessBuilder("getconf", "PAGESIZE").start();
+    return Integer.parseInt(new String(getconf.getInputStream().readAllBytes(), US_ASCII).strip());
+  }
+
+  private static boolean writesTo(Process shell, Path file) {
+    return Stream.concat(Stream.of(shell.toHandle()), shell.children())
+        .anyMatch(process -> target(process, 1).equals(file.toString()));
+  }
+
+  private static String target(ProcessHandle process, int descriptor) {
+    try {
+      return Files.readSymbolicLink(Path.of("/proc/" + process.pid() + "/fd/" + descriptor))
+          .toString();
+    } catch (IOException _) {
+      return "closed";
+    }
+  }
+}
