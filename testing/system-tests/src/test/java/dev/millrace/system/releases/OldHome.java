@@ -60,6 +60,11 @@ record OldHome(String name) {
     return withSandboxPolicy().stream().filter(home -> !home.name.startsWith("0.6.")).toList();
   }
 
+  /// The homes of release 0.8.0 and later.
+  static List<OldHome> withRuns() throws IOException {
+    return withSteps().stream().filter(home -> !home.name.startsWith("0.7.")).toList();
+  }
+
   /// The homes whose backup target is kept too.
   static List<OldHome> withBackups() throws IOException {
     return having(BACKUP);

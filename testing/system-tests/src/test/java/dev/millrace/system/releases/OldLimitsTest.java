@@ -100,8 +100,8 @@ final class OldLimitsTest {
   }
 
   private static void assertOnlyReadsArrivals(Millrace caller) {
-    assertThat(read(caller, "in/done")).isEqualTo("b\na\n");
-    assertRefused(ErrorCode.ACCESS_DENIED, () -> read(caller, "inbox/first"));
+    assertThat(read(caller, WARD, "in/done")).isEqualTo("b\na\n");
+    assertRefused(ErrorCode.ACCESS_DENIED, () -> read(caller, WARD, "inbox/first"));
     assertRefused(ErrorCode.ACCESS_DENIED, () -> put(caller, "ward", "in/new", 1));
   }
 
@@ -172,9 +172,9 @@ final class OldLimitsTest {
     var _ = caller.files().put(request, new ByteArrayInputStream(new byte[sizeBytes]));
   }
 
-  private static String read(Millrace caller, String key) {
+  static String read(Millrace caller, BucketName bucket, String key) {
     var out = new ByteArrayOutputStream();
-    var _ = caller.files().get(ObjectRef.current(WARD, new ObjectKey(key)), ByteRange.whole(), out);
+    var _ = caller.files().get(ObjectRef.current(bucket, new ObjectKey(key)), ByteRange.whole(), out);
     return out.toString(UTF_8);
   }
 
