@@ -57,16 +57,8 @@ final class WorkflowsTest {
             "PATH",
                 OutsideTools.offlinePath() + ":" + OutsideTools.folder("snakemake") + "/venv/bin",
             "XDG_CACHE_HOME", folder + "/cache",
-            "XDG_STATE_HOME", folder + "/state",
-            "MAKE_IMAGE", Path.of("../workflows/make-image").toAbsolutePath().toString());
+            "XDG_STATE_HOME", folder + "/state");
     try (PageCommands reader = new PageCommands(folder)) {
-      // With an image stored under the tutorial's reference, nothing is pulled.
-      reader.run(
-          """
-          "$MAKE_IMAGE" image.tar
-          ./millrace environments add debian image.tar --reference debian:stable-slim
-          """,
-          variables);
       reader.follow("docs/start-pipeline.md", variables);
     }
   }
