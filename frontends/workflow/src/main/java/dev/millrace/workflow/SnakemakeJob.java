@@ -23,6 +23,7 @@ import java.util.Map;
 /// @param usesConda whether the command has enabled conda
 /// @param localNeed something that it uses and that only this PC has, or an empty string
 /// @param hasContainerOptions whether the user has given options or variables for Apptainer
+/// @param hasPipe whether one of its outputs in the workflow's folder is a named pipe
 record SnakemakeJob(
     String name,
     List<String> rules,
@@ -46,7 +47,8 @@ record SnakemakeJob(
     boolean usesConda,
     String localNeed,
     boolean hasContainerOptions,
-    boolean hasBenchmark) {
+    boolean hasBenchmark,
+    boolean hasPipe) {
   boolean hasImage() {
     return images.stream().anyMatch(image -> !image.isEmpty());
   }

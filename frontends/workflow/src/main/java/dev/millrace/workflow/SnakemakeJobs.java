@@ -84,6 +84,7 @@ final class SnakemakeJobs {
     String script = call.arguments().getFirst();
     SnakemakeJob job = read(Path.of(script + ".json"));
     if (job.rules().stream().anyMatch(rule -> matchesAny(rule, run.settings().localRules()))) {
+      requireNoPipe(job, "--local-rules names it");
       if (job.hasImage()) {
         notice("%s runs on this PC, and so without its container image".formatted(subject(job)));
       }
@@ -249,6 +250,7 @@ final class SnakemakeJobs {
 
   /// Sends a job's script back to this PC, and writes the variables that it runs with.
   private int runHere(SnakemakeJob job, String script, String reason) {
+    requireNoPipe(job, reason);
     String variables =
         "export %s=%s %s=%d\n"
             .formatted(
@@ -272,6 +274,15 @@ final class SnakemakeJobs {
     }
     folder.writeText(Path.of(script + ".sh"), variables);
     return RUN_HERE;
+  }
+
+  /// The mount can't hold named pipes, and Snakemake 7 hangs if it fails to create one.
+  private static void requireNoPipe(SnakemakeJob job, String reason) {
+    if (job.hasPipe()) {
+      throw MillraceException.invalid(
+          "%s must run on this PC (%s), where pipe() doesn't work: use temp() instead"
+              .formatted(subject(job), reason));
+    }
   }
 
   private static String subject(SnakemakeJob job) {

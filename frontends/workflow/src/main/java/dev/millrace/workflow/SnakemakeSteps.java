@@ -26,7 +26,8 @@ import java.util.stream.Stream;
 /// | the job script, and cached sources | an archive on standard input |
 /// | `.snakemake` | a temporary folder, because only the PC keeps locks and metadata |
 final class SnakemakeSteps {
-  /// The step's exit status if Snakemake failed before it started the job.
+  /// The step's exit status if Snakemake failed before it started the job, or if the job has called
+  /// a program that only this PC has.
   static final int JOB_NOT_STARTED = 121;
 
   /// The step's exit status if Snakemake's Python doesn't run there.
@@ -43,9 +44,13 @@ final class SnakemakeSteps {
       job.extraction_filter = lambda member, _: member
       job.extractall("/")' || exit %d
       PATH=$2:$PATH
-      /bin/sh %s/job.sh < /dev/null && exit
-      [ -e %<s/started ] || exit %d
-      exit 1
+      /bin/sh %s/job.sh < /dev/null
+      status=$?
+      if [ -e %<s/refusal ]; then cat %<s/refusal >&2
+      elif [ $status = 0 ]; then exit 0
+      elif [ -e %<s/started ]; then exit 1
+      fi
+      exit %d
       """
           .formatted(PYTHON_NOT_STARTED, JOB_FOLDER, JOB_NOT_STARTED);
 

@@ -263,7 +263,7 @@ final class CondaPipelineTest {
 
     assertThat(printed)
         .contains(
-            "the rule tool runs on this PC, because it needs own-tool",
+            "the rule tool runs on this PC, because it uses " + work + "/own/own-tool",
             "it writes outside the workflow's folder",
             "the rule join runs on this PC, because it has different inputs",
             "the rule option runs on this PC, because it has different parameters",
@@ -272,6 +272,55 @@ final class CondaPipelineTest {
     assertThat(inFolder("mixed", "cat tool joined option"))
         .isEqualTo("own\neach/a each/b\n--trim\n");
     assertThat(work.resolve("user/archive/result")).hasContent("kept");
+  }
+
+  /// With the worker's `rev`, or without `optional`, each of the first three rules would succeed.
+  @Test
+  void aRuleGetsTheProgramsThatComeFirstOnThisPc() throws Exception {
+    sh(
+        "mkdir first; printf '#!/bin/sh\\necho mine\\n' | tee first/rev > first/optional; chmod +x first/*");
+    store(
+        "programs",
+        """
+        import subprocess
+        rule all:
+            input: "version", "substituted", "probed", "mentioned"
+        rule version:
+            output: "version"
+            run: subprocess.run(["rev"], input=b"", stdout=open(output[0], "w"))
+        rule substituted:
+            output: directory("substituted")
+            shell: "mkdir {output}; echo is $(optional 2> /dev/null) > {output}/file"
+        rule probed:
+            output: "probed"
+            shell: "if command -v optional; then optional; else echo none; fi | tail -1 > {output}"
+        rule mentioned:
+            output: "mentioned"
+            shell: "echo optional $(uname -n) > {output}"
+        """);
+
+    assertThat(sh("PATH=$PWD/first:$PATH $MILLRACE workflow anna/programs -- snakemake 2>&1"))
+        .contains("because it uses " + work + "/first/rev,", "and 3 on this PC");
+    assertThat(inFolder("programs", "cat version substituted/file probed mentioned"))
+        .isEqualTo("mine\nis mine\nmine\noptional sandbox\n");
+  }
+
+  @Test
+  void aPipeThatMustRunOnThisPcFailsWithAdvice() throws Exception {
+    store(
+        "piped",
+        """
+        rule consume:
+            input: "pipe"
+            output: "out"
+            shell: "cat {input} > {output}"
+        rule produce:
+            output: pipe("pipe")
+            shell: "echo word > {output}"
+        """);
+
+    assertThat(sh("! $MILLRACE workflow anna/piped --local-rules produce -- snakemake 2>&1"))
+        .contains("the group of consume, produce must run on this PC", "use temp() instead");
   }
 
   @Test

@@ -51,7 +51,11 @@ def write(executor: Any, job: Any, script: str) -> None:
         with contextlib.suppress(Exception):
             sources.fetch(one)
     text = f"#!/bin/sh\n{executor.format_job_exec(job)}\n"
-    Path(script).write_text(text, encoding="utf-8")
+    outputs = [file for one in jobs for file in one.output]
+    # The script runs on the PC, perhaps after a step has given up. Snakemake would accept that step's partial outputs.
+    unwritten = [path for path in absolute(outputs) if not os.path.lexists(path)]
+    removal = "".join(f"rm -rf {shlex.quote(path)} || exit\n" for path in unwritten)
+    Path(script).write_text(text.replace("\n", "\n" + removal, 1), encoding="utf-8")
 
     environments = conda_environments(jobs)
     cache = str(getattr(workflow.sourcecache, "cache_path", None) or workflow.sourcecache.cache)
@@ -81,6 +85,8 @@ def write(executor: Any, job: Any, script: str) -> None:
         "jobs": {step.identity(one): len(one.input) for one in jobs},
         "digest": step.digest(sources.without_tokens(f"{commands} {job.input}")) if may_differ else "",
         "localPaths": [] if has_image else local_paths.mentioned(commands),
+        "localPrograms": {} if has_image else software.local_programs(),
+        "hasEnvironments": all(conda_environments([one]) for one in jobs),
         "modulePath": engine.module_path,
         "runtimeCache": str(workflow.sourcecache.runtime_cache_path),
     }
@@ -111,7 +117,7 @@ def write(executor: Any, job: Any, script: str) -> None:
         "inputs": [path for path in inputs if not software.is_inside(path, cache)],
         "code": pipeline_files(workflow, jobs, [*engine.folders, cache]),
         "cachedSources": [sources.without_tokens(entry) for entry in downloaded],
-        "outputs": [os.getcwd(), *absolute(file for one in jobs for file in one.output), *logs, *benchmarks],
+        "outputs": [os.getcwd(), *absolute(outputs), *logs, *benchmarks],
         "logs": logs,
         "temporaryFolders": temporary,
         "variables": variables(cache),
@@ -120,6 +126,7 @@ def write(executor: Any, job: Any, script: str) -> None:
         "localNeed": next(filter(None, map(local_need, jobs)), ""),
         "hasContainerOptions": has_container_options(),
         "hasBenchmark": bool(benchmarks),
+        "hasPipe": any(module("io").is_flagged(file, "pipe") and is_in_mount(file) for file in outputs),
     }
     Path(script + ".json").write_text(json.dumps(description), encoding="utf-8")
 

@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+import contextlib
 import json
 import os
 import re
 import shlex
+import shutil
 import sys
 from pathlib import Path
 from typing import NamedTuple
@@ -55,6 +57,26 @@ def engine() -> Engine:
         [entry for entry in search_path if any(is_inside(entry, folder) for folder in stored)],
         sys.base_prefix in stored and Path(sys.base_prefix, "conda-meta").is_dir(),
     )
+
+
+@once
+def local_programs() -> dict[str, list[str]]:
+    """The programs that `PATH` finds in folders that steps don't have, by folder."""
+    provided = [*engine().folders, os.environ["MILLRACE_SNAKEMAKE_MOUNT"]]
+    found: dict[str, str] = {}
+    for folder in (entry for entry in os.environ.get("PATH", "").split(":") if entry.startswith("/")):
+        with contextlib.suppress(OSError):
+            for name in os.listdir(folder):
+                if name not in found and shutil.which(os.path.join(folder, name)):
+                    found[name] = folder
+    programs: dict[str, list[str]] = {}
+    for name, folder in found.items():
+        programs.setdefault(folder, []).append(name)
+    return {
+        folder: names
+        for folder, names in programs.items()
+        if not is_system(folder) and not any(is_inside(folder, one) for one in provided)
+    }
 
 
 def imported_packages() -> dict[str, Path]:

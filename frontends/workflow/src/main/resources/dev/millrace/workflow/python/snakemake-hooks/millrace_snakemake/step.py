@@ -12,12 +12,22 @@ import json
 import logging
 import os
 import re
+import shlex
 import sys
+import tempfile
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
 from . import STEP_FOLDER, module, once, wrap
+
+# `SnakemakeSteps.java` prints the file `refusal`, and `StepFailure.java` reads that line.
+REFUSE = """#!/bin/sh
+printf "millrace: a step can't run this job, because it uses %s/%s, which only this PC has\\n" {origin} "${{0##*/}}" \\
+  > {folder}/refusal
+kill -KILL {pid}
+exit 127
+"""
 
 
 def adapt(options: Any) -> None:
@@ -93,6 +103,7 @@ def add_hooks(folder: Path) -> None:
             print(f"millrace: a step can't run this job, because {reason}", file=sys.stderr, flush=True)
             os._exit(1)
         (folder / "started").touch()
+        intercept_local_programs(folder, plan)
         before = set(user_files(plan))
         result = original(scheduler)
         lost = sorted(set(user_files(plan)) - before)
@@ -105,6 +116,26 @@ def add_hooks(folder: Path) -> None:
                 flush=True,
             )
         return result
+
+
+def intercept_local_programs(folder: Path, plan: dict[str, Any]) -> None:
+    """Puts a script on `PATH` in place of each program that only the PC has, which stops the job if it is called.
+
+    Otherwise, `$(tool)` would be empty and `python` might be another version, and the job would still succeed. A rule
+    with a conda environment has declared its software, so it takes the worker's version of any other program.
+    """
+    scripts = tempfile.mkdtemp(prefix=".programs-", dir="/dev/shm")
+    kept = {"sh", "bash", *os.listdir(folder / "bin")}
+    for number, (origin, names) in enumerate(plan["localPrograms"].items()):
+        script = folder / f"refuse-{number}.sh"
+        script.write_text(REFUSE.format(origin=shlex.quote(origin), folder=folder, pid=os.getpid()))
+        script.chmod(0o755)
+        # The pipeline's own programs may have been sent along.
+        present = set(os.listdir(origin)) if os.path.isdir(origin) else set()
+        for name in set(names) - kept:
+            os.symlink(os.path.join(origin, name) if name in present else script, os.path.join(scripts, name))
+    path = os.environ["PATH"]
+    os.environ["PATH"] = f"{path}:{scripts}" if plan["hasEnvironments"] else f"{scripts}:{path}"
 
 
 def user_files(plan: dict[str, Any]) -> Iterator[str]:
