@@ -56,6 +56,22 @@ public record EngineCommand(List<String> words) {
         .filter(name -> !name.matches("main|workflow"));
   }
 
+  /// Whether the command only inspects or prepares the pipeline, so that its success says nothing
+  /// about the results.
+  public boolean isDryRun() {
+    return switch (engine()) {
+      case "snakemake" ->
+          Engine.hasOption(
+              words,
+              "-[pkrfF]*n[a-zA-Z]*\\d*|--dry-?run|--(d3)?dag|--(rule|file)graph|--(detailed-)?summary"
+                  + "|--list(-.*)?|--lint|--unlock|--conda-create-envs-only|--version|--help");
+      case "nextflow" -> Engine.hasOption(words, "-preview|-v|-version");
+      case "cwltool", "cwl-runner" -> Engine.hasOption(words, "--validate|--version|--help");
+      case "miniwdl" -> !words.contains("run");
+      default -> false;
+    };
+  }
+
   private Optional<String> after(String word) {
     return words.stream().dropWhile(it -> !it.equals(word)).skip(1).findFirst();
   }

@@ -34,6 +34,22 @@ final class RunRecordingTest {
 
   @ParameterizedTest
   @CsvSource({
+    "snakemake -n, true",
+    "snakemake -Fnp all, true",
+    "snakemake --dry-run, true",
+    "snakemake --unlock, true",
+    "snakemake --notemp --nolock -dnew, false",
+    "nextflow run main.nf -preview, true",
+    "nextflow run main.nf -name n --preview 1, false",
+    "miniwdl check qc.wdl, true",
+    "sort -n, false"
+  })
+  void aCommandThatComputesNothingIsADryRun(String line, boolean dry) {
+    assertThat(command(line).isDryRun()).isEqualTo(dry);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
     "nextflow run main.nf -name first --x 1, nextflow run main.nf --x 1 -resume",
     "nextflow run main.nf -resume, nextflow run main.nf -resume",
     "snakemake all, snakemake --rerun-incomplete all",

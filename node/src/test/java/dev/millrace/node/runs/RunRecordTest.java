@@ -147,6 +147,12 @@ final class RunRecordTest {
     run.exit(1);
     assertThat(attention(anna)).contains(run.id);
     assertThat(attention(bert)).isEmpty();
+    String name = run.seenBy(anna).name();
+    anna.call(
+        WorkflowReportOperations.START,
+        new WorkflowReportOperations.Start(
+            "look", name, run.folder, "ls", List.of("ls"), List.of(), "pc", "/mount"));
+    assertThat(attention(anna)).as("after another program has run there").contains(run.id);
     new FakeEngine(anna, "lab/shared/attention").exit(0);
     assertThat(attention(anna)).doesNotContain(run.id);
   }

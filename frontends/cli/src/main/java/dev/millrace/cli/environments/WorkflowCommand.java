@@ -224,7 +224,8 @@ public final class WorkflowCommand implements Command {
     resume.addAll(command.resuming());
     return new Start(
         run.id(),
-        arguments.value(NAME).or(command::pipeline).orElse(KeyPaths.name(scope.toString())),
+        arguments.value(NAME).or(command::pipeline).orElse(KeyPaths.name(scope.toString()))
+            + (command.isDryRun() ? " (dry run)" : ""),
         scope,
         command.engine(),
         EngineCommand.ifShort(words).orElse(List.of(words.getFirst(), "…")),

@@ -160,12 +160,12 @@ public record AccountAttentionItems(
   }
 
   /// Lists the workflow runs that recently failed or were interrupted, unless the same pipeline has
-  /// been started again in the same folder.
+  /// been started again in the same folder, by the same program.
   ///
   /// @param own the caller's runs, newest first
   private Stream<Item> runs(List<Run> own) {
     Map<List<?>, Run> newest = new LinkedHashMap<>();
-    own.forEach(run -> newest.putIfAbsent(List.of(run.name(), run.folder()), run));
+    own.forEach(run -> newest.putIfAbsent(List.of(run.name(), run.engine(), run.folder()), run));
     return newest.values().stream()
         .filter(run -> run.state() == RunState.FAILED || run.state() == RunState.INTERRUPTED)
         .filter(run -> isRecent(run.endedMillis().orElseThrow()))
