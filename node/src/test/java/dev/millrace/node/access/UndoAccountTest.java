@@ -347,7 +347,10 @@ final class UndoAccountTest extends AbstractS3LabTest {
     finn.files().destroy(newest("finn/out/a").ref());
     assertThat(List.of(text("finn/in/a"), text("finn/out/a"))).containsExactly("bad", "outside");
 
-    run(0, "access --allow destroy --user finn");
+    run(0, "access --withhold destroy");
+    assertThat(run(0, "access --allow destroy --user finn")).contains("--user can't allow");
+    run(0, "access --allow destroy");
+    assertThat(run(0, "access --allow destroy --user finn")).doesNotContain("can't");
     assertThat(outcome(key, destroy)).isEqualTo("204");
   }
 

@@ -17,6 +17,7 @@ import dev.millrace.client.operation.AccessOperations.EndAccess;
 import dev.millrace.client.operation.AccessOperations.ListAccess;
 import dev.millrace.client.operation.AccessOperations.Withhold;
 import dev.millrace.client.operation.AccountOperations.OfUser;
+import java.util.Collections;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -60,6 +61,10 @@ public final class AccessCommand implements Command {
               user, capabilities(arguments, "--withhold"), capabilities(arguments, "--allow"));
       var withheld = session.call(AccessOperations.WITHHOLD, request);
       session.printResult(withheld, text(withheld, user));
+      if (user.isPresent() && !Collections.disjoint(request.allow(), withheld.fromAll())) {
+        session.printNotice(
+            "--user can't allow what is withheld from all accounts: allow it for all, and withhold it from individual accounts");
+      }
     } else if (idToRevoke.isPresent()) {
       if (location.isEmpty() || user.isPresent()) {
         throw new UsageException(

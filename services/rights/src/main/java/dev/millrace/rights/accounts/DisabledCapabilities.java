@@ -81,7 +81,7 @@ public final class DisabledCapabilities {
         };
     return new MillraceException(
         ErrorCode.ACCESS_DENIED,
-        "%s: it has been disabled: an administrator can run 'millrace access --allow %s', for everyone or with --user"
+        "%s: it has been disabled: an administrator can run 'millrace access --allow %s', with --user if it is withheld only from this account"
             .formatted(what, capability.word()));
   }
 
