@@ -79,7 +79,9 @@ final class StartScript {
       """;
 
   private static final String EXEC_COMMAND =
-      "{ ulimit -c 0; ulimit -n " + SupervisedProcess.OPEN_FILES + "; } 2> /dev/null\nexec \"$@\"\n";
+      "{ ulimit -c 0; ulimit -n "
+          + SupervisedProcess.OPEN_FILES
+          + "; } 2> /dev/null\nexec \"$@\"\n";
 
   /// The line that ends the wait.
   static final String GO = "go\n";

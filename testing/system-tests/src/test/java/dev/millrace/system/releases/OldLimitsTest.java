@@ -174,7 +174,8 @@ final class OldLimitsTest {
 
   static String read(Millrace caller, BucketName bucket, String key) {
     var out = new ByteArrayOutputStream();
-    var _ = caller.files().get(ObjectRef.current(bucket, new ObjectKey(key)), ByteRange.whole(), out);
+    var _ =
+        caller.files().get(ObjectRef.current(bucket, new ObjectKey(key)), ByteRange.whole(), out);
     return out.toString(UTF_8);
   }
 

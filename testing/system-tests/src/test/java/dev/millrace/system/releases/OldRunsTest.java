@@ -85,7 +85,8 @@ final class OldRunsTest {
   @MethodSource(HOMES)
   void environmentsSplittingAndCheckpointsKeepTheirMeaning(OldHome old) throws IOException {
     try (EmbeddedNode node = EmbeddedNode.open(old.unpack(work), old.soonAfterWriting())) {
-      Step step = spec(node, old.fact("stepWithEnvironment")).program().settings().step().orElseThrow();
+      Step step =
+          spec(node, old.fact("stepWithEnvironment")).program().settings().step().orElseThrow();
       assertThat(step.environments())
           .map(tools -> tools.archive().key().value() + " at " + tools.path())
           .containsExactly("tools at /tools");
