@@ -3,6 +3,7 @@ package dev.millrace.catalog.raft;
 import dev.millrace.model.MasterId;
 import dev.millrace.model.NodeId;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
@@ -26,9 +27,10 @@ final class Appenders {
   /// Tells a follower that an entry is committed, without waiting for the next entry or heartbeat
   /// to carry that news. Does nothing if no appender has been created for the follower.
   void announceCommit(NodeId follower, long index) {
-    Appender appender = latest.get(follower);
-    if (appender != null) {
-      appender.announceCommit(index);
-    }
+    find(follower).ifPresent(appender -> appender.announceCommit(index));
+  }
+
+  Optional<Appender> find(NodeId follower) {
+    return Optional.ofNullable(latest.get(follower));
   }
 }

@@ -3,14 +3,17 @@ package dev.millrace.catalog.raft;
 import dev.millrace.model.MasterId;
 import dev.millrace.model.NodeId;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /// The leader's periodic upkeep of its Raft group: it helps lagging followers, hands over
-/// leadership if its own log is damaged or if its disk is full while a quorum of the others has
-/// space, and removes voters that are no longer masters (nodes whose role is to hold a copy of the
-/// catalog). A [Ticker] calls [#step] about four times a second. Not thread-safe.
+/// leadership if its own log is damaged, if it no longer replicates to a voter, or if its disk is
+/// full while a quorum of the others has space, and removes voters that are no longer masters
+/// (nodes whose role is to hold a copy of the catalog). A [Ticker] calls [#step] about four times a
+/// second. Not thread-safe.
 ///
 /// Raft is implemented by the Apache Ratis library, in which the leader has one *appender* for each
 /// follower, which sends it the log. A follower's *match index* is the last entry that it is known
@@ -28,6 +31,10 @@ final class LeaderMaintenance {
   /// A voter that lacks the master role is removed only after this many steps, because the cluster
   /// map, which lists each node's roles, may be from an earlier term.
   private static final int STEPS_WITHOUT_ROLE = 12;
+
+  /// A voter that has had no appender for this many steps won't get one in this term. Ratis doesn't
+  /// restart an appender that fails while its follower is joining, but still completes the change.
+  private static final int STEPS_WITHOUT_APPENDER = 20;
 
   /// Tracks how long a lagging follower has been stuck at one index.
   private static final class Stall {
@@ -55,6 +62,7 @@ final class LeaderMaintenance {
   private final Map<MasterId, Stall> stalls = new HashMap<>();
 
   private int stepsWithoutRole;
+  private int stepsWithoutAppender;
 
   LeaderMaintenance(
       LeaderTerm term, RaftVoters voters, MasterPeers masterPeers, VoterMembership membership) {
@@ -86,6 +94,18 @@ final class LeaderMaintenance {
       voters.handOver();
     }
     removeFormerVoters();
+    handOverIfAnAppenderIsMissing();
+  }
+
+  private void handOverIfAnAppenderIsMissing() {
+    Set<MasterId> unserved = new HashSet<>(replica.voterSet().ids());
+    unserved.remove(replica.self().id());
+    replica.followers().forEach(follower -> unserved.remove(follower.id()));
+    stepsWithoutAppender = unserved.isEmpty() ? 0 : stepsWithoutAppender + 1;
+    if (stepsWithoutAppender > STEPS_WITHOUT_APPENDER) {
+      stepsWithoutAppender = 0;
+      voters.handOver();
+    }
   }
 
   private void helpLaggards() {

@@ -378,8 +378,11 @@ final class VoterMembership implements AutoCloseable {
       requestReplacement(
           "its address was " + recorded.get().raft() + " and is " + open.self().raft());
     } else if (recorded.isEmpty() || open.leader().isEmpty()) {
-      MasterCalls.VoterRequest request =
-          new MasterCalls.VoterRequest(open.voter(), open.self().raft(), recorded.isPresent());
+      // A removed voter's log ends during the change, so it lists the voter as a previous one. If
+      // it
+      // rejoined with that log, Ratis would revert to older lists of voters while it catches up.
+      boolean wasVoter = voters.ids().contains(open.self().id());
+      var request = new MasterCalls.VoterRequest(open.voter(), open.self().raft(), wasVoter);
       // Try each master once. Searching for the leader would keep this thread from its other work.
       for (NodeId other : masterPeers.otherMasters()) {
         try {

@@ -32,6 +32,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.apache.ratis.client.impl.ClientProtoUtils;
@@ -315,6 +316,40 @@ final class ReplicatedCatalogTest {
     silent.start();
     masters.awaitAgreement();
     assertThat(silent.name().incarnation()).isGreaterThan(before.incarnation());
+  }
+
+  @Test
+  void aMasterThatSawItsOwnRemovalReturnsAsANewIncarnation() {
+    masters.found(3);
+    Node removed = masters.followers().getFirst();
+    MasterId before = removed.name();
+    removed.enter(Role.STORAGE);
+    await(() -> assertThat(removed.replica().voterSet().findByNode(removed.id)).isEmpty());
+    removed.stop();
+    masters.assertWorking("by-two");
+
+    removed.start();
+
+    masters.assertWorking("by-three");
+    assertThat(removed.name().incarnation()).isGreaterThan(before.incarnation());
+  }
+
+  @Test
+  void aMasterWhoseAppenderFailsWhileItJoinsStillGetsTheLog() {
+    Appenders appenders = masters.found(3).replica().appenders();
+    Node joining = masters.add();
+    var failed = new AtomicBoolean();
+    joining.onMessage =
+        () ->
+            appenders
+                .find(joining.id)
+                .filter(_ -> !failed.getAndSet(true))
+                .ifPresent(appender -> appender.getLeaderState().restart(appender));
+
+    joining.start();
+
+    masters.assertWorking("by-four");
+    assertThat(failed).isTrue();
   }
 
   @Test
