@@ -238,6 +238,19 @@ final class ClusterFilesTest {
   }
 
   @Test
+  void aWriterAsksAgainAfterARequestThatWaitedForAHungDisk() {
+    SettableClock clock = new SettableClock(0);
+    cluster.volumes.beforeOpen =
+        () -> {
+          cluster.volumes.beforeOpen = () -> {};
+          clock.advanceMillis(60_000);
+          throw new MillraceException(ErrorCode.UNAVAILABLE, "the volume could not be opened");
+        };
+    RemoteLeases leases = new RemoteLeases(cluster.gateway.view(), cluster.gateway.peers(), clock);
+    assertThat(leases.open(TWO, Set.of()).volume().members()).hasSize(2);
+  }
+
+  @Test
   void aCommitCarriesTheTimeOfTheLogAtItsFirstLease() {
     assertThat(manifest(put(PUT, small)).leasedMillis()).hasValue(ChunkCluster.LOG_MILLIS);
   }

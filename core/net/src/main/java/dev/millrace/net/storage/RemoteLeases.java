@@ -135,9 +135,13 @@ public final class RemoteLeases implements VolumeLeases {
 
   /// Requests a lease, and retries until a volume is writable or the time is up. A new leader has
   /// no writable volume until it has heard from the nodes.
+  ///
+  /// The last request starts after the time is up. An earlier one may have spent the remaining time
+  /// waiting for a hung disk, which the leader has since learned to avoid.
   private VolumeLease requestLease(TransferCalls.LeaseRequest request) {
     long endNanos = clock.paced().nanoTime() + LeaseAndTokenService.TIMEOUT.toNanos();
     while (true) {
+      boolean lastAttempt = clock.paced().nanoTime() - endNanos >= 0;
       LeaseResponse leaseResponse =
           peers.callLeader(TransferCalls.LEASE, request, LeaseAndTokenService.TIMEOUT);
       if (leaseResponse.volume().isPresent()) {
@@ -147,7 +151,7 @@ public final class RemoteLeases implements VolumeLeases {
             leaseResponse.shortfall(),
             OptionalLong.of(leaseResponse.logMillis()));
       }
-      if (clock.paced().nanoTime() - endNanos >= 0) {
+      if (lastAttempt) {
         throw new MillraceException(ErrorCode.UNAVAILABLE, leaseResponse.reason());
       }
       Waits.pause("write", RETRY_PAUSE);
