@@ -133,6 +133,10 @@ final class VolunteerStoryTest {
     Await.until(
         "an analysis by each volunteer",
         () -> {
+          // Volunteers get pieces only while the node that stores the input has no free slot.
+          shell(
+              "$MILLRACE run --detach --fresh --cores $(nproc) --split none --exec 'sleep 15'"
+                  + " mr://lab/text -o mr://lab/slept");
           shell("$MILLRACE analyse --volunteers --verify all mr://lab/in/ -o helped");
           return listed("honest").checkedPieces() > before
               && listed("forger").state() == State.SUSPENDED;
