@@ -287,9 +287,14 @@ final class BubblewrapStarter implements ProgramStarter {
 
   /// Gives the pipes of the shell's standard input, output and error to the programs' user.
   private void handOverStreams(Process shell) {
+    if (tools.setpriv().isEmpty()) {
+      return;
+    }
     try {
       for (int stream = 0; stream <= 2; stream++) {
-        giveToSandboxUser(Path.of("/proc/" + shell.pid() + "/fd/" + stream));
+        try (ShellPipe pipe = ShellPipe.open(shell, stream)) {
+          giveToSandboxUser(pipe.path());
+        }
       }
     } catch (IOException _) {
       // Either the shell has ended and will report why, or root lacks the permission, which only

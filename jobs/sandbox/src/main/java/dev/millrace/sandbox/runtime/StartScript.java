@@ -29,24 +29,19 @@ import java.util.stream.IntStream;
 /// its orders execute the program directly.
 final class StartScript {
   /// Joins the cgroups. The first argument is the number of cgroups, and their process files
-  /// follow. In all these scripts, status 97 means that the setup failed before the program was
-  /// executed.
+  /// follow. Writing 0 to such a file moves the writer into that cgroup. In all these scripts,
+  /// status 97 means that the setup failed before the program was executed.
   ///
-  /// A subshell writes to the files, because the shell itself must not redirect its standard
-  /// streams before it receives [#GO]. Until then, the node may change the owner of whatever those
-  /// descriptors refer to.
+  /// The shell must not fork here. Its child would be outside the cgroups, and could outlive it.
   private static final String JOIN =
       """
       groups=$1
       shift
-      [ "$groups" = 0 ] || (
-        while [ "$groups" -gt 0 ]; do
-          echo $$ > "$1" || exit
-          shift
-          groups=$((groups - 1))
-        done
-      ) || exit 97
-      shift "$groups"
+      while [ "$groups" -gt 0 ]; do
+        echo 0 > "$1" || exit 97
+        shift
+        groups=$((groups - 1))
+      done
       """;
 
   /// Waits for the line [#GO], and then runs the orders file, which is the remaining argument.

@@ -9,6 +9,7 @@ import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,7 +23,7 @@ final class StartScriptTest {
   /// the shell is still joining its cgroups. A full pipe stands in for a cgroup that is slow to
   /// join.
   @Test
-  void theShellKeepsItsStreamsWhileItJoinsACgroup() throws Exception {
+  void aShellThatIsJoiningACgroupHasNoChildAndYieldsOnlyItsPipe() throws Exception {
     Path procs = temp.toRealPath().resolve("cgroup.procs");
     assertThat(new ProcessBuilder("mkfifo", procs.toString()).start().waitFor()).isZero();
     Path orders = Files.writeString(temp.resolve("orders"), "exit 7\n");
@@ -34,12 +35,16 @@ final class StartScriptTest {
               .start();
       try {
         Await.until("the write to the cgroup", () -> writesTo(shell, procs), writes -> writes);
+        assertThat(shell.children()).isEmpty();
 
-        assertThat(Stream.of(0, 1, 2).map(stream -> target(shell.toHandle(), stream)))
-            .allMatch(target -> target.startsWith("pipe:"));
-
+        var opening = new FutureTask<>(() -> ShellPipe.open(shell, 1));
+        Thread opener = Thread.ofPlatform().start(opening);
+        Await.until("a waiting thread", opener::getState, Thread.State.TIMED_WAITING::equals);
         cgroup.readFully(filling);
-        assertThat(cgroup.readLine()).isEqualTo(Long.toString(shell.pid()));
+        try (ShellPipe pipe = opening.get()) {
+          assertThat(Files.readSymbolicLink(pipe.path()).toString()).startsWith("pipe:");
+        }
+        assertThat(cgroup.readLine()).isEqualTo("0");
         shell.getOutputStream().write(StartScript.GO.getBytes(US_ASCII));
         shell.getOutputStream().close();
         assertThat(shell.waitFor()).isEqualTo(7);
