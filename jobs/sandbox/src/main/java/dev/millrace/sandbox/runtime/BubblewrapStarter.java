@@ -297,8 +297,8 @@ final class BubblewrapStarter implements ProgramStarter {
         }
       }
     } catch (IOException _) {
-      // Either the shell has ended and will report why, or root lacks the permission, which only
-      // breaks paths such as `/dev/stdin`.
+      // If the shell has ended, it will report why. If it is stuck, or root lacks the permission,
+      // this only breaks paths such as `/dev/stdin`.
     }
   }
 

@@ -2,15 +2,16 @@ package dev.millrace.sandbox.runtime;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import dev.millrace.testkit.Await;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.FutureTask;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -34,8 +35,11 @@ final class StartScriptTest {
           new ProcessBuilder(StartScript.waitingCommand(Path.of("/bin/sh"), List.of(procs), orders))
               .start();
       try {
-        Await.until("the write to the cgroup", () -> writesTo(shell, procs), writes -> writes);
+        Await.until("the write to the cgroup", () -> standardOutput(shell), procs::equals);
         assertThat(shell.children()).isEmpty();
+        assertThatIOException()
+            .isThrownBy(() -> ShellPipe.open(shell, 1, Duration.ofMillis(5)))
+            .withMessageContaining("still joining a cgroup");
 
         var opening = new FutureTask<>(() -> ShellPipe.open(shell, 1));
         Thread opener = Thread.ofPlatform().start(opening);
@@ -59,17 +63,12 @@ final class StartScriptTest {
     return Integer.parseInt(new String(getconf.getInputStream().readAllBytes(), US_ASCII).strip());
   }
 
-  private static boolean writesTo(Process shell, Path file) {
-    return Stream.concat(Stream.of(shell.toHandle()), shell.children())
-        .anyMatch(process -> target(process, 1).equals(file.toString()));
-  }
-
-  private static String target(ProcessHandle process, int descriptor) {
+  private static Path standardOutput(Process shell) {
+    Path link = Path.of("/proc/" + shell.pid() + "/fd/1");
     try {
-      return Files.readSymbolicLink(Path.of("/proc/" + process.pid() + "/fd/" + descriptor))
-          .toString();
+      return Files.readSymbolicLink(link);
     } catch (IOException _) {
-      return "closed";
+      return link; // The stream is closed for a moment during a redirection.
     }
   }
 }
