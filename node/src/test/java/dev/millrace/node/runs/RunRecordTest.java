@@ -109,6 +109,18 @@ final class RunRecordTest {
   }
 
   @Test
+  void aRefusalNamesSomeoneWhoCanBeAsked() {
+    var annas = new FakeEngine(anna, "lab/shared/annas");
+    var homes = new FakeEngine(lab.asHome(), "lab/shared/homes");
+    annas.exit(0);
+    homes.exit(0);
+
+    assertThatThrownBy(() -> log(bert, annas, Optional.empty())).hasMessageEndingWith("ask anna");
+    assertThatThrownBy(() -> log(bert, homes, Optional.empty()))
+        .hasMessageEndingWith("ask an administrator");
+  }
+
+  @Test
   void nobodyElseCanSeeARunOrReportForIt() {
     var hidden = new FakeEngine(anna, "lab/private");
     assertFails(ErrorCode.NO_SUCH_RECORD, () -> hidden.seenBy(bert));

@@ -53,10 +53,11 @@ record RunDirectory(RunRecords runs, RunJobs jobs, PermissionCheck permissions, 
   StoredRun requireControl(Caller caller, String id, String action) {
     StoredRun run = require(caller, id);
     if (!run.isControlledBy(caller)) {
+      String contact = run.account().equals(Caller.HOME.id()) ? "an administrator" : run.owner();
       throw new MillraceException(
           ErrorCode.ACCESS_DENIED,
           "run '%s': only its owner and administrators can %s: ask %s"
-              .formatted(id, action, run.owner()));
+              .formatted(id, action, contact));
     }
     return run;
   }
