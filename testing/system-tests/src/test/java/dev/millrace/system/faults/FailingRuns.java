@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.millrace.system.process.Cli;
 import dev.millrace.system.process.UpNode;
+import dev.millrace.testkit.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 
 /// A node for running commands that fail. It checks the messages of each failure, and that nothing
 /// is left.
@@ -125,12 +127,19 @@ final class FailingRuns implements AutoCloseable {
     return JSON.readTree(result.out());
   }
 
-  /// Checks that nothing was published, and that no attempt has files on the node.
+  /// Checks that nothing was published, and waits until no attempt has files on the node. A worker
+  /// closes a job's reusable sandbox in the background, after the job has ended.
   void nothingIsLeft() throws Exception {
     JsonNode stored = json("ls", "--recursive", "lab", "--json");
     assertThat(stored.findValuesAsText("key")).containsExactly("in");
     Path attempts = cli.home().resolve("sandbox").resolve("attempts");
-    assertThat(attempts).isEmptyDirectory();
+    Await.until("the removal of the attempts' files", () -> filesIn(attempts), List::isEmpty);
+  }
+
+  private static List<Path> filesIn(Path folder) throws IOException {
+    try (Stream<Path> files = Files.list(folder)) {
+      return files.toList();
+    }
   }
 
   /// A number of seconds for `sleep` that no other process on this machine uses.
