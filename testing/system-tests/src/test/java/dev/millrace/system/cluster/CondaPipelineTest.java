@@ -407,7 +407,8 @@ final class CondaPipelineTest {
       sh("echo 'word: configured' | $MILLRACE put - anna/remote/config.yaml");
 
       assertThat(sh("$MILLRACE workflow anna/remote -- snakemake made 2>&1"))
-          .contains("2 steps ran on the cluster:", "make.py");
+          .contains("2 steps ran on the cluster:", "make.py")
+          .containsOnlyOnce("AssertionError");
     } finally {
       web.stop(0);
     }

@@ -90,6 +90,8 @@ def adapt(options: Any) -> None:
     choose_containers()
     if not is_main(options):
         abandon_snakefile_threads()
+        # Only the main process may retry. A job would use up the rule's `retries` too, within this attempt's limits.
+        module("jobs").Job.restart_times = 0
     if getattr(options, "target_jobs", None):
         unescape_wildcards(options.target_jobs)
         # In version 9, a job of the default rule would delete a temporary output that the main process waits for.
