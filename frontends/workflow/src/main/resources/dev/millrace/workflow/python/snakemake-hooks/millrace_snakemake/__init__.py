@@ -90,7 +90,7 @@ def adapt(options: Any) -> None:
     choose_containers()
     if not is_main(options):
         abandon_snakefile_threads()
-        # Only the main process may retry. A job would use up the rule's `retries` too, within this attempt's limits.
+        # Leave retries to the main process. Otherwise, a job would also retry itself, with its step's limits unchanged.
         module("jobs").Job.restart_times = 0
     if getattr(options, "target_jobs", None):
         unescape_wildcards(options.target_jobs)
