@@ -1,6 +1,8 @@
 services:
   millrace:
     image: ${MILLRACE_IMAGE:-localhost/millrace} # docs/install.md says how to build it
+    # The ports are published on the host's loopback only, and such requests arrive from the bridge's address.
+    command: millrace up --set api.host=0.0.0.0 --set api.plain-http=on
     environment:
       MILLRACE_ROOT_USER: admin
       MILLRACE_ROOT_PASSWORD: ${MILLRACE_ROOT_PASSWORD:?choose a password}

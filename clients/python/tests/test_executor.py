@@ -575,11 +575,11 @@ for number in range(40):
     assert mr.open(f"{place}shelf.dat").read().count(b"entry") == 40
 
 
-def test_a_limit_that_may_have_cut_a_result_warns(mr: millrace.Client) -> None:
+def test_a_limit_that_may_have_cut_a_result_fails(mr: millrace.Client) -> None:
     def complain() -> None:
         print("Too many open files", file=sys.stderr)
 
-    with pytest.warns(millrace.MillraceWarning, match="may be incomplete.*open files"), mr.executor() as executor:
+    with pytest.raises(millrace.MillraceError, match="open files.*may be incomplete"), mr.executor() as executor:
         executor.submit(complain).result()
 
 
@@ -600,7 +600,6 @@ def test_work_that_is_not_stored_is_reported(mr: millrace.Client, place: str) ->
     warnings.simplefilter("ignore", ResourceWarning)
     reasons = {
         "outside": r"discarded \('../results/'",
-        "idle": r"stopped \('sleep'",
         "daemon": "daemon",
         "pool": "pool",
     }
@@ -610,3 +609,5 @@ def test_work_that_is_not_stored_is_reported(mr: millrace.Client, place: str) ->
             next(results)
             with pytest.warns(millrace.MillraceWarning, match=reason):
                 next(results)
+        with pytest.raises(millrace.MillraceError, match="'sleep' paused for too long"):
+            executor.submit(lose, "idle").result()

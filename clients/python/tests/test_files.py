@@ -236,3 +236,24 @@ def test_closing_a_generator_never_drops_or_replaces_a_file_silently(
     with pytest.warns(millrace.MillraceWarning, match="nothing was stored.*catch GeneratorExit"):
         assert close(write("second")) == b"first"
     assert close(write("third", catches=True)) == b"third"
+
+
+def test_a_folder_download_keeps_a_newer_edit(mr: millrace.Client, place: str, tmp_path: Path) -> None:
+    def upload(name: str, content: bytes, seconds: float) -> None:
+        (tmp_path / name).write_bytes(content)
+        os.utime(tmp_path / name, (seconds, seconds))
+        mr.put(tmp_path / name, place + name)
+
+    out = tmp_path / "out"
+    for name in "edited", "updated", "touched":
+        upload(name, b"old", 1_700_000_000.123456)
+    mr.get(place, out)
+    (out / "edited").write_bytes(b"new")
+    (out / "touched").touch()
+    upload("updated", b"two", 1_700_000_001)
+
+    with fails("PRECONDITION_FAILED", "1 of 3 left out"):
+        mr.get(place, out)
+    assert tree(out) == {"edited": b"new", "updated": b"two", "touched": b"old"}
+    mr.get(place, out, overwrite=True)
+    assert tree(out)["edited"] == b"old"

@@ -24,6 +24,24 @@ def test_programs_run_over_files_folders_and_patterns(mr: millrace.Client, place
     assert [entry.name for entry in mr.ls(job.output)] == [f"{place}out/1.txt", f"{place}out/2.log"]
 
 
+def test_a_command_gives_the_result_of_one_run_unless_it_is_split(mr: millrace.Client, place: str) -> None:
+    mr.put(b"1234567\n" * 1_500_000, f"{place}large")
+    count = "awk 'END {print NR}'"
+    assert mr.run(count, f"{place}large", shell=True).read() == b"1500000\n"
+    assert mr.run(count, f"{place}large", shell=True, split="none").read() == b"1500000\n"
+    assert len(mr.run(count, f"{place}large", shell=True, split="auto").read().split()) > 1
+
+
+def test_a_command_runs_again_unless_its_result_may_be_reused(mr: millrace.Client, place: str) -> None:
+    mr.put(b"a\n", f"{place}in")
+
+    def times(**options):
+        return {mr.run("date +%N", f"{place}in", shell=True, **options).read() for _ in range(2)}
+
+    assert len(times()) == 2
+    assert len(times(reuse=True)) == 1
+
+
 def test_run_takes_the_options_of_the_command_line(mr: millrace.Client, place: str, tmp_path: Path) -> None:
     mr.put(b"b\na\nb\n", f"{place}in/1.txt")
     mr.put(b"c\n", f"{place}in/2.log")
@@ -125,3 +143,20 @@ def test_an_idempotency_key_applies_to_one_request_of_one_account(mr: millrace.C
     with millrace.connect() as admin:
         jobs = [submit(mr, "sort", "1"), submit(mr, "sort", "2"), submit(mr, "count", "1"), submit(admin, "sort", "1")]
     assert (len(set(jobs)), submit(mr, "sort", "1")) == (4, jobs[0])
+
+
+def test_results_of_another_source_need_replace(mr: millrace.Client, place: str) -> None:
+    for ward, rate in ("north", 70), ("south", 80):
+        mr.put(f"time,HR\n2024-01-01T08:00:00,{rate}\n2024-01-01T08:01:00,72\n".encode(), f"{place}{ward}/bed.csv")
+    mr.run("sort", f"{place}north/", each=True, output=f"{place}sorted/").wait()
+    mr.analyse(f"{place}north/", output=f"{place}out/").wait()
+
+    with fails("PRECONDITION_FAILED", "replace=True"):
+        mr.run("sort", f"{place}south/", each=True, output=f"{place}sorted/")
+    with fails("PRECONDITION_FAILED", "replace=True"):
+        mr.analyse(f"{place}south/", output=f"{place}out/")
+    mr.run("sort", f"{place}south/", each=True, output=f"{place}sorted/", replace=True).wait()
+    mr.analyse(f"{place}south/", output=f"{place}out/", replace=True).wait()
+    for name in "sorted/bed.csv", "out/bed/cleaned.csv":
+        with mr.open(place + name) as file:
+            assert b",80" in file.read()

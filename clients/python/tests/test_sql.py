@@ -50,6 +50,17 @@ def test_a_question_is_answered(mr: millrace.Client, place: str, tmp_path: Path)
     assert any("day DATE" in note for note in result.notes)
 
 
+def test_questions_about_a_column_or_an_encoding_offer_python_answers(mr: millrace.Client, place: str) -> None:
+    mr.put("name,net amount\nJiří,$99\nEva,$120\n".encode("cp1250"), f"{place}a.csv")
+    query = f"""select max(name) n, max("net amount") m from '{place}a.csv'"""
+    with fails("ANSWER_NEEDED", "answers={'encoding': 'windows-1250'} (Central European: 'Jiří')"):
+        mr.sql(query)
+    with fails("ANSWER_NEEDED", "answers={'column.net amount': 'number'}"):
+        mr.sql(query, answers={"encoding": "windows-1250"})
+    result = mr.sql(query, answers={"encoding": "windows-1250", "column.net amount": "number"}, format="jsonl")
+    assert result.to_dicts() == [{"n": "Jiří", "m": 120}]
+
+
 def test_assumptions_are_warnings_and_an_empty_column_keeps_numbers(mr: millrace.Client, place: str) -> None:
     for name, cell in ("a", "98"), ("b", "140"), ("c", ""), ("d", "NA"):
         mr.put(f"id,hr\n1,{cell}\n".encode(), f"{place}in/{name}.csv")

@@ -108,8 +108,8 @@ services:
   no-variables:
     command: server /data
     environment: {}
-    x-key: minioadmin:minioadmin
-    x-says: [That key is publicly known]
+    x-key: minioadmin:$(cat /data/.millrace/root-secret)
+    x-says: [that file has its generated secret]
 
   bitnami:
     environment:

@@ -57,7 +57,7 @@ def _has_succeeded(job: Job, timeout: float | None) -> bool:
     return True
 
 
-def start(http: Http, source: Name, output: Name, template: str, answers: Mapping[str, str]) -> Analysis:
+def start(http: Http, source: Name, output: Name, template: str, answers: Mapping[str, str], replace: bool) -> Analysis:
     named = {one["name"]: one["json"] for one in http.call("GET", "/templates")["templates"]}
     if template not in named:
         raise MillraceError("NO_SUCH_RECORD", f"template {template!r}: not known: choose from {', '.join(named)}")
@@ -68,6 +68,7 @@ def start(http: Http, source: Name, output: Name, template: str, answers: Mappin
         warnings.warn(f"{file}: left out: {why}", stacklevel=3)
     if not found["recordings"]:
         raise MillraceError("NO_SUCH_FILE", f"{source}: no recordings: store csv, tsv, xlsx, hea, edf or bdf files")
+    confirmation = {"cutoff": http.call("GET", "/previews/cutoff")["sequence"]} if replace else {}
     analysis, jobs = Analysis(http, output), list[Job]()
     for recording in found["recordings"]:
         if len(jobs) >= _MOST_JOBS:
@@ -77,6 +78,7 @@ def start(http: Http, source: Name, output: Name, template: str, answers: Mappin
             "path": output.child(recording["name"]).key,
             "inputs": recording["inputs"],
             "template": found["templates"][recording["template"]],
+            **confirmation,
         }
         jobs.append(Job(http, http.call("POST", "/analyses", json=order)["job"], progress=False))
         analysis.jobs[recording["name"]] = jobs[-1]

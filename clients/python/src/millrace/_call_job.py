@@ -25,7 +25,7 @@ from ._stored_files import reference, with_field
 _POLL_MILLIS = 1000
 _PAUSE_SECONDS = 0.1
 # The other notes of a job that stores no files concern the runner, and not its calls.
-_NOTES_ABOUT_RESULTS = "the result may be incomplete", "the image's entry point"
+_NOTE_ABOUT_RESULTS = "the image's entry point"
 # A task is set aside when its program has failed this often.
 _TRIES = 2
 # The clocks of a gateway and of a master may differ.
@@ -101,7 +101,7 @@ class CallJob:
 
         def attempt(check: bool) -> str:
             request = self._request(batch, settings, command, check)
-            if self._posted:  # A different or restarted gateway doesn't know the idempotency key.
+            if self._posted:  # The idempotency key applies only if the body and the token are unchanged.
                 since = self._store.write(batch.shipped["calls"].digest, None)
                 for job in tagged(self._http, tag, since):
                     return str(job["id"])
@@ -173,7 +173,7 @@ class CallJob:
                     while done < len(self.runs) and (ended or (done in finished and done < len(self.runs) - 1)):
                         read = functools.partial(self._report, batch.positions[self.runs[done][0]])
                         notes = status.get("notes", []) if done == len(self.runs) - 1 else []
-                        about_result = [note for note in notes if note.startswith(_NOTES_ABOUT_RESULTS)]
+                        about_result = [note for note in notes if note.startswith(_NOTE_ABOUT_RESULTS)]
                         yield self.runs[done], _with_notes(patiently(read, self.is_wanted), about_result)
                         done += 1
                 own = [attempt["detail"] for attempt in faults if attempt["task"] == str(done)]

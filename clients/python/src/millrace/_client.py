@@ -42,7 +42,7 @@ LocalPath = str | os.PathLike[str]
 # RFC 8628, 3.5.
 _SLOW_DOWN_SECONDS = 5
 
-_SPLITS = ("auto", "lines", "csv", "fasta", "fastq", "records", "bytes", "whole")
+_SPLITS = ("auto", "none", "lines", "csv", "fasta", "fastq", "records", "bytes", "whole")
 
 
 def connect(
@@ -134,10 +134,12 @@ class Client:
                 _upload.put_file(self._http, file, stored, bar)
         return [str(stored) for stored in names.values()]
 
-    def get(self, source: str, target: LocalPath = ".") -> list[Path]:
-        """Downloads a file, or the contents of a folder, and returns the local paths. It replaces existing files.
+    def get(self, source: str, target: LocalPath = ".", *, overwrite: bool = False) -> list[Path]:
+        """Downloads a file, or the contents of a folder, and returns the local paths.
 
         Names that can't be files of their own inside `target` raise INVALID_KEY, after the others have arrived.
+        With a folder, local files that differ and are newer are kept and raise PRECONDITION_FAILED, unless `overwrite`
+        is set.
         """
         found, path = _files.find(self._http, Name.parse(source)), Path(target).expanduser()
         name = Name.parse(found.name)
@@ -146,20 +148,23 @@ class Client:
             raise MillraceError("NO_SUCH_KEY", f"{name}: it has no files: check the name with ls()")
         folder = _download.Folder(path) if found.is_folder or path.is_dir() or _ends_as_folder(target) else None
         skipped = len(found.name) - len(name.last)
-        written, refused = [], []
+        written, refused, kept = [], [], []
         with _progress.Bar("get", sum(entry.size for entry in entries), self._progress) as bar:
             for entry in entries:
                 try:
                     place = folder.place(entry.name[skipped:]) if folder else path
-                    if not entry.is_folder:
+                    if found.is_folder and not overwrite and _download.is_newer(self._http, entry, place):
+                        kept.append(f"{place}: it differs and is newer, so it was kept: add overwrite=True")
+                    elif not entry.is_folder:
                         _download.download(self._http, entry, place, bar)
                         written.append(place)
                 except MillraceError as error:
                     if error.code != "INVALID_KEY":
                         raise
                     refused.append(error.message)
-        if refused:
-            raise MillraceError("INVALID_KEY", "\n".join([f"{len(refused)} of {len(entries)} left out:", *refused]))
+        if left_out := refused + kept:
+            message = "\n".join([f"{len(left_out)} of {len(entries)} left out:", *left_out])
+            raise MillraceError("INVALID_KEY" if refused else "PRECONDITION_FAILED", message)
         return written
 
     def open(self, name: str, mode: str = "rb", *, encoding: str = "utf-8", newline: str | None = None) -> IO[Any]:
@@ -231,6 +236,7 @@ class Client:
         whole: bool = False,
         reduce: str | None = None,
         fresh: bool = False,
+        reuse: bool = False,
         memory: int | str | None = None,
         seconds: float | str | None = None,
         by_key: bool = False,
@@ -256,6 +262,7 @@ class Client:
         include: str | Iterable[str] = (),
         exclude: str | Iterable[str] = (),
         prune: bool = False,
+        replace: bool = False,
         no_clobber: bool = False,
         cores: float | None = None,
         processes: int | None = None,
@@ -269,8 +276,10 @@ class Client:
         """Starts a job over stored files, folders or patterns.
 
         `program` is a built-in program with its arguments, or with `shell` a command for the sandbox.
-        A command sees pieces of a large input unless `whole` is set, and `reduce` combines what its runs print.
+        A command gives the result of one run over all inputs. With `split`, it runs on pieces of them instead,
+        and with `whole` once for each file. `reduce` splits too, and combines what the runs print.
         With `each`, every input gets an output of its own in the folder `output`, named with any `output_extension`.
+        Unless `replace` is set, a folder gives way only to earlier results, and with `each` only of the same input.
         `rows` are dicts or a DataFrame in place of inputs, and the command runs once with the variables of each.
         With `no_clobber`, the job fails instead of replacing an existing file, even one that is saved while it runs.
         The other arguments are the options of `millrace run`. `with_files` is `--with`.
@@ -299,9 +308,15 @@ class Client:
         )
         if shell:
             unit = "whole" if uncut else split or ("records" if records else "auto")
+            cut = _set(unit=unit, headerLines=header, **records)
+            if unit == "auto":
+                cut["exact"] = split is None
+            if unit == "none" or (cut.get("exact") and not (reduce or header or header_prefix or keep_header)):
+                # With `unsplit`, a server that doesn't know `exact` still gives the same result.
+                cut |= {"unit": "lines", "unsplit": True}
             described = settings | _given(
                 command=program if isinstance(program, str) else shlex.join(program),
-                cut=_set(unit=unit, headerLines=header, **records),
+                cut=cut,
                 environmentArchive=environment and _programs.environment(self._http, environment),
                 shipped=[_programs.ship(self._http, one) for one in _several(ship)],
             )
@@ -322,9 +337,9 @@ class Client:
                 priority=priority,
                 volunteers=volunteers and verify,
                 unsandboxed=unsandboxed,
-                overwrite=no_clobber and "never",
+                overwrite="never" if no_clobber else replace and "always",
             ),
-            reuse="FRESH" if fresh else "ALLOWED",
+            reuse="FRESH" if fresh else "ALWAYS" if reuse else "ALLOWED",
             prune=prune,
             # An older server refuses this field, whereas it would ignore the new options.
             **_set(**{"needsRelease0.6": bool(key_separator or output_extension), "needsRelease0.7": no_clobber}),
@@ -334,10 +349,19 @@ class Client:
         return _jobs.Job(self._http, accepted["job"]["id"], self._progress, accepted.get("notes", ()))
 
     def analyse(
-        self, source: str, *, output: str, template: str = "standard", answers: Mapping[str, str] | None = None
+        self,
+        source: str,
+        *,
+        output: str,
+        template: str = "standard",
+        answers: Mapping[str, str] | None = None,
+        replace: bool = False,
     ) -> _analyses.Analysis:
-        """Starts the analysis of a stored recording, or of all in a folder. Each gets a folder in `output`."""
-        return _analyses.start(self._http, Name.parse(source), Name.parse(output), template, answers or {})
+        """Starts the analysis of a stored recording, or of all in a folder. Each gets a folder in `output`.
+
+        A result of another recording with the same name is replaced only if `replace` is set.
+        """
+        return _analyses.start(self._http, Name.parse(source), Name.parse(output), template, answers or {}, replace)
 
     def executor(
         self,

@@ -3,9 +3,11 @@
 import contextlib
 import errno
 import hashlib
+import io
 import os
 import re
 import stat
+import time
 from pathlib import Path
 from typing import BinaryIO
 
@@ -16,6 +18,8 @@ from ._progress import Bar
 
 BLOCK_BYTES = 1 << 20
 WINDOWS = os.name == "nt"
+# A time loses its nanoseconds on the way through Python's dates.
+_ROUNDING_SECONDS = 1e-5
 
 # Separators, drives, streams, devices, and the endings that Windows drops.
 _NOT_ON_WINDOWS = re.compile(
@@ -98,7 +102,7 @@ def download(http: Http, entry: Entry, target: Path, bar: Bar) -> None:
     part = target.with_name(f".millrace-{identity[:24]}.part")
     before = bar.done
     target.parent.mkdir(parents=True, exist_ok=True)
-    if part.is_symlink() or not re.fullmatch("[0-9a-f]{32}", entry.etag):
+    if part.is_symlink() or not _has_md5(entry):
         part.unlink(missing_ok=True)
     while True:
         with open_part(part, target) as file, Reader(http, entry) as reader:
@@ -110,7 +114,33 @@ def download(http: Http, entry: Entry, target: Path, bar: Bar) -> None:
             break
         part.unlink()
     bar.move_to(before + entry.size)
+    if entry.modified:
+        with contextlib.suppress(OSError):  # some file systems have no times
+            os.utime(part, (time.time(), entry.modified.timestamp()))
     os.replace(part, target)
+
+
+def is_newer(http: Http, entry: Entry, target: Path) -> bool:
+    """Whether `target` differs from the stored file, and was modified later."""
+    changed = entry.modified or entry.stored
+    if changed is None or not target.is_file():
+        return False
+    state = target.stat()
+    if state.st_mtime <= changed.timestamp() + _ROUNDING_SECONDS:
+        return False
+    if state.st_size != entry.size:
+        return True
+    if _has_md5(entry):
+        return md5(target) != entry.etag
+    with io.BufferedReader(Reader(http, entry)) as stored, target.open("rb") as local:
+        while block := local.read(BLOCK_BYTES):
+            if block != stored.read(len(block)):
+                return True
+    return False
+
+
+def _has_md5(entry: Entry) -> bool:
+    return bool(re.fullmatch("[0-9a-f]{32}", entry.etag))
 
 
 def md5(path: Path) -> str:

@@ -9,7 +9,9 @@ import warnings
 from collections.abc import Iterator
 
 _ARGUMENTS = {"time": "seconds=", "with": "with_files=", "exec": "shell=True", "companion": "companions="}
-_SWITCHES = "each|fresh|prune|unpack|files|by-key|as-file|keep-header|keep-braces|unsandboxed|volunteers|no-clobber"
+_SWITCHES = (
+    "each|fresh|prune|replace|unpack|files|by-key|as-file|keep-header|keep-braces|unsandboxed|volunteers|no-clobber"
+)
 _VALUES = (
     "time|with|exec|companion|memory|scratch|max-output|processes|cores|reduce|ship|environment|env|rows|ok-status"
     "|split|header-prefix|header|record-start|record-end|record-lines|include|exclude|priority|verify|key-separator"
@@ -20,7 +22,7 @@ _OPTION = re.compile(
     r"(?<!\w)'.*?'(?!\w)|\"[^\"]*\"|"
     rf"(?<![^\s(])--(?:({_SWITCHES})|({_VALUES})(?: (whole|csv|lines|N|\d+(?:,\d+)*))?)(?![\w-])"
 )
-_ANSWER = re.compile(r"(?:--answer )?(?:'([^']+)=([^'=]+)'|([^\s'(]+)=([^\s,;)]+))")
+_ANSWER = re.compile(r"(?:--answer )?(?:(?<!\S)'([^']+)=([^'=]+)'|([^\s'(]+)=([^\s,;)]+))")
 
 # fsspec takes an OSError for a missing file, so a server that is away must not become one.
 _NUMBERS = {

@@ -27,6 +27,7 @@ class Entry:
     version: str | None = None
     etag: str = dataclasses.field(default="", repr=False)
     is_link: bool = False
+    modified: datetime.datetime | None = dataclasses.field(default=None, repr=False, compare=False)
 
     @property
     def is_folder(self) -> bool:
@@ -41,7 +42,15 @@ def _entry(bucket: str, json: Any) -> Entry:
         json["version"],
         json["etag"].strip('"'),
         json.get("file", {}).get("kind") == "link",
+        _modified(json.get("file", {}).get("modified")),
     )
+
+
+def _modified(text: str | None) -> datetime.datetime | None:
+    """The time that the file had before it was uploaded, unless Python's dates can't express it."""
+    if not text or not (parts := re.fullmatch(r"((?!0000)\d{4}-.{14})(?:\.(\d+))?Z", text)):
+        return None
+    return datetime.datetime.fromisoformat(f"{parts[1]}.{parts[2] or '':0<6.6}+00:00")
 
 
 def stat(http: Http, name: Name, version: str | None = None) -> Entry:

@@ -168,7 +168,7 @@ class Http:
             )
         if code == "UNAUTHENTICATED" and not self.token and "/sign-in" not in response.request.url.path:
             message = f"server {self.server}: there is no token: call login(), or set MILLRACE_TOKEN"
-        of_job = response.request.url.path.startswith(("/api/v1/jobs", "/api/v1/sql"))
+        of_job = response.request.url.path.startswith(("/api/v1/jobs", "/api/v1/sql", "/api/v1/analyses"))
         return MillraceError(code, in_python_terms(message) if of_job else message, response.json().get("details"))
 
     def _broken(self, error: httpx.TransportError) -> MillraceError:

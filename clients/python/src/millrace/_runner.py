@@ -320,6 +320,9 @@ def _run(header: Any, calls: "list[Any]", patience: float, answer: int, outputs:
         size += len(outcome[1])
         if left_processes or outputs.has_stray_files() or (has_children and not _HAS_NAMESPACES):
             break
+    # Without stored files, a process that is still there can't add to any result.
+    for process in () if outputs.are_stored else _processes() - clean[1]:
+        _send_signal(os.kill, int(process), signal.SIGKILL)
     return report
 
 

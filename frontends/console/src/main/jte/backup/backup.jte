@@ -1,4 +1,5 @@
 @import dev.millrace.client.operation.BackupOperations.BackupInterval
+@import dev.millrace.client.operation.HealthOperations.Protection
 @import dev.millrace.console.backup.BackupPages
 @param dev.millrace.console.frame.ConsoleRequest request
 @param dev.millrace.client.operation.BackupOperations.BackupStatus view
@@ -19,7 +20,17 @@
   <div class="row">
     <button class="button ${view.targets().isEmpty() ? "button--primary" : ""}" type="button" hx-get="/backup/new">@template.frame.icon("plus")Back up to a folder</button>
     <button class="button" type="button" hx-get="/backup/new?s3=true">@template.frame.icon("plus")Back up to an S3 server</button>
+    !{var last = BackupPages.lastBackup(request);}
+    @if(last.has(Protection.NOT_PROTECTED))
+      <button class="button" type="button" hx-get="/backup/opt-out">Opt out of backups</button>
+    @endif
   </div>
+  @if(last.has(Protection.OPTED_OUT))
+    <form class="card card--padded stack" method="post" action="/backup/opt-in">
+      <p>An administrator has opted out of backups. Millrace doesn’t warn about files that have only one copy.</p>
+      <div class="row"><button class="button" type="submit">Turn the warning back on</button></div>
+    </form>
+  @endif
   !{var interval = view.schedule().interval();}
   @if(!view.targets().isEmpty() || interval != BackupInterval.OFF)
     <form class="card card--padded stack" method="post" action="/backup/schedule">

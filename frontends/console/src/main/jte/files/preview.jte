@@ -45,6 +45,8 @@
   @endif
 @elseif(preview instanceof Preview.Link link)
   <p>This symbolic link points to <code>${link.target()}</code>. It has no content of its own, so open that file instead.</p>
+@elseif(preview instanceof Preview.Undecoded problem)
+  @template.files.encoding(problem = problem, file = file.ref(), small = small)
 @elseif(preview instanceof Preview.Unreadable)
   <p class="problem">This version can’t be read at the moment. Try again, or contact your administrator.</p>
 @endif

@@ -51,7 +51,7 @@
       @endif
     `)
     @if(command && !view.isRule())
-      @template.jobs.group(title = "Splitting", only = "if-combined", open = !fields.value("split").equals("none") || fields.isSet("header", "header-prefix", "keep-header"), content = @`@template.jobs.splitting(fields)`)
+      @template.jobs.group(title = "Splitting", only = "if-combined", open = !fields.value("split").equals("exact") || fields.isSet("header", "header-prefix", "keep-header"), content = @`@template.jobs.splitting(fields)`)
     @endif
     @template.jobs.group(title = "Output options", only = command ? "" : "if-each", open = fields.isSet("output-extension", "files", "reduce", "by-key", "key-separator"), content = @`
       <div class="if-each">
@@ -90,6 +90,9 @@
       </div>
       @if(!view.isRule())
         @template.jobs.check(fields, "Ignore cached results", "fresh")
+        @if(command)
+          @template.jobs.check(fields, "Use cached results, because this command always gives the same output", "reuse")
+        @endif
         @if(!command || fields.isSet("volunteers"))
           @template.jobs.check(fields, "Use volunteer PCs, if the bucket allows it", "volunteers")
         @endif

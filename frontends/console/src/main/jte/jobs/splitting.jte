@@ -3,7 +3,8 @@
 <div class="field">
   <label for="split">Split input</label>
   <select class="input" id="split" name="split" autocomplete="off" aria-describedby="split-hint">
-    <option value="none">Don’t split: run once for all files</option>
+    <option value="exact">Only where the result stays the same</option>
+    <option value="none" selected="${split.equals("none")}">Don’t split: run once for all files</option>
     <option value="whole" selected="${split.equals("whole")}">Once for each file</option>
     <option value="auto" selected="${split.equals("auto")}">Automatically, by file format</option>
     <option value="lines" selected="${split.equals("lines")}">By line</option>
@@ -15,7 +16,7 @@
     <option value="record-lines" selected="${split.equals("record-lines")}">By record, with a fixed line count</option>
     <option value="bytes" selected="${split.equals("bytes")}">At any byte</option>
   </select>
-  <p class="field__hint" id="split-hint">Splitting is faster for large inputs. The command then runs once for each piece, and the outputs are joined in order, so a count or a mean gives one number per piece.</p>
+  <p class="field__hint" id="split-hint">By default, the result is the same as in a shell, and pipelines of standard tools still run in parallel. If you choose a way to split, the command runs once for each piece, and the outputs are joined in order, so a count or a mean gives one number per piece.</p>
 </div>
 @template.jobs.text(fields, "Record marker or line count", "record", "A marker is the text at the start of a record’s first or last line.")
 @template.jobs.text(fields, "Header lines", "header", "This many lines from the top of the file are repeated for every task.")

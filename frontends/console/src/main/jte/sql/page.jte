@@ -24,6 +24,9 @@
     </details>
     <div class="stack" id="sql-columns"></div>
   </form>
+  @if(view.question().isPresent())
+    @template.sql.question(view = view.question().get())
+  @endif
   @if(view.job().isPresent())
     @template.sql.result(request = request, view = view.job().get())
   @endif

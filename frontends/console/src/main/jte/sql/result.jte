@@ -11,6 +11,8 @@
       <span class="muted">${summary.waiting().orElse("The query is running.")}</span>
       <button class="button" type="button" id="stop-${summary.job().id().toString()}" hx-preserve="true" hx-get="${summary.url()}/cancel">Stop</button>
     </div>
+  @elseif(view.question().isPresent())
+    @template.sql.question(view = view.question().get())
   @elseif(!view.succeeded())
     <div class="problem job-text" role="alert">
       <p>${view.failure()}</p>

@@ -22,6 +22,7 @@ import dev.millrace.home.config.S3Config;
 import dev.millrace.home.config.SiteConfig;
 import dev.millrace.http.Hosts;
 import dev.millrace.http.HttpLimits;
+import dev.millrace.http.PlainHttp;
 import dev.millrace.http.Route;
 import dev.millrace.http.tls.SelfSignedCertificateStore;
 import dev.millrace.http.tls.ServerCertificates;
@@ -164,7 +165,7 @@ final class ApiListener implements AutoCloseable, NetworkSwitch.Servers {
     try {
       this.address =
           URI.create(
-              (site.plainHttp() ? "http://" : "https://")
+              (site.plainHttp() == PlainHttp.OFF ? "https://" : "http://")
                   + new Endpoint(binding.host(), server.port()));
       new RunningNode(ProcessHandle.current().pid(), address, Optional.of(s3.url())).publish(home);
     } catch (RuntimeException e) {
@@ -286,11 +287,11 @@ final class ApiListener implements AutoCloseable, NetworkSwitch.Servers {
     return s3.describe();
   }
 
-  private static void warnIfPlainHttpIsExposed(String setting, String host, boolean plainHttp) {
+  private static void warnIfPlainHttpIsExposed(String setting, String host, PlainHttp plainHttp) {
     try {
-      if (!InetAddress.getByName(host).isLoopbackAddress() && plainHttp) {
+      if (!InetAddress.getByName(host).isLoopbackAddress() && plainHttp == PlainHttp.ON) {
         LOG.warn(
-            "event=wide-bind host={} reason=\"others on the network can read what scripts send by plain HTTP: use https://, and set api.plain-http to off\"",
+            "event=wide-bind host={} reason=\"others on the network can read what scripts send by plain HTTP: use https://, and set api.plain-http to local\"",
             host);
       }
     } catch (UnknownHostException e) {

@@ -89,7 +89,10 @@ final class ClusterService {
       if (tryStep(node::step, /* starting= */ true)
           && node.membership().awaitOpen(Duration.ZERO)
           && tryStep(
-              () -> node.api().map(ApiListener::service).ifPresent(provisioning::apply),
+              () ->
+                  node.api()
+                      .map(ApiListener::service)
+                      .ifPresent(service -> provisioning.apply(service, home.folder())),
               /* starting= */ true)) {
         UpService.announce(terminal, home, node.api());
         return;

@@ -405,7 +405,7 @@ public final class EmbeddedNode implements Millrace {
   /// Returns a function that computes the active alerts from the previously active ones. Each map
   /// goes from an alert's key to its message.
   UnaryOperator<Map<String, String>> alertRules() {
-    return health.alerts(admin::nodes);
+    return health.alerts(this::publicUrl, admin::nodes);
   }
 
   private StoredAlertSettings alertSettings() {

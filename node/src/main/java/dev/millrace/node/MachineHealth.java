@@ -29,6 +29,7 @@ import dev.millrace.wire.member.LocalProblems;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -112,8 +113,10 @@ final class MachineHealth implements AutoCloseable {
   }
 
   /// Returns a function that computes the active alerts, given the alerts that were already sent.
-  UnaryOperator<Map<String, String>> alerts(Supplier<List<NodeInfo>> nodes) {
+  UnaryOperator<Map<String, String>> alerts(
+      Supplier<Optional<String>> consoleUrl, Supplier<List<NodeInfo>> nodes) {
     return storeHealth.alerts(
+        consoleUrl,
         alreadySent -> AlertRules.ofMachine(nodes.get(), report(false).redundancy(), alreadySent));
   }
 

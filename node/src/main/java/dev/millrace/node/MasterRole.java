@@ -27,6 +27,7 @@ import dev.millrace.home.HomeDisks;
 import dev.millrace.home.HomeTime;
 import dev.millrace.home.config.ClusterConfig;
 import dev.millrace.model.cluster.LedgerReport;
+import dev.millrace.model.cluster.Liveness;
 import dev.millrace.model.cluster.Problem;
 import dev.millrace.model.cluster.Role;
 import dev.millrace.monitoring.alerts.StoredAlertSettings;
@@ -44,6 +45,7 @@ import dev.millrace.records.Records;
 import dev.millrace.recovery.CatalogCopier;
 import dev.millrace.rights.volunteers.UnverifiedResultSearch;
 import dev.millrace.wire.FeatureFormat;
+import java.net.URI;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -273,6 +275,7 @@ final class MasterRole implements AutoCloseable {
               newTerm.catalog(),
               alerts::current,
               store.alerts(
+                  this::consoleUrl,
                   alreadySent -> AlertRules.ofCluster(admin.status().orElseThrow(), alreadySent)),
               channels -> FindingAlerts.of(newTerm.catalog(), channels),
               duties));
@@ -422,5 +425,21 @@ final class MasterRole implements AutoCloseable {
       maintenance.close();
       raiseHomeFormat();
     }
+  }
+
+  /// The console's address for the links in alerts: this master's `api.url`, or else a gateway's.
+  private Optional<String> consoleUrl() {
+    return context
+        .config()
+        .web()
+        .site()
+        .url()
+        .map(URI::toString)
+        .or(() ->
+            network.membership().map().with(Role.GATEWAY).stream()
+                .filter(member ->
+                    member.liveness() == Liveness.OPEN && member.addresses().apiPort() > 0)
+                .map(member -> "https://" + member.addresses().api())
+                .findFirst());
   }
 }

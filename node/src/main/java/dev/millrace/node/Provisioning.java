@@ -15,8 +15,10 @@ import dev.millrace.client.operation.Operation;
 import dev.millrace.facade.FrontendService;
 import dev.millrace.home.DefaultBuckets;
 import dev.millrace.home.FolderBuckets;
+import dev.millrace.home.RootSecretFile;
 import dev.millrace.home.StartVariables;
 import dev.millrace.home.StartVariables.Origin;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -31,7 +33,7 @@ record Provisioning(StartVariables requested, Terminal terminal) {
   }
 
   /// Creates everything that the variables request. Idempotent.
-  void apply(FrontendService service) {
+  void apply(FrontendService service, Path home) {
     Millrace store = service.as(Caller.HOME);
     if (!requested.ignored().isEmpty()) {
       print(
@@ -40,7 +42,18 @@ record Provisioning(StartVariables requested, Terminal terminal) {
                   .map(Text::printable)
                   .collect(Collectors.joining(", ")));
     }
-    requested.root().ifPresent(key -> attempt(key.variables(), () -> setRoot(service, key)));
+    requested
+        .root()
+        .ifPresent(key ->
+            attempt(
+                key.variables(),
+                () -> {
+                  if (key.origin() == Origin.MINIO_DEFAULT) {
+                    setGeneratedRoot(service, key, RootSecretFile.in(home));
+                  } else {
+                    setRoot(service, key);
+                  }
+                }));
     var buckets =
         new DefaultBuckets(
             store, service.s3(), requested.inPlaceOfMinio().isPresent(), this::print);
@@ -69,13 +82,28 @@ record Provisioning(StartVariables requested, Terminal terminal) {
     }
   }
 
-  /// Sets the root key. Two kinds of key might not be intended as an administrator's, so they are
-  /// set only if the store is empty or already has this root key (`mayBecomeRoot`):
-  ///
-  /// - A key from `MINIO_ACCESS_KEY`, because applications also use that variable. This restriction
-  ///   doesn't apply if Millrace was started in place of `minio server`.
-  /// - MinIO's default key. It is publicly known, so its secret also doesn't become the
-  ///   administrator's password for the console.
+  /// Sets a root key with a generated secret. Nobody asked for it, so it is set only if the store
+  /// is empty, already has it, or still has MinIO's publicly known default key.
+  private void setGeneratedRoot(
+      FrontendService service, StartVariables.RootKey known, RootSecretFile file) {
+    String id = known.accessKey();
+    String secret = file.readOrGenerate();
+    if (!service.mayBecomeRoot(id, secret) && !service.mayBecomeRoot(id, known.secretKey())) {
+      print(
+          "MINIO_ROOT_USER is not set: the store keeps its existing keys, and no root key was added");
+      return;
+    }
+    file.saveIfMissing(secret);
+    setRoot(
+        service, new StartVariables.RootKey(id, secret, file.path().toString(), known.origin()));
+    print(
+        "Its access key is '%s', and that file has its generated secret: to choose your own, set MINIO_ROOT_USER and MINIO_ROOT_PASSWORD"
+            .formatted(id));
+  }
+
+  /// Sets the root key. Applications also use `MINIO_ACCESS_KEY`, so a key from that variable is
+  /// set only if the store is empty or already has this root key (`mayBecomeRoot`), or if Millrace
+  /// was started in place of `minio server`.
   private void setRoot(FrontendService service, StartVariables.RootKey key) {
     if (key.origin() == Origin.ACCESS_KEY
         && requested.inPlaceOfMinio().isEmpty()
@@ -85,15 +113,8 @@ record Provisioning(StartVariables requested, Terminal terminal) {
               .formatted(key.variables()));
       return;
     }
-    boolean isMinioDefaultKey = key.origin() == Origin.MINIO_DEFAULT;
-    if (isMinioDefaultKey && !service.mayBecomeRoot(key.accessKey(), key.secretKey())) {
-      print(
-          "MINIO_ROOT_USER is not set: the store keeps its existing keys, and MinIO's default key was not added");
-      return;
-    }
     List<AccessKey> before = keys(service);
-    User root =
-        service.setRoot(key.accessKey(), key.secretKey(), /* signsIn= */ !isMinioDefaultKey);
+    User root = service.setRoot(key.accessKey(), key.secretKey(), /* signsIn= */ true);
     reportRevokedKeys(before, keys(service));
     print(
         "The administrator '%s' has the S3 key from %s%s"
@@ -101,10 +122,7 @@ record Provisioning(StartVariables requested, Terminal terminal) {
                 root.name(),
                 key.variables(),
                 root.active() ? "" : ", but is disabled: see 'millrace users enable'"));
-    if (isMinioDefaultKey) {
-      print(
-          "That key is publicly known, and can't be used to sign in to the console: set MINIO_ROOT_USER and MINIO_ROOT_PASSWORD");
-    } else if (key.secretKey().equals(StartVariables.DEFAULT_KEY)) {
+    if (key.secretKey().equals(StartVariables.DEFAULT_KEY)) {
       print(
           "That secret is publicly known, and administrators can run programs on this machine: choose a different one");
     }

@@ -22,6 +22,7 @@ import dev.millrace.wire.FeatureFormat;
 import dev.millrace.wire.crypto.MasterKeys;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
@@ -102,9 +103,11 @@ record StoreHealth(
   /// @param diskAndNodeAlerts computes the active disk and node alerts, given the alerts that were
   ///   already sent. It must call [#problems] or [#addTo], because those calls drive the search for
   ///   unverified volunteer output
-  UnaryOperator<Map<String, String>> alerts(UnaryOperator<Map<String, String>> diskAndNodeAlerts) {
+  UnaryOperator<Map<String, String>> alerts(
+      Supplier<Optional<String>> consoleUrl, UnaryOperator<Map<String, String>> diskAndNodeAlerts) {
     return FeatureAlerts.addedTo(
         catalog,
+        consoleUrl,
         sentAlerts -> {
           Map<String, String> alerts = new TreeMap<>(diskAndNodeAlerts.apply(sentAlerts));
           alerts.putAll(new DutyHealth(duties.get()).alerts(sentAlerts));

@@ -14,6 +14,9 @@ import java.util.stream.Stream;
 public final class Training {
   static final String USER = "trainee";
 
+  private static final String PIPELINE =
+      "tr -cs a-z '\\n' | cut -c1-9 | sort | uniq -c | sort -rn | head";
+
   private Training() {}
 
   /// Exits with the status of the first command that fails, or 0.
@@ -35,6 +38,13 @@ public final class Training {
             List.of("run", "count", "mr://training/sample"),
             List.of("run", "checksum", "sha256", "mr://training/sample"),
             List.of("run", "--unsandboxed", "--exec=wc -l", "--reduce=cat", "mr://training/sample"),
+            List.of(
+                "run",
+                "--unsandboxed",
+                "--exec=" + PIPELINE,
+                "mr://training/sample",
+                "-o",
+                fetched),
             List.of("get", "training/sample", "-o", fetched),
             List.of("stat", "training/sample"),
             List.of("ls", "--json", "training"),

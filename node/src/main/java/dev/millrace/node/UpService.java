@@ -28,7 +28,7 @@ final class UpService {
     LogSetup.toTerminal(terminal.context()::variable);
     NodeConfig config = node.config();
     var _ = node.token(); // Creates the token file, which commands need once the node listens.
-    Provisioning.read(terminal).apply(node.service());
+    Provisioning.read(terminal).apply(node.service(), node.home().folder());
     var binding =
         new ApiListener.Binding(
             config.apiHost(),

@@ -150,8 +150,22 @@ final class ProvisioningTest extends AbstractS3LabTest {
     }
     try (var node = EmbeddedNode.open(folder.resolve("new"))) {
       assertThat(List.of(start(ofImage, node), start(ofImage, node)))
-          .allMatch(it -> it.contains("That key is publicly known"));
+          .allMatch(it -> it.contains("generated secret"));
     }
+  }
+
+  @Test
+  void withoutVariablesAGeneratedSecretReplacesMiniosDefault() throws IOException {
+    var ofImage = Map.of("MILLRACE_MINIO_FOLDER", folder.toString());
+    start(Map.of(USER, "minioadmin", PASSWORD, "minioadmin"));
+
+    String said = start(ofImage, lab.node()) + start(ofImage, lab.node());
+
+    Path file = lab.node().home().folder().resolve("root-secret");
+    String secret = Files.readString(file).strip();
+    assertThat(said).contains(file.toString()).doesNotContain(secret);
+    assertThat(listing("minioadmin", "minioadmin")).isEqualTo("403 SignatureDoesNotMatch");
+    assertThat(listing("minioadmin", secret)).startsWith("200");
   }
 
   @Test
@@ -277,7 +291,8 @@ final class ProvisioningTest extends AbstractS3LabTest {
 
   private String start(Map<String, String> variables, EmbeddedNode node) {
     var said = new ByteArrayOutputStream();
-    Provisioning.read(Terminals.of(variables, folder, said)).apply(node.service());
+    Provisioning.read(Terminals.of(variables, folder, said))
+        .apply(node.service(), node.home().folder());
     return said.toString(UTF_8);
   }
 

@@ -34,7 +34,7 @@ public interface Access {
   /// each request. It need not be closed.
   Millrace as(Caller caller);
 
-  /// Returns the caller's [Jobs] API, for a submission that may be a retry. If this gateway has
+  /// Returns the caller's [Jobs] API, for a submission that may be a retry. If any gateway has
   /// recently seen the same idempotency key from the same account with the same session or token,
   /// `submit` returns the job that was started then.
   default Jobs idempotentJobs(Caller caller, String key) {

@@ -70,14 +70,24 @@ public interface Jobs {
       Orphans orphans) {
     /// Whether a job may reuse earlier results, and whether later jobs may reuse its result.
     public enum Reuse {
-      /// If the same job has run before, its result is returned without recomputing it. The server
-      /// uses `APART` instead for a workflow step, an unsandboxed job, and a program whose results
-      /// aren't repeatable.
+      /// If the same job has run before, and all that its result depends on is known, that result
+      /// is returned without recomputing it. This holds for instructions, queries, and pipelines of
+      /// standard tools. Other commands only skip the inputs of `each` whose outputs are up to
+      /// date. The server uses `APART` instead for a workflow step, an unsandboxed job, and a
+      /// program whose results aren't repeatable.
       ALLOWED,
       /// Everything is recomputed, and later jobs reuse the new result.
       FRESH,
       /// Everything is recomputed, and later jobs don't reuse the new result.
-      APART
+      APART,
+      /// Like `ALLOWED`, for any command. The caller vouches that the result depends only on the
+      /// job's inputs and options.
+      ALWAYS;
+
+      /// Whether an earlier job's outputs may stand in for this job's.
+      public boolean allowsEarlierResults() {
+        return this == ALLOWED || this == ALWAYS;
+      }
     }
 
     public JobRequest {

@@ -6,6 +6,12 @@ package dev.millrace.http;
 public interface HttpHandler {
   void handle(Exchange exchange);
 
+  /// Whether to serve this plain HTTP request, which comes from another machine that isn't a
+  /// trusted proxy. If not, the server refuses it, or redirects a browser to HTTPS.
+  default boolean takesRemotePlainHttp(Exchange exchange) {
+    return true;
+  }
+
   /// Whether requests may have a `Content-Encoding`. The server never decodes one.
   default boolean takesContentEncoding() {
     return false;

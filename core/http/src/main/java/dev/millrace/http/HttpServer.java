@@ -186,8 +186,7 @@ public final class HttpServer implements AutoCloseable {
   }
 
   /// If `enabled`, makes a server that was started on loopback listen on all interfaces. Otherwise,
-  /// returns it to loopback only. Other machines must use HTTPS. Local connections and their
-  /// requests are not affected.
+  /// returns it to loopback only. Local connections and their requests are not affected.
   ///
   /// @throws MillraceException UNAVAILABLE when the address cannot be bound. The server then keeps
   ///   its previous address
@@ -197,7 +196,6 @@ public final class HttpServer implements AutoCloseable {
     if (host.equals(previous) || !server.isRunning()) {
       return;
     }
-    runner.requireHttpsFromOtherMachines();
     try {
       connector.rebind(host, port);
     } catch (IOException e) {

@@ -6,6 +6,7 @@ import dev.millrace.base.ReadScope;
 import dev.millrace.base.Text;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.InetSocketAddress;
 import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
 import java.security.cert.X509Certificate;
@@ -94,9 +95,17 @@ final class JettyExchange implements Exchange {
         instanceof UnixDomainSocketAddress;
   }
 
-  /// Whether the connection comes from another machine, regardless of any proxy headers.
-  boolean isFromOtherMachine() {
-    return Listener.isRemote(request.getConnectionMetaData().getRemoteSocketAddress());
+  /// Whether the connection is unencrypted, and comes from another machine that isn't a trusted
+  /// proxy. A program on this machine that connects to one of its network addresses has that
+  /// address as its source too.
+  boolean isRemotePlainHttp() {
+    var connection = request.getConnectionMetaData();
+    return !connection.isSecure()
+        && connection.getRemoteSocketAddress() instanceof InetSocketAddress peer
+        && Listener.isRemote(peer)
+        && !proxies.contains(peer.getAddress())
+        && !(connection.getLocalSocketAddress() instanceof InetSocketAddress own
+            && own.getAddress().equals(peer.getAddress()));
   }
 
   private RequestOrigin origin() {

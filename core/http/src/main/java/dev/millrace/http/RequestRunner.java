@@ -58,7 +58,6 @@ final class RequestRunner extends Handler.Abstract {
 
   private final RunningRequests running = new RunningRequests();
   private volatile boolean stopping;
-  private volatile boolean remoteNeedsHttps;
 
   RequestRunner(
       HttpHandler handler,
@@ -151,11 +150,6 @@ final class RequestRunner extends Handler.Abstract {
     return stopping;
   }
 
-  /// From now on, rejects plain HTTP unless it comes from this machine.
-  void requireHttpsFromOtherMachines() {
-    remoteNeedsHttps = true;
-  }
-
   void refuseWhileStopping() {
     if (stopping) {
       throw new MillraceException(
@@ -198,7 +192,7 @@ final class RequestRunner extends Handler.Abstract {
 
   /// Calls the handler, and returns whether it has responded.
   private boolean callHandler(JettyExchange exchange) {
-    if (remoteNeedsHttps && exchange.isFromOtherMachine() && !exchange.secure()) {
+    if (exchange.isRemotePlainHttp() && !handler.takesRemotePlainHttp(exchange)) {
       redirectOrRejectPlainHttp(exchange);
     } else {
       handler.handle(exchange);
@@ -216,7 +210,9 @@ final class RequestRunner extends Handler.Abstract {
         || !exchange.header("Accept").orElse("").contains("text/html")) {
       throw new MillraceException(
           ErrorCode.ACCESS_DENIED,
-          "request: this node only accepts HTTPS from other machines: use " + url);
+          "request: this node only accepts HTTPS from other machines: use "
+              + url
+              + ", or set api.plain-http to on");
     }
     exchange.respond(
         new dev.millrace.http.Response(

@@ -10,12 +10,19 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 
 /// Identifies the drive that holds a folder. Device numbers can't be used for that, because they
 /// change from one mount to the next. An instance caches its results, so use it only briefly. Not
 /// thread-safe.
 public final class Drives {
   private static final String UUID_LINKS = "/dev/disk/by-uuid";
+
+  /// The file systems whose folders keep their creation time. A network share may not: Samba
+  /// derives it from other times, so it changes with the folder's contents.
+  private static final Set<String> STABLE_CREATION_TIMES =
+      Set.of(
+          "apfs", "btrfs", "ext2", "ext3", "ext4", "f2fs", "hfs", "ntfs3", "tmpfs", "xfs", "zfs");
 
   private final Map<Path, Drive> byFolder = new HashMap<>();
   private final Map<Path, Drive> byMountPoint = new HashMap<>();
@@ -67,10 +74,17 @@ public final class Drives {
     } catch (IOException | DirectoryIteratorException _) {
       // Only Linux has these links, and a container usually doesn't.
     }
+    return idByCreationTime(
+        Files.getFileStore(mountPoint).type(),
+        Files.readAttributes(mountPoint, BasicFileAttributes.class));
+  }
+
+  static String idByCreationTime(String fileSystemType, BasicFileAttributes top) {
     // A file system without creation times reports the modification time instead, or zero.
-    BasicFileAttributes top = Files.readAttributes(mountPoint, BasicFileAttributes.class);
-    return top.creationTime().equals(top.lastModifiedTime()) || top.creationTime().toMillis() <= 0
-        ? ""
-        : "created " + top.creationTime();
+    return STABLE_CREATION_TIMES.contains(fileSystemType)
+            && !top.creationTime().equals(top.lastModifiedTime())
+            && top.creationTime().toMillis() > 0
+        ? "created " + top.creationTime()
+        : "";
   }
 }

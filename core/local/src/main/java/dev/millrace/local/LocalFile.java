@@ -14,6 +14,7 @@ import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFileAttributes;
 import java.time.Instant;
 import java.time.temporal.ChronoField;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -135,17 +136,30 @@ public record LocalFile(
         local.kind(), sameTime.or(local::modified), stored.mode(), /* sparse= */ false);
   }
 
-  /// Reads the time of the file's last change (ctime) in nanoseconds, which a program can't set
-  /// back. Returns 0 if the system doesn't provide it, or the file is gone.
-  public long readChangeNanos() {
+  /// The metadata that reveals a change even if a program has restored the modification time.
+  ///
+  /// @param changeNanos the time of the last change (ctime), which a program can't set back
+  /// @param inode differs if another file has taken the path
+  public record Stamp(long changeNanos, long inode) {}
+
+  /// Reads the stamp. Its fields are 0 if the system doesn't provide them, or the file is gone.
+  public Stamp readStamp() {
     if (mode.isEmpty() || !regular()) {
-      return 0;
+      return new Stamp(0, 0);
     }
     try {
-      return ((FileTime) Files.getAttribute(path, "unix:ctime")).to(TimeUnit.NANOSECONDS);
+      Map<String, Object> unix = Files.readAttributes(path, "unix:ctime,ino");
+      return new Stamp(
+          ((FileTime) Objects.requireNonNull(unix.get("ctime"))).to(TimeUnit.NANOSECONDS),
+          ((Number) Objects.requireNonNull(unix.get("ino"))).longValue());
     } catch (IOException | UnsupportedOperationException | IllegalArgumentException _) {
-      return 0;
+      return new Stamp(0, 0);
     }
+  }
+
+  /// Reads [Stamp#changeNanos].
+  public long readChangeNanos() {
+    return readStamp().changeNanos();
   }
 
   /// Whether this is an ordinary file, and not a link, pipe or device.

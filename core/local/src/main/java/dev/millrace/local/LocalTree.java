@@ -95,6 +95,7 @@ public final class LocalTree extends LookaheadIterator<LocalTree.Found> {
 
   private final Deque<Level> levels = new ArrayDeque<>();
   private final DataFolders dataFolders = new DataFolders();
+  private final OutsideLinks outsideLinks = new OutsideLinks();
   private final Path root;
   private final Optional<Object> homeIdentity;
   private final SymlinkMode links;
@@ -126,6 +127,12 @@ public final class LocalTree extends LookaheadIterator<LocalTree.Found> {
 
   public Path root() {
     return root;
+  }
+
+  /// Reads the rest of the tree, and returns the links that [SymlinkMode#INSIDE] has refused.
+  OutsideLinks findOutsideLinks(StopSignal stop) {
+    forEachRemaining(_ -> stop.check());
+    return outsideLinks;
   }
 
   /// The path below the root of the folder in which the latest entry was found: empty for the root,
@@ -230,7 +237,7 @@ public final class LocalTree extends LookaheadIterator<LocalTree.Found> {
       return true; // Its name is not text, so no pattern can be compared with it.
     }
     boolean isFolder =
-        links == SymlinkMode.FOLLOW
+        links.follows()
             ? Files.isDirectory(child)
             : Files.isDirectory(child, LinkOption.NOFOLLOW_LINKS);
     return isFolder ? !filter.excludes(path + "/") : filter.accepts(path);
@@ -265,15 +272,21 @@ public final class LocalTree extends LookaheadIterator<LocalTree.Found> {
       attributes = FileModes.read(child, LinkOption.NOFOLLOW_LINKS);
       // A junction is a Windows link to a folder. It can be followed, but not stored as a link.
       boolean junction = attributes.isOther() && SymbolicLink.isJunction(child);
-      if (junction && links != SymlinkMode.FOLLOW) {
+      if (junction && !links.follows()) {
         return new Entry(
             name + "/",
             new Found.Reserved(folder.prefix() + name + "/", child, "a junction"),
             null);
       }
-      if ((junction || attributes.isSymbolicLink()) && links == SymlinkMode.FOLLOW) {
+      if ((junction || attributes.isSymbolicLink()) && links.follows()) {
         attributes = FileModes.read(child);
         linkedDataFolder = dataFolders.findEnclosing(child);
+        if (links == SymlinkMode.INSIDE && linkedDataFolder.isEmpty()) {
+          Path target = child.toRealPath();
+          if (!target.startsWith(root.toRealPath())) {
+            return new Entry(name, new Found.Failed(outsideLinks.add(child, target)), null);
+          }
+        }
       }
     } catch (IOException e) {
       return new Entry(name, new Found.Failed(unreadable(child, e)), null);

@@ -9,13 +9,16 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /// The notes in a job's [Provenance] that programs recognize. They are stored, so their text must
-/// never change. None contains a file name or any of a user's data.
+/// never change. None contains the name of an input or any of its data.
 public final class JobNotes {
   /// The beginning of a note about a limit that may have affected the result.
   public static final String INCOMPLETE = "the result may be incomplete, because ";
 
   /// The beginning of a note that is repeated from the job which computed a skipped output.
   public static final String EARLIER = "in an earlier run, ";
+
+  /// The beginning of the note that says how a command without a splitting option runs.
+  public static final String PLAN = "plan: ";
 
   private static final String SKIPPED = "skipped inputs:";
   private static final int MAX_SKIPPED_INPUTS = 1000;

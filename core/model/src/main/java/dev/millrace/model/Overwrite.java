@@ -19,7 +19,7 @@ import java.util.function.Function;
 /// @param rerunOf the job that this job repeats. The outputs of that job and of its other reruns
 ///   count as unchanged
 public record Overwrite(Mode mode, Optional<Long> cutoff, Optional<JobId> rerunOf) {
-  /// The default for the command line and the API.
+  /// The default for the command line and the API, unless the output is a folder.
   public static final Overwrite ALWAYS = of(Mode.ALWAYS);
 
   private static final String NOTE = "replaced what was saved while the job was running: ";
@@ -33,7 +33,8 @@ public record Overwrite(Mode mode, Optional<Long> cutoff, Optional<JobId> rerunO
     ALWAYS,
     /// Files that haven't changed.
     UNCHANGED,
-    /// Files that a job produced and that haven't changed. Automation rules use this mode.
+    /// Files that a job produced and that haven't changed. Automation rules use this mode, and so
+    /// do other jobs with an output folder by default.
     GENERATED,
     /// No file.
     NEVER;
@@ -116,7 +117,7 @@ public record Overwrite(Mode mode, Optional<Long> cutoff, Optional<JobId> rerunO
     boolean changed = cutoff.orElse(0L) > 0 && files.getFirst().sequence() > cutoff.orElseThrow();
     return new MillraceException(
         ErrorCode.PRECONDITION_FAILED,
-        "%s %s: %s, and the job may not replace %s: move or rename %s"
+        "%s %s: %s, and the job may not replace %s: move or rename %s%s"
             .formatted(
                 singleFile ? "output" : "outputs",
                 names(files),
@@ -126,7 +127,11 @@ public record Overwrite(Mode mode, Optional<Long> cutoff, Optional<JobId> rerunO
                         + " in the meantime"
                     : singleFile ? "a file with this name exists" : "files with these names exist",
                 singleFile ? "it" : "them",
-                singleFile ? "that file" : "those files"));
+                singleFile ? "that file" : "those files",
+                // A rule's job has this mode too, but no such option.
+                mode == Mode.GENERATED && rerunOf.isPresent()
+                    ? ", or use 'millrace run' with --replace"
+                    : ""));
   }
 
   /// The note for a job that has replaced these files although they had changed.

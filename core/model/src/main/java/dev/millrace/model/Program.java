@@ -71,6 +71,11 @@ public sealed interface Program {
     return this instanceof Executable command && command.cut().unit() == Cut.Unit.NONE;
   }
 
+  /// Whether this is a command with the unit [Cut.Unit#EXACT].
+  default boolean isExactCommand() {
+    return this instanceof Executable command && command.cut().unit() == Cut.Unit.EXACT;
+  }
+
   /// A program that is built into Millrace or provided by a plug-in.
   ///
   /// @param arguments the arguments as the user typed them. The instruction has already validated
@@ -97,11 +102,12 @@ public sealed interface Program {
     }
   }
 
-  /// A shell command that runs on each piece of the input. It reads standard input and writes
-  /// standard output.
+  /// A shell command that reads the input on standard input and writes standard output.
   ///
   /// @param command the text for the shell
-  /// @param cut how the input is split into pieces
+  /// @param cut how the input is split into pieces. `EXACT` becomes `AUTO` if another option
+  ///   decides that: a header option asks for splitting, and `each`, `rows` and `asFile` take whole
+  ///   files
   /// @param reduce a second command, which reads the first command's output for all pieces, in
   ///   order
   /// @param files whether the result consists of the files in the command's output folder instead
@@ -119,6 +125,18 @@ public sealed interface Program {
       shipped = List.copyOf(shipped);
       requireValidCommand("command", command);
       reduce.ifPresent(text -> requireValidCommand("reduce command", text));
+      boolean hasHeaderOption =
+          cut.headerLines() > 0 || settings.keepHeader() || !settings.headerPrefix().isEmpty();
+      if (cut.unit() == Cut.Unit.EXACT
+          && (hasHeaderOption || settings.each() || settings.rows() || settings.asFile())) {
+        cut =
+            new Cut(
+                Cut.Unit.AUTO,
+                cut.headerLines(),
+                cut.recordEnd(),
+                cut.recordStart(),
+                cut.recordLines());
+      }
     }
 
     /// Creates an executable with the default settings.
@@ -130,6 +148,11 @@ public sealed interface Program {
     @Override
     public Executable with(ProgramSettings other) {
       return new Executable(command, cut, reduce, files, shipped, other);
+    }
+
+    /// Returns a copy that splits its input in another way.
+    public Executable with(Cut other) {
+      return new Executable(command, other, reduce, files, shipped, settings);
     }
 
     /// Returns a copy with other shipped files.
@@ -208,12 +231,18 @@ public sealed interface Program {
       FASTQ,
 
       /// The input isn't split at all: one run of the command reads all files, in order.
-      NONE
+      NONE,
+      /// The default. The result is that of `NONE`, and the input is split only where that provably
+      /// makes no difference. A command with a reduce command is split as with `AUTO`, except that
+      /// a table stays whole, because it may have a header.
+      EXACT
     }
 
     public static final Cut LINES = new Cut(Unit.LINES, /* headerLines= */ 0, /* recordEnd= */ "");
     public static final Cut AUTO = new Cut(Unit.AUTO, /* headerLines= */ 0, /* recordEnd= */ "");
     public static final Cut NONE = new Cut(Unit.NONE, /* headerLines= */ 0, /* recordEnd= */ "");
+
+    public static final Cut EXACT = new Cut(Unit.EXACT, /* headerLines= */ 0, /* recordEnd= */ "");
 
     public Cut(Unit unit, int headerLines, String recordEnd) {
       this(unit, headerLines, recordEnd, /* recordStart= */ "", /* recordLines= */ 0);
@@ -223,7 +252,7 @@ public sealed interface Program {
     public boolean extended() {
       return switch (unit) {
         case BYTES, LINES, RECORDS, WHOLE -> !recordStart.isEmpty() || recordLines != 0;
-        case AUTO, CSV, FASTA, FASTQ, NONE -> true;
+        case AUTO, CSV, FASTA, FASTQ, NONE, EXACT -> true;
       };
     }
   }

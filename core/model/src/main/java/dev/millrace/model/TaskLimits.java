@@ -33,6 +33,9 @@ public record TaskLimits(
   private static final long MAX_BYTES = 1L << 50;
   private static final long MAX_MILLIS = TimeUnit.DAYS.toMillis(30);
 
+  /// The largest input for which the default limits apply unchanged.
+  private static final long USUAL_INPUT_BYTES = 128 * ByteUnits.MIB;
+
   /// The default limits.
   public static final TaskLimits USUAL =
       new TaskLimits(
@@ -68,6 +71,22 @@ public record TaskLimits(
   public TaskLimits withMemoryAtMost(long bytes) {
     return new TaskLimits(
         Math.min(memoryBytes, bytes), processes, milliCores, scratchBytes, outputBytes, timeMillis);
+  }
+
+  /// Returns the limits for a command that reads this much. Each limit on time, scratch space and
+  /// output that has its default value doubles whenever the input does, from 128 MiB on. Doubling
+  /// lets pieces of similar sizes share a sandbox.
+  public TaskLimits forInput(long inputBytes) {
+    long units =
+        Math.clamp(Math.ceilDiv(inputBytes, USUAL_INPUT_BYTES), 1, MAX_BYTES / USUAL.outputBytes);
+    long factor = Long.highestOneBit(2 * units - 1);
+    return new TaskLimits(
+        memoryBytes,
+        processes,
+        milliCores,
+        scratchBytes == USUAL.scratchBytes ? scratchBytes * factor : scratchBytes,
+        outputBytes == USUAL.outputBytes ? outputBytes * factor : outputBytes,
+        timeMillis == USUAL.timeMillis ? Math.min(MAX_MILLIS, timeMillis * factor) : timeMillis);
   }
 
   /// All limits except the number of cores, multiplied by `factor`.

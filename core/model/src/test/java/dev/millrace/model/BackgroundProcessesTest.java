@@ -14,33 +14,14 @@ final class BackgroundProcessesTest {
 
   @ParameterizedTest
   @ValueSource(
-      strings = {"wc -l", "grep 'a|b' 2>&1 | sort && echo \"x;y\"", "awk '{n++; print n}'"})
-  void pipelinesOfStandardToolsHaveNone(String text) {
-    assertThat(command(text)).matches(BackgroundProcesses::ruledOut);
-  }
-
-  @ParameterizedTest
-  @ValueSource(
       strings = {"tee >(gzip >out.gz)", "gzip >out.gz &", "sh -c 'cat & cat'", "setsid cat"})
   void shellSyntaxShowsThem(String text) {
-    assertThat(command(text))
-        .matches(BackgroundProcesses::usesBackgroundSyntax)
-        .doesNotMatch(BackgroundProcesses::ruledOut);
+    assertThat(command(text)).matches(BackgroundProcesses::usesBackgroundSyntax);
   }
 
   @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "./run.sh",
-        "cat | tool",
-        "cat\ntool",
-        "echo \"$(tool)\"",
-        "echo \\'; tool \\'",
-        "awk '{system(\"tool\")}'"
-      })
-  void otherProgramsMayHaveThem(String text) {
-    assertThat(command(text))
-        .doesNotMatch(BackgroundProcesses::usesBackgroundSyntax)
-        .doesNotMatch(BackgroundProcesses::ruledOut);
+  @ValueSource(strings = {"./run.sh", "grep 'a|b' 2>&1 | sort && echo", "a |& b &> log"})
+  void otherSyntaxDoesNot(String text) {
+    assertThat(command(text)).doesNotMatch(BackgroundProcesses::usesBackgroundSyntax);
   }
 }

@@ -60,10 +60,15 @@ public record OutputFolder(
   /// @param sets the output sets. Several have the same path if several jobs have left files there
   /// @param foreignFiles the paths of files that lie in a requested output's folder but belong to
   ///   no output set, such as files that a user added
+  /// @param foreignOutputs the requested outputs at whose own path lies a file that belongs to no
+  ///   output set
   /// @param markedFolders the requested outputs that have a folder marker at their own path or
   ///   below it. A folder marker is an empty object whose key ends with `/`
   public record Contents(
-      List<OutputSet> sets, List<String> foreignFiles, Set<String> markedFolders) {}
+      List<OutputSet> sets,
+      List<String> foreignFiles,
+      List<String> foreignOutputs,
+      Set<String> markedFolders) {}
 
   /// An earlier job, and those of its files that the listing has found so far.
   ///
@@ -106,6 +111,7 @@ public record OutputFolder(
       Set<String> outputs, boolean includeOtherPaths, Predicate<ObjectKey> skipped) {
     Map<Id128, Writer> writers = new HashMap<>();
     List<String> foreignFiles = new ArrayList<>();
+    List<String> foreignOutputs = new ArrayList<>();
     Set<String> markedFolders = new HashSet<>();
     Deque<ListRequest> requests = new ArrayDeque<>();
     prefixes(outputs, includeOtherPaths)
@@ -127,10 +133,12 @@ public record OutputFolder(
       for (Listed file : files) {
         // The *family* of a version id is the part that all versions from one job share.
         Writer writer = writers.get(JobVersions.family(file.version()));
-        // Add the file to its writer's output set. If it belongs to none, but lies inside a
-        // requested output's folder, report it as foreign.
-        if ((writer == null || !writer.addIfOwnOutput(path(file), file.in(bucket)))
-            && liesUnder(file, outputs)) {
+        if (writer != null && writer.addIfOwnOutput(path(file), file.in(bucket))) {
+          continue;
+        }
+        if (outputs.contains(path(file))) {
+          foreignOutputs.add(path(file));
+        } else if (liesUnder(file, outputs)) {
           foreignFiles.add(path(file));
         }
       }
@@ -142,6 +150,7 @@ public record OutputFolder(
             .filter(set -> includeOtherPaths || outputs.contains(set.path()))
             .toList(),
         foreignFiles,
+        foreignOutputs,
         markedFolders);
   }
 

@@ -29,13 +29,14 @@ public record FormatQuestion(String id, String question, List<Choice> choices) {
             .collect(Collectors.joining(" or "));
   }
 
-  /// Formats the question about one of several files, and how to answer it. For the time zone and
-  /// the order of day and month, it suggests one answer for all files. Any other answer could
-  /// change how the other files are read, so the suggested option names this file, as in `--answer
-  /// a.csv:dialect.decimal=comma`.
+  /// Formats the question about one of several files, and how to answer it. For the time zone, the
+  /// encoding and the order of day and month, it suggests one answer for all files. Any other
+  /// answer could change how the other files are read, so the suggested option names this file, as
+  /// in `--answer a.csv:dialect.decimal=comma`.
   public String messageAmongOthers(String file) {
     boolean safeForAllFiles =
         id.equals("clock.zone")
+            || id.equals(InvalidTextException.QUESTION)
             || choices.stream()
                 .anyMatch(choice -> choice.value().equals(TimeFormat.DAY_FIRST.word()));
     return safeForAllFiles

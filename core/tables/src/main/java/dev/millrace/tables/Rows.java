@@ -126,11 +126,6 @@ public interface Rows extends Closeable {
   interface Opener {
     Rows open() throws IOException;
 
-    /// Whether nothing in the file shows its encoding, so that it is read as Windows-1252.
-    default boolean guessesEncoding() {
-      return false;
-    }
-
     /// The table's separator, decimal mark, encoding and sheet, as far as they are known. By
     /// default, only the decimal mark is known, and it is a point.
     default Dialect dialect() {

@@ -1,25 +1,24 @@
 package dev.millrace.tables;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.github.luben.zstd.ZstdInputStreamNoFinalizer;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InputStreamReader;
-import java.nio.ByteBuffer;
-import java.nio.CharBuffer;
+import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.zip.GZIPInputStream;
 import org.apache.commons.compress.compressors.bzip2.BZip2CompressorInputStream;
 
 /// Opens a file as a table. Its first bytes decide whether it is a workbook, compressed, or text.
 public final class TableFile {
-  /// How much of a text file is examined to detect its encoding and separator.
+  /// How much of a text file is examined to detect its separator.
   private static final int HEAD_BYTES = 1 << 18;
+
+  /// A NUL among this many first characters shows that a file is binary.
+  private static final int BINARY_PROBE = 32;
 
   private static final Pattern NAME =
       Pattern.compile("(?i).+\\.(?:(?:csv|tsv|psv|tab|txt)(?:\\.gz|\\.zst|\\.bz2)?|xlsx?|ods)");
@@ -32,8 +31,8 @@ public final class TableFile {
     return NAME.matcher(fileName).matches();
   }
 
-  /// Opens a table, and detects its encoding and separator unless they are specified in `stated`.
-  /// Rows are limited to the size that suits recordings of measurements.
+  /// Opens a table, and detects its separator unless it is specified in `stated`. Rows are limited
+  /// to the size that suits recordings of measurements.
   public static Rows.Opener of(Source file, Dialect stated) throws IOException {
     return of(file, stated, Rows.Bounds.RECORDING);
   }
@@ -51,28 +50,28 @@ public final class TableFile {
     } catch (IOException e) {
       throw damaged(file.name());
     }
-    Charset charset = stated.encoding().map(Charset::forName).orElseGet(() -> charset(head));
-    String text = new String(head, charset);
-    // A NUL character near the start indicates a binary file.
-    if (text.chars().limit(32).anyMatch(c -> c == 0)) {
-      throw new UnreadableTableException(
-          file.name(), "not a text file", "save it as CSV or as xlsx");
+    String text;
+    try {
+      text = TextFile.decode(head, stated.encoding(), /* whole= */ head.length < HEAD_BYTES);
+    } catch (InvalidTextException e) {
+      boolean binary =
+          e.question().isPresent()
+              && IntStream.range(0, Math.min(head.length, BINARY_PROBE))
+                  .anyMatch(i -> head[i] == 0);
+      throw binary ? notText(file) : e.inTable(file.name());
+    }
+    if (text.chars().limit(BINARY_PROBE).anyMatch(c -> c == 0)) {
+      throw notText(file);
     }
     String separator = stated.separator().orElseGet(() -> String.valueOf(Separator.of(text)));
     return new Rows.Opener() {
       @Override
       public Rows open() throws IOException {
         return new TextRows(
-            file.name(),
-            new InputStreamReader(unpacked(file), charset),
+            TextFile.reader(unpacked(file), stated.encoding()),
+            failure -> readError(file, stated.encoding(), failure),
             separator.charAt(0),
             bounds);
-      }
-
-      @Override
-      public boolean guessesEncoding() {
-        // A Unicode encoding is detected from evidence. Windows-1252 is only the fallback.
-        return stated.encoding().isEmpty() && !charset.name().startsWith("UTF");
       }
 
       @Override
@@ -80,6 +79,48 @@ public final class TableFile {
         return new Dialect(Optional.of(separator), decimal, stated.encoding(), Optional.empty());
       }
     };
+  }
+
+  /// Returns an answer about the encoding only if this file raises that question. One answer can
+  /// then cover a folder or a rule without garbling the UTF-8 files in it.
+  public static Optional<String> encodingIfAsked(Source file, Optional<String> answer) {
+    // Text in an encoding that isn't a superset of ASCII, such as UTF-16, can pass for UTF-8.
+    if (answer.isEmpty()
+        || isZip(file)
+        || !new String(new byte[] {'a'}, Charset.forName(answer.get())).equals("a")) {
+      return answer;
+    }
+    try (InputStream in = unpacked(file)) {
+      TextFile.check(in, Optional.empty());
+      return Optional.empty();
+    } catch (InvalidTextException _) {
+      return answer;
+    } catch (IOException _) {
+      throw damaged(file.name());
+    }
+  }
+
+  private static UnreadableTableException notText(Source file) {
+    return new UnreadableTableException(
+        file.name(),
+        "not a text file, or UTF-16 without a byte order mark",
+        "save it as CSV in UTF-8 or as xlsx, or specify its encoding, such as utf-16le");
+  }
+
+  /// Explains why reading a text file failed. If a byte is invalid, the file is read again to find
+  /// the line.
+  private static RuntimeException readError(
+      Source file, Optional<String> encoding, IOException failure) {
+    if (failure instanceof CharacterCodingException) {
+      try (InputStream in = unpacked(file)) {
+        TextFile.check(in, encoding);
+      } catch (InvalidTextException e) {
+        return e.inTable(file.name());
+      } catch (IOException _) {
+        return damaged(file.name());
+      }
+    }
+    return damaged(file.name());
   }
 
   public static UnreadableTableException damaged(String file) {
@@ -123,28 +164,5 @@ public final class TableFile {
 
   private static boolean begins(byte[] bytes, String hex) {
     return HexFormat.of().formatHex(bytes, 0, Math.min(4, bytes.length)).startsWith(hex);
-  }
-
-  /// Detects the encoding from a byte order mark. UTF-16 without a mark is recognized by the zero
-  /// bytes in its first two characters. Any other text is UTF-8 if it is valid as such, and
-  /// otherwise Windows-1252.
-  private static Charset charset(byte[] head) {
-    if (begins(head, "fffe0000") || begins(head, "0000feff")) {
-      return StandardCharsets.UTF_32;
-    }
-    if (begins(head, "fffe") || (head.length > 3 && head[0] != 0 && head[1] == 0 && head[3] == 0)) {
-      return StandardCharsets.UTF_16LE;
-    }
-    if (begins(head, "feff") || (head.length > 3 && head[1] != 0 && head[0] == 0 && head[2] == 0)) {
-      return StandardCharsets.UTF_16BE;
-    }
-    // `false` tells the decoder that more input may follow, because `head` can end in the middle of
-    // a character. `efbbbf` is UTF-8's byte order mark.
-    boolean valid =
-        !UTF_8
-            .newDecoder()
-            .decode(ByteBuffer.wrap(head), CharBuffer.allocate(head.length), false)
-            .isError();
-    return valid || begins(head, "efbbbf") ? UTF_8 : Charset.forName("windows-1252");
   }
 }

@@ -26,13 +26,13 @@ public record TableHead(Rows.Opener opener, List<Rows.Line> rows, Rows.Line firs
   /// such as `Device:`.
   private static final Pattern REMARK = Pattern.compile("(?s)#.*\\S\\s.*|.*[:=]");
 
-  /// Reads the first rows, detects the encoding and separator unless they are specified, and finds
-  /// the end of the title.
+  /// Reads the first rows, detects the separator unless it is specified, and finds the end of the
+  /// title.
   ///
   /// @param stated the format settings that the user specified
   /// @param checkCancelled throws if the work is cancelled
   /// @throws UnreadableTableException if the file is empty, damaged or not text
-  /// @throws AmbiguousFileException if a workbook has several sheets
+  /// @throws AmbiguousFileException if a workbook has several sheets, or the encoding is unknown
   public static TableHead of(Source file, Dialect stated, Runnable checkCancelled)
       throws IOException {
     var reader = new Reader(file, stated.encoding(), checkCancelled);

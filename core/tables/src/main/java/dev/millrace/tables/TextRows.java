@@ -5,6 +5,7 @@ import java.io.Reader;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Reads CSV (RFC 4180) with any separator and any line endings. Spaces around a cell are removed.
@@ -18,8 +19,8 @@ final class TextRows implements Rows {
   /// precedes it.
   private record Ahead(String lineEnd, String line) {}
 
-  private final String file;
   private final Reader reader;
+  private final Function<IOException, RuntimeException> readError;
   private final char separator;
   private final Bounds bounds;
   private final char[] buffer = new char[1 << 14];
@@ -39,9 +40,14 @@ final class TextRows implements Rows {
 
   private long lines;
 
-  TextRows(String file, Reader reader, char separator, Bounds bounds) {
+  /// @param readError creates the exception to throw when `reader` fails
+  TextRows(
+      Reader reader,
+      Function<IOException, RuntimeException> readError,
+      char separator,
+      Bounds bounds) {
     this.bounds = bounds;
-    this.file = file;
+    this.readError = readError;
     this.reader = reader;
     this.separator = separator;
   }
@@ -203,6 +209,8 @@ final class TextRows implements Rows {
     return partial.isEmpty() ? null : lineWithoutBom();
   }
 
+  /// Files that were concatenated, as by `cat *.csv`, still have a byte order mark before each
+  /// later header. It is a valid character there, so the decoder keeps it.
   private String lineWithoutBom() {
     return partial.substring(!partial.isEmpty() && partial.charAt(0) == '\uFEFF' ? 1 : 0);
   }
@@ -213,7 +221,7 @@ final class TextRows implements Rows {
       bufferLimit = Math.max(0, reader.read(buffer));
       return bufferLimit > 0;
     } catch (IOException e) {
-      throw TableFile.damaged(file);
+      throw readError.apply(e);
     }
   }
 

@@ -12,6 +12,7 @@ import java.nio.charset.Charset;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,7 +31,7 @@ final class TableFileTest {
       TEXT.lines().map(line -> List.of(line.split(",", -1))).toList();
 
   @ParameterizedTest
-  @ValueSource(strings = {"UTF-8", "UTF-16", "UTF-16LE", "x-UTF-16LE-BOM", "windows-1252"})
+  @ValueSource(strings = {"UTF-8", "UTF-16", "x-UTF-16LE-BOM", "x-UTF-32LE-BOM"})
   void encodingsSeparatorsAndLineEndingsChangeNothing(String charset) throws IOException {
     for (String separator : List.of(",", ";", "\t")) {
       for (String ending : List.of("\n", "\r\n", "\r")) {
@@ -38,6 +39,30 @@ final class TableFileTest {
         assertThat(read(text.getBytes(Charset.forName(charset)))).as(text).isEqualTo(CELLS);
       }
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 100_000})
+  void anotherEncodingIsAskedForWhereverItShows(int rowsBefore) throws IOException {
+    byte[] file =
+        ("id,name\n" + "1,Ann\n".repeat(rowsBefore) + "2,Jiří\n")
+            .getBytes(Charset.forName("windows-1250"));
+
+    assertThatThrownBy(() -> read(file))
+        .isInstanceOf(AmbiguousFileException.class)
+        .hasMessageStartingWith(
+            "in.csv: line %s is not UTF-8 text: add --answer dialect.encoding=windows-1252",
+            rowsBefore + 2);
+    assertThat(read(file, "windows-1250").getLast()).containsExactly("2", "Jiří");
+  }
+
+  @Test
+  void utf16WithoutAMarkIsReadOnlyOnceItIsNamed() throws IOException {
+    for (String text : List.of(TEXT, "a,b\n")) {
+      assertThatThrownBy(() -> read(text.getBytes(Charset.forName("UTF-16LE"))))
+          .hasMessageContaining("UTF-16 without a byte order mark");
+    }
+    assertThat(read(TEXT.getBytes(Charset.forName("UTF-16LE")), "utf-16le")).isEqualTo(CELLS);
   }
 
   @Test
@@ -62,8 +87,18 @@ final class TableFileTest {
   }
 
   private static List<List<String>> read(byte[] file) throws IOException {
+    return read(file, Dialect.UNKNOWN);
+  }
+
+  private static List<List<String>> read(byte[] file, String encoding) throws IOException {
+    return read(
+        file,
+        new Dialect(Optional.empty(), Optional.empty(), Optional.of(encoding), Optional.empty()));
+  }
+
+  private static List<List<String>> read(byte[] file, Dialect stated) throws IOException {
     List<List<String>> cells = new ArrayList<>();
-    try (Rows rows = TableFile.of(Source.of("in.csv", file), Dialect.UNKNOWN).open()) {
+    try (Rows rows = TableFile.of(Source.of("in.csv", file), stated).open()) {
       for (Rows.Line row = rows.next(); row != null; row = rows.next()) {
         cells.add(List.copyOf(row.cells()));
       }

@@ -55,11 +55,14 @@ public final class FeatureFormat {
   /// Adds the features of release 0.8.
   public static final int RELEASE_08 = 14;
 
+  /// Adds the features of release 0.9, such as commands that are split only where that is exact.
+  public static final int RELEASE_09 = 15;
+
   private FeatureFormat() {}
 
   /// The highest format that this release supports. Entries in older formats are read and executed
   /// with their original behaviour.
   public static int newest() {
-    return RELEASE_08;
+    return RELEASE_09;
   }
 }

@@ -40,7 +40,7 @@ final class FeatureFormatTest {
 
   @Test
   void theNewestFormatHasItsLayoutsHere() {
-    assertThat(FeatureFormat.newest()).isEqualTo(14);
+    assertThat(FeatureFormat.newest()).isEqualTo(15);
   }
 
   @Test

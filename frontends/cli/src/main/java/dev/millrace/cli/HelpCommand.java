@@ -4,6 +4,7 @@ import dev.millrace.base.Clock;
 import dev.millrace.base.Text;
 import dev.millrace.cli.command.Arguments;
 import dev.millrace.cli.command.Command;
+import dev.millrace.cli.command.ProductVersion;
 import dev.millrace.cli.command.Session;
 import dev.millrace.cli.command.Syntax;
 import dev.millrace.cli.command.UsageException;
@@ -11,7 +12,6 @@ import dev.millrace.cli.help.ManPage;
 import dev.millrace.cli.help.PageText;
 import dev.millrace.cli.help.ProgramPage;
 import dev.millrace.cli.jobs.ProgramPages;
-import dev.millrace.cli.process.VersionCommand;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
@@ -41,7 +41,7 @@ final class HelpCommand implements Command {
       String today =
           LocalDate.ofInstant(Instant.ofEpochMilli(Clock.system().currentMillis()), ZoneOffset.UTC)
               .toString();
-      show(session, ManPage.of(CommandPages.buildManual(session), VersionCommand.version(), today));
+      show(session, ManPage.of(CommandPages.buildManual(session), ProductVersion.current(), today));
     } else if (words.isEmpty()) {
       show(session, overview());
     } else if (words.size() == 2 && words.getFirst().equals(RUN)) {

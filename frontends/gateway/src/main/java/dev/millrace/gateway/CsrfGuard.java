@@ -6,6 +6,7 @@ import dev.millrace.base.Text;
 import dev.millrace.base.Url;
 import dev.millrace.http.Exchange;
 import dev.millrace.http.HttpHandler;
+import dev.millrace.http.PlainHttp;
 import java.net.URI;
 import java.util.Locale;
 import java.util.Optional;
@@ -20,6 +21,8 @@ import java.util.Set;
 final class CsrfGuard implements HttpHandler {
   private static final int MISDIRECTED_REQUEST = 421;
   private static final Set<String> READ_METHODS = Set.of("GET", "HEAD", "OPTIONS");
+
+  private static final Set<String> PROBE_PATHS = Set.of("/health/live", "/health/ready");
 
   private final ApiConfig config;
   private volatile HostNames hosts;
@@ -52,13 +55,18 @@ final class CsrfGuard implements HttpHandler {
                   .formatted(Text.printable(authority))));
       return;
     }
-    if (!site.plainHttp() && !exchange.local() && !exchange.secure()) {
+    if (site.plainHttp() == PlainHttp.OFF && !exchange.local() && !exchange.secure()) {
       throw new MillraceException(
           ErrorCode.ACCESS_DENIED,
           "request: this node only accepts HTTPS: use https://" + Text.printable(authority));
     }
     checkSite(exchange, authority);
     next.handle(exchange);
+  }
+
+  @Override
+  public boolean takesRemotePlainHttp(Exchange exchange) {
+    return site.plainHttp() == PlainHttp.ON || PROBE_PATHS.contains(exchange.path());
   }
 
   @Override

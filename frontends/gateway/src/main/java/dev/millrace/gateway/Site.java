@@ -1,6 +1,7 @@
 package dev.millrace.gateway;
 
 import dev.millrace.http.Hosts;
+import dev.millrace.http.PlainHttp;
 import dev.millrace.http.TrustedProxies;
 import dev.millrace.model.Endpoint;
 import java.net.InetAddress;
@@ -12,12 +13,11 @@ import java.util.Optional;
 ///
 /// @param names additional host names that clients may use
 /// @param url the public URL, including any path prefix of a proxy, or empty to derive it
-/// @param plainHttp whether the port also accepts plain HTTP
 public record Site(
-    List<String> names, Optional<URI> url, TrustedProxies proxies, boolean plainHttp) {
+    List<String> names, Optional<URI> url, TrustedProxies proxies, PlainHttp plainHttp) {
   /// The site of a node that has none of these settings.
   public static final Site STANDARD =
-      new Site(List.of(), Optional.empty(), TrustedProxies.NONE, true);
+      new Site(List.of(), Optional.empty(), TrustedProxies.NONE, PlainHttp.LOCAL);
 
   public Site {
     names = List.copyOf(names);
@@ -40,7 +40,7 @@ public record Site(
     } else if (listensOnAllAddresses) {
       shown = HostNames.mainAddress();
     }
-    boolean plain = plainHttp && Hosts.isLoopback(shown);
+    boolean plain = plainHttp != PlainHttp.OFF && Hosts.isLoopback(shown);
     return URI.create((plain ? "http://" : "https://") + new Endpoint(shown, port));
   }
 }

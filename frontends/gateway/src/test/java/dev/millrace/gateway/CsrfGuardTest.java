@@ -8,6 +8,7 @@ import dev.millrace.client.api.BearerToken;
 import dev.millrace.http.Exchange;
 import dev.millrace.http.HttpLimits;
 import dev.millrace.http.HttpServer;
+import dev.millrace.http.PlainHttp;
 import dev.millrace.http.Response;
 import dev.millrace.http.TrustedProxies;
 import java.io.IOException;
@@ -25,7 +26,7 @@ class CsrfGuardTest {
           List.of("Files.Example"),
           Optional.of(URI.create("https://public.example")),
           TrustedProxies.parse(List.of("127.0.0.1", "10.1.0.0/16")),
-          true);
+          PlainHttp.LOCAL);
 
   /// @param headers separated by `&`
   private static String send(Site site, String method, String host, String headers)
@@ -136,7 +137,7 @@ class CsrfGuardTest {
 
   @Test
   void plainHttpCanBeOff() throws IOException {
-    Site site = new Site(List.of(), Optional.empty(), PROXIED.proxies(), false);
+    Site site = new Site(List.of(), Optional.empty(), PROXIED.proxies(), PlainHttp.OFF);
     assertThat(send(site, "GET", "localhost:1", "Accept: */*"))
         .startsWith("HTTP/1.1 403")
         .contains("https://localhost:1");

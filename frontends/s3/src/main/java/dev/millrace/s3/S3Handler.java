@@ -7,6 +7,7 @@ import dev.millrace.base.Text;
 import dev.millrace.client.s3.S3Access;
 import dev.millrace.http.Exchange;
 import dev.millrace.http.HttpHandler;
+import dev.millrace.http.PlainHttp;
 import dev.millrace.http.Response;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.catalog.FeedEntry;
@@ -159,7 +160,7 @@ final class S3Handler implements HttpHandler {
   /// @param sent the request as the client sent it, before `RequestFilter` removes the headers that
   ///   its operation doesn't support
   private void serve(Exchange exchange, S3Request sent, Map<String, String> responseHeaders) {
-    if (!config.plainHttp() && !exchange.secure()) {
+    if (config.plainHttp() == PlainHttp.OFF && !exchange.secure()) {
       throw S3Error.ACCESS_DENIED.exception("This endpoint only accepts HTTPS");
     }
     Optional<HealthProbe> probe = HealthProbe.of(sent);
@@ -233,6 +234,19 @@ final class S3Handler implements HttpHandler {
       operation.handler().accept(call);
     } catch (RuntimeException e) {
       throw body.failure().isPresent() ? body.failure().get() : e;
+    }
+  }
+
+  @Override
+  public boolean takesRemotePlainHttp(Exchange exchange) {
+    return config.plainHttp() == PlainHttp.ON || isProbe(exchange);
+  }
+
+  private boolean isProbe(Exchange exchange) {
+    try {
+      return HealthProbe.of(S3Request.of(exchange, config.domains())).isPresent();
+    } catch (S3Exception _) {
+      return false;
     }
   }
 

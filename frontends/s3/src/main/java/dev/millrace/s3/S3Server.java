@@ -5,6 +5,7 @@ import dev.millrace.client.s3.S3Access;
 import dev.millrace.http.HttpConfig;
 import dev.millrace.http.HttpLimits;
 import dev.millrace.http.HttpServer;
+import dev.millrace.http.PlainHttp;
 import dev.millrace.http.TrustedProxies;
 import java.time.Duration;
 import java.util.List;
@@ -26,7 +27,6 @@ public final class S3Server implements AutoCloseable {
   /// @param port 0 for any free port
   /// @param domains the lowercase host names under which `BUCKET.NAME` addresses a bucket
   /// @param https empty for plain HTTP only
-  /// @param plainHttp whether requests without HTTPS are accepted
   /// @param corsOrigins patterns for the origins that may call a bucket that has no CORS rules
   public record Config(
       String bind,
@@ -34,7 +34,7 @@ public final class S3Server implements AutoCloseable {
       List<String> domains,
       Optional<Supplier<SSLContext>> https,
       TrustedProxies proxies,
-      boolean plainHttp,
+      PlainHttp plainHttp,
       List<String> corsOrigins) {
     public Config {
       domains = List.copyOf(domains);

@@ -4,6 +4,7 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Failures;
 import dev.millrace.base.Platform;
 import dev.millrace.local.KeyFolder;
+import dev.millrace.local.LocalFile;
 import dev.millrace.local.LocalNames;
 import dev.millrace.local.LocalTree;
 import dev.millrace.local.PathNames;
@@ -36,6 +37,16 @@ public record ExtraFiles(
   /// Windows. Such an object goes to neither callback.
   public void find(
       LocalTree tree, KeyFilter filter, Consumer<Listed> matched, Consumer<Listed> extra) {
+    find(tree, filter, matched, extra, _ -> {});
+  }
+
+  /// Like the method above, and passes each local file that isn't stored to `unstored`.
+  void find(
+      LocalTree tree,
+      KeyFilter filter,
+      Consumer<Listed> matched,
+      Consumer<Listed> extra,
+      Consumer<LocalFile> unstored) {
     var names = new LocalNames(tree.root());
     Set<Path> skipped = new HashSet<>();
     Map<String, Listed> folders = new LinkedHashMap<>();
@@ -56,7 +67,7 @@ public record ExtraFiles(
         case FolderDiff.Step.Reserved reserved -> skipped.add(reserved.path());
         case FolderDiff.Step.Failed failed -> throw failed.error();
         case FolderDiff.Step.Pair pair when pair.local().isPresent() ->
-            pair.stored().ifPresent(matched);
+            pair.stored().ifPresentOrElse(matched, () -> unstored.accept(pair.local().get()));
         case FolderDiff.Step.Pair pair -> {
           Listed listed = pair.stored().orElseThrow();
           Optional<String> problem =

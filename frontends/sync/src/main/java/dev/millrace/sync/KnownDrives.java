@@ -26,9 +26,11 @@ import java.util.function.Supplier;
 /// unmounted drive looks like a folder that was emptied, and a different drive at the same mount
 /// point like a folder whose files were all replaced. Not thread-safe.
 ///
-/// Three [StateFiles] are involved. `drives` lists the mount points that any `sync` has uploaded
+/// Four [StateFiles] are involved. `drives` lists the mount points that any `sync` has uploaded
 /// from. `…-drives.txt` has the id of each drive within one source folder. `…-swapped.txt` lists
 /// the stored files that were missing when a swap was detected, until each is seen again.
+/// `…-doubted.txt` does the same for a drive that has the known id but none of the known files. It
+/// may have been emptied, or be another card with the same serial number, so the user is asked.
 public final class KnownDrives {
   private final Path source;
   private final Consumer<String> notices;
@@ -36,8 +38,10 @@ public final class KnownDrives {
   private final Path mountPointsFile;
   private final Path idsFile;
   private final Path swappedFile;
+  private final Path doubtedFile;
   private final Set<String> mountPoints;
   private final Set<String> swapped;
+  private final Set<String> doubted;
 
   /// The drive ids by the drive's topmost folder in the source, which is empty or ends with `/`.
   private final Map<String, String> ids = new TreeMap<>();
@@ -54,6 +58,8 @@ public final class KnownDrives {
     this.notices = notices;
     this.idsFile = StateFiles.of(home, source, target, "-drives.txt");
     this.swappedFile = StateFiles.of(home, source, target, "-swapped.txt");
+    this.doubtedFile = StateFiles.of(home, source, target, "-doubted.txt");
+    this.doubted = new TreeSet<>(StateFiles.readList(doubtedFile));
     this.mountPointsFile = idsFile.resolveSibling("drives");
     this.mountPoints = new TreeSet<>(StateFiles.readList(mountPointsFile));
     this.swapped = new TreeSet<>(StateFiles.readList(swappedFile));
@@ -87,9 +93,9 @@ public final class KnownDrives {
     for (Map.Entry<String, String> known : ids.entrySet()) {
       String id = driveOf(known.getKey()).id();
       boolean identified = !id.isEmpty() && !known.getValue().isEmpty();
-      if (!identified || !id.equals(known.getValue())) {
-        swapped.addAll(filesOfOtherDrive(known.getKey(), identified, comparison.get()));
-      }
+      boolean sameId = identified && id.equals(known.getValue());
+      (sameId ? doubted : swapped)
+          .addAll(filesOfOtherDrive(known.getKey(), identified && !sameId, comparison.get()));
       known.setValue(id);
     }
   }
@@ -101,7 +107,8 @@ public final class KnownDrives {
     List<String> absent = new ArrayList<>();
     boolean familiar = false;
     boolean returned = false;
-    while (comparison.hasNext() && (certain || !familiar || !swapped.isEmpty())) {
+    while (comparison.hasNext()
+        && (certain || !familiar || !swapped.isEmpty() || !doubted.isEmpty())) {
       if (comparison.next() instanceof FolderDiff.Step.Pair pair
           && pair.path().startsWith(folder)
           && pair.stored().isPresent()) {
@@ -111,7 +118,7 @@ public final class KnownDrives {
           // A copy of the file on another drive usually has a later change time.
           long changeMillis = TimeUnit.NANOSECONDS.toMillis(pair.local().get().readChangeNanos());
           familiar |= changeMillis <= pair.stored().get().storedMillis();
-          returned |= swapped.contains(pair.path());
+          returned |= swapped.contains(pair.path()) || doubted.contains(pair.path());
         }
       }
     }
@@ -128,6 +135,7 @@ public final class KnownDrives {
   /// Remembers the drive of a local file.
   public void recordFile(String path) {
     swapped.remove(path);
+    doubted.remove(path);
     String folder = SpecialFileNames.folder(path);
     if (!seenFolders.add(folder)) {
       return;
@@ -146,6 +154,11 @@ public final class KnownDrives {
     ids.put(folder, drive.id());
   }
 
+  /// Like [#isOnAbsentDrive], without reporting the file.
+  public boolean protects(String path) {
+    return swapped.contains(path) || unmountedAbove(SpecialFileNames.folder(path)).isPresent();
+  }
+
   /// Whether a stored file that is missing locally may only be on a drive that isn't there. If so,
   /// [#problems] reports it.
   public boolean isOnAbsentDrive(String path) {
@@ -155,6 +168,16 @@ public final class KnownDrives {
       spared.add(path);
     }
     return mountPoint.isPresent() || swapped.contains(path);
+  }
+
+  /// Whether a stored file that is missing locally may be on another drive with the same id.
+  public boolean isInDoubt(String path) {
+    return doubted.contains(path);
+  }
+
+  /// Accepts that a file in doubt was deleted on purpose.
+  public void confirmMissing(String path) {
+    doubted.remove(path);
   }
 
   /// The recorded mount point at or above `folder`, if no drive is mounted there now.
@@ -202,6 +225,7 @@ public final class KnownDrives {
       all.addAll(seenMountPoints);
       all.removeAll(forgotten);
       update(swappedFile, swapped);
+      update(doubtedFile, doubted);
       update(mountPointsFile, all);
       update(
           idsFile, ids.entrySet().stream().map(it -> it.getValue() + "\t" + it.getKey()).toList());

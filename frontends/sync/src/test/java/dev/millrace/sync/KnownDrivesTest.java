@@ -213,4 +213,25 @@ final class KnownDrivesTest {
 
     assertThat(sync().contains("a")).isEqualTo(hasId);
   }
+
+  @Test
+  void theSameIdDoesNotRuleOutASwap() throws IOException {
+    String id = new Drives().driveOf(drive).id();
+    swapAndSync(id, "a1", "a2");
+    swapAndSync(id, "a1");
+    assertThat(isProtected("a2")).isFalse();
+
+    swapAndSync(id, "b");
+    assertThat(isProtected("a1")).isTrue();
+    sync("b");
+    assertThat(isProtected("a1")).as("after the second card's files were stored").isTrue();
+
+    swapAndSync(id, "a1", "a2");
+    assertThat(isProtected("b")).isTrue();
+    assertThat(isProtected("a1")).isFalse();
+  }
+
+  private boolean isProtected(String path) {
+    return drives.isInDoubt(path) || drives.protects(path);
+  }
 }

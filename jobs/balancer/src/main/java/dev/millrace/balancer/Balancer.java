@@ -30,6 +30,7 @@ import dev.millrace.model.Job;
 import dev.millrace.model.JobCounts;
 import dev.millrace.model.JobFilter;
 import dev.millrace.model.JobId;
+import dev.millrace.model.JobNotes;
 import dev.millrace.model.JobProgress;
 import dev.millrace.model.JobSpread;
 import dev.millrace.model.JobState;
@@ -52,6 +53,7 @@ import dev.millrace.net.Catalog;
 import dev.millrace.net.SandboxSettings;
 import dev.millrace.net.VolunteerLedger;
 import dev.millrace.net.Workers;
+import dev.millrace.program.PipelinePlanner;
 import dev.millrace.program.Programs;
 import java.io.OutputStream;
 import java.time.Duration;
@@ -59,6 +61,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -74,6 +77,7 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
   private final Catalog catalog;
   private final StoredJobs stored; // The jobs that are recorded in the catalog.
   private final JobContent content;
+  private final Programs localPrograms;
   private final OfferedPrograms programs;
   private final IdSource ids;
   private final JobAdmission admission;
@@ -103,6 +107,7 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
     this.stored = new StoredJobs(catalog);
     this.content = content;
     this.inCluster = epoch > 0;
+    this.localPrograms = programs;
     this.programs = new OfferedPrograms(programs, workers, inCluster);
     this.ids = ids;
     this.admission = new JobAdmission(catalog, this.programs, inCluster);
@@ -180,8 +185,8 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
         id, () -> stored.find(id).isPresent() ? progressOfAcceptedJob(id) : accept(id, request));
   }
 
-  /// Accepts a job. While a cluster upgrades from 0.1, automatic splitting fails as UNSUPPORTED. It
-  /// then retries with splitting by lines (`older`), unless 0.1 can't run that either (`extended`).
+  /// Accepts a job. Until an upgrade is finished, some workers may not know how to split a command
+  /// exactly. It then runs once, which gives the same result.
   private JobProgress accept(JobId id, JobRequest request) {
     Program program = request.program();
     // `APART` means that a job reuses no earlier result, and that no later job reuses its result.
@@ -191,11 +196,16 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
     try {
       return validateAndStart(id, request.with(program, allowed));
     } catch (MillraceException e) {
-      Program older = program.withoutAutoCut();
-      if (e.code() != ErrorCode.UNSUPPORTED || older.equals(program) || older.extended()) {
-        throw e;
+      if (e.code() == ErrorCode.UNSUPPORTED
+          && program instanceof Program.Executable command
+          && command.isExactCommand()) {
+        JobProgress begun =
+            validateAndStart(id, request.with(command.with(Program.Cut.NONE), allowed));
+        String note =
+            JobNotes.PLAN + "run the command once, until you run 'millrace upgrade finish'";
+        return begun.withNotes(Stream.concat(Stream.of(note), begun.notes().stream()).toList());
       }
-      return validateAndStart(id, request.with(older, allowed));
+      throw e;
     }
   }
 
@@ -233,7 +243,11 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
   /// earlier job (`found`) ran the same program on some of the inputs, only the rest are computed.
   private JobProgress reuseOrStart(
       JobId id, JobRequest request, ValidatedRequest valid, List<String> storedNotes) {
-    if (request.reuse() == JobRequest.Reuse.ALLOWED) {
+    boolean mayReuse =
+        request.reuse() == JobRequest.Reuse.ALWAYS
+            || (request.reuse() == JobRequest.Reuse.ALLOWED
+                && localPrograms.hasKnownDependencies(valid.program()));
+    if (mayReuse) {
       Optional<JobProgress> reused = reuse.completeFromRecord(id, valid);
       if (reused.isPresent()) {
         return reused.get();
@@ -245,7 +259,7 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
       live.recall(program, historicalCosts.takeLastAttempts(program)); // Learn what tasks cost.
     }
     Optional<PartialReuse.Found> found =
-        request.reuse() == JobRequest.Reuse.ALLOWED
+        mayReuse
             ? partial.find(admitted, layout -> live.cutter(id, admitted, layout).cut())
             : Optional.empty();
     // The key under which later jobs can reuse this result. Volunteers' results are never reused.
@@ -253,7 +267,12 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
         request.options().volunteers().wanted() || request.reuse() == JobRequest.Reuse.APART
             ? Optional.empty()
             : Optional.of(valid.resultKey());
-    Provenance provenance = valid.provenance(reuseKey, storedNotes);
+    Stream<String> plan =
+        admitted.layout().totalBytes() > PipelinePlanner.SMALL_INPUT_BYTES
+            ? localPrograms.describePlan(valid.program()).stream().map(JobNotes.PLAN::concat)
+            : Stream.empty();
+    Provenance provenance =
+        valid.provenance(reuseKey, Stream.concat(plan, storedNotes.stream()).toList());
     var accept =
         new CatalogCommand.AcceptJob(
             id,

@@ -2,7 +2,6 @@ package dev.millrace.balancer;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
@@ -25,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Commands without `--split`, and commands without a sandbox.
+/// Commands with `--split auto` or no splitting option, and commands without a sandbox.
 @Timeout(60)
 final class AutoCutTest {
   private final JobFixture fixture = new JobFixture();
@@ -62,30 +61,24 @@ final class AutoCutTest {
     JobProgress ended = run("wc -c", Program.Cut.AUTO, false, binary, table, binary);
 
     assertThat(ended.notes())
-        .hasSize(3)
-        .startsWith(
+        .containsExactly(
             "1 input: a CSV table, split between rows; --header 1 passes the first row to every piece",
             "2 inputs: binary, not split");
     assertThat(output(ended)).startsWith("3000000\n").endsWith("\n3000000\n");
   }
 
   @Test
-  void untilAnUpgradeIsFinishedOnlyTheDefaultFallsBackToLines() {
-    ObjectRef input = fixture.put("in", "a\n");
+  void untilAnUpgradeIsFinishedTheDefaultRunsOnce() {
+    ObjectRef input = fixture.put("in", "a\n".repeat(1_000_000));
     fixture.catalog.beforeCommand(command -> {
       if (command instanceof CatalogCommand.AcceptJob accept
-          && accept.spec().program().extended()) {
+          && accept.spec().program().isExactCommand()) {
         throw new MillraceException(ErrorCode.UNSUPPORTED, "catalog: too new: finish the upgrade");
       }
     });
-
-    JobProgress ended = run("cat", Program.Cut.AUTO, false, input);
-
-    assertThat(output(ended)).isEqualTo("a\n");
-    assertThat(((Program.Executable) ended.job().spec().program()).cut())
-        .isEqualTo(Program.Cut.LINES);
-    assertThatThrownBy(() -> run("cat", new Program.Cut(Program.Cut.Unit.CSV, 0, ""), false, input))
-        .hasMessageContaining("finish the upgrade");
+    JobProgress ended = run("wc -l", Program.Cut.EXACT, false, input);
+    assertThat(output(ended)).isEqualTo("1000000\n");
+    assertThat(ended.job().spec().program().isUnsplitCommand()).isTrue();
   }
 
   @Test

@@ -124,7 +124,7 @@ final class BalancerTest {
   @Test
   @Tag("needs:zstd")
   void emptyInputsHaveAnAnswer() throws Exception {
-    JobId id = fixture.submit("compress", fixture.put("a", ""), fixture.put("b", ""));
+    JobId id = fixture.submit("compress --join", fixture.put("a", ""), fixture.put("b", ""));
     byte[] answer = fixture.output(id);
     assertThat(Tool.run(null, answer, List.of("zstd", "-dc")).status()).isZero();
     fixture.copy.letAll();

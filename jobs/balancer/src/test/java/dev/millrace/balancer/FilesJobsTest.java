@@ -12,6 +12,7 @@ import dev.millrace.model.BucketName;
 import dev.millrace.model.Content;
 import dev.millrace.model.JobFiles;
 import dev.millrace.model.JobId;
+import dev.millrace.model.JobOptions;
 import dev.millrace.model.JobProgress;
 import dev.millrace.model.JobState;
 import dev.millrace.model.JobVersions;
@@ -66,7 +67,10 @@ final class FilesJobsTest {
             List.of(inputs),
             List.of(inputs).stream().map(ref -> ref.key().value()).toList(),
             Optional.of(JobFixture.BUCKET),
-            Optional.of(new ObjectKey(key)));
+            Optional.of(new ObjectKey(key)),
+            JobOptions.USUAL,
+            JobRequest.Reuse.ALWAYS,
+            List.of());
     return fixture.jobs().submit(request).job().id();
   }
 
@@ -240,7 +244,7 @@ final class FilesJobsTest {
 
   @Test
   void newFilesAreNewVersionsOfTheirKeys() {
-    fixture.put("out/xaa", "old");
+    fixture.awaitEnd(submit(split(), "out", fixture.put("in", "old")));
     fixture.put("out/other", "stays");
     fixture.awaitEnd(submit(split(), "out", fixture.put("in", "new")));
     assertThat(published("out/")).isEqualTo(Map.of("xaa", "new", "other", "stays"));

@@ -93,9 +93,11 @@ final class PartialReuseTest {
     return new Program.Executable(commands.getFirst(), cut, reduce, false, List.of());
   }
 
+  /// Vouches for commands, because only pipelines of standard tools are reused by default.
   private JobProgress run(String program, List<ObjectRef> inputs) {
-    return fixture.awaitEnd(
-        fixture.jobs().submit(request(JobRequest.Reuse.ALLOWED, program, inputs)).job().id());
+    JobRequest.Reuse reuse =
+        program.startsWith("exec ") ? JobRequest.Reuse.ALWAYS : JobRequest.Reuse.ALLOWED;
+    return fixture.awaitEnd(fixture.jobs().submit(request(reuse, program, inputs)).job().id());
   }
 
   private JobProgress alone(String program, List<ObjectRef> inputs) {

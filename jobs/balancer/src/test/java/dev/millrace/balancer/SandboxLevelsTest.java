@@ -8,20 +8,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.millrace.balancer.admission.ReuseCheck;
-import dev.millrace.balancer.reuse.JobContent;
 import dev.millrace.base.Bytes;
-import dev.millrace.base.Clock;
 import dev.millrace.base.Id128;
-import dev.millrace.base.IdSource;
 import dev.millrace.base.SandboxLevel;
 import dev.millrace.client.Jobs.JobRequest;
-import dev.millrace.model.Job;
 import dev.millrace.model.JobId;
 import dev.millrace.model.JobInfo;
 import dev.millrace.model.JobOptions;
 import dev.millrace.model.JobProgress;
 import dev.millrace.model.JobSandbox;
-import dev.millrace.model.JobState;
 import dev.millrace.model.Manifest;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.Priority;
@@ -33,7 +28,6 @@ import dev.millrace.model.Step;
 import dev.millrace.model.TaskId;
 import dev.millrace.model.TaskLimits;
 import dev.millrace.model.TaskResult;
-import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.cluster.Equipment;
 import dev.millrace.model.image.ImageInfo;
@@ -43,7 +37,6 @@ import dev.millrace.net.SandboxSettings;
 import dev.millrace.program.RunNotes;
 import dev.millrace.sandbox.SandboxRequest;
 import dev.millrace.testkit.TestValues;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,7 +48,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Admission, placement and reuse with workers that report different sandbox levels.
@@ -109,7 +101,7 @@ final class SandboxLevelsTest {
             Optional.of(JobFixture.BUCKET),
             Optional.of(JobFixture.OUT),
             options,
-            JobRequest.Reuse.ALLOWED,
+            JobRequest.Reuse.ALWAYS,
             List.of());
     return ended(jobs.submit(request.withSandbox(Optional.of(new JobSandbox(NONE, trusted)))));
   }
@@ -271,51 +263,37 @@ final class SandboxLevelsTest {
     assertThat(computed).containsExactly(true, true, false, true, false, true, true);
   }
 
-  /// Runs a job again as release 0.5 accepted it, without a sandbox, and lets a new balancer finish
-  /// it.
-  private void repeatAsOldRelease(JobId id) {
-    Job job = fixture.catalog.query(new CatalogQuery.GetJob(id));
-    JobId old = new JobId(new IdSource(Clock.system(), new SecureRandom()).timeOrdered());
-    fixture.catalog.execute(
-        new CatalogCommand.AcceptJob(
-            old,
-            job.spec().with(JobOptions.USUAL),
-            JobContent.of(fixture.store).newSessionKey(),
-            job.provenance(),
-            Optional.empty()));
+  /// Releases before 0.8 didn't record that no limit was reached, and an instruction doesn't
+  /// either.
+  @Test
+  void aCommandNeverReusesAResultThatIsNotMarkedAsWithinItsLimits() {
     jobs = workers.alone(FULL);
-    assertThat(ended(jobs.progress(old)).job().state()).isEqualTo(JobState.SUCCEEDED);
+    JobId marked = run(command("cat"), true).job().id();
+    JobId unmarked = run(new Program.Instruction("count", List.of()), true).job().id();
+    var check = new ReuseCheck(fixture.catalog);
+    assertThat(check.allows(marked, command("cat"), optionsOf(marked))).isTrue();
+    assertThat(check.allows(unmarked, command("cat"), optionsOf(unmarked))).isFalse();
+  }
+
+  private JobOptions optionsOf(JobId id) {
+    return fixture.catalog.query(new CatalogQuery.GetJob(id)).spec().options();
   }
 
   @ParameterizedTest
-  @CsvSource({
-    "cat, false, false",
-    "cat, true, false",
-    "sh -c cat, false, true",
-    "sh -c cat, true, true"
-  })
-  void anOldResultIsComputedOnceMoreIfItMayBeCutShort(String text, boolean each, boolean doubtful) {
-    // The first job only supplies a spec. At this level, none of its pieces can be reused later.
-    jobs = workers.alone(RESTRICTED);
-    Program program = each ? each(text) : command(text);
-    repeatAsOldRelease(run(program, true).job().id());
-    assertThat(computes(program, true)).isEqualTo(doubtful);
-    assertThat(computes(program, true)).isFalse();
-  }
-
-  @ParameterizedTest
-  @CsvSource({"false, false", "false, true", "true, false", "true, true"})
-  void aResultIsReusedUnderHigherLimitsUnlessALimitMayHaveCutIt(boolean each, boolean doubtful) {
+  @ValueSource(booleans = {false, true})
+  void aResultIsReusedUnderHigherLimits(boolean each) {
     jobs = workers.alone(FULL);
-    String text = doubtful ? "cat; echo Too many open files >&2" : "cat";
-    Program program = each ? each(text) : command(text);
-    JobId first = run(program, true).job().id();
-    assertThat(jobs.progress(first).notes())
-        .filteredOn(note -> note.contains("limit"))
-        .hasSize(doubtful ? 1 : 0);
-    assertThat(computes(program, true)).isFalse();
+    Program program = each ? each("cat") : command("cat");
+    assertThat(computes(program, true)).isTrue();
     options = new JobOptions(TaskLimits.USUAL.times(2), false, Priority.NORMAL);
-    assertThat(computes(program, true)).isEqualTo(doubtful);
+    assertThat(computes(program, true)).isFalse();
+  }
+
+  @Test
+  void aResultThatALimitMayHaveCutFailsTheJob() {
+    jobs = workers.alone(FULL);
+    assertThat(run(command("cat; echo Too many open files >&2"), true).job().failure())
+        .hasValueSatisfying(failure -> assertThat(failure).contains("open files"));
   }
 
   @Test
@@ -344,7 +322,8 @@ final class SandboxLevelsTest {
   @ValueSource(booleans = {false, true})
   void aResultIsNotReusedIfABackgroundProcessWasStopped(boolean each) {
     jobs = workers.alone(FULL);
-    Program program = each ? each("sleep 600 >&- 2>&- & cat") : command("sleep 600 >&- 2>&- & cat");
+    Program program =
+        each ? each("sleep 600 &> /dev/null & cat") : command("sleep 600 &> /dev/null & cat");
     assertThat(computes(program, true)).isTrue();
     assertThat(computes(program, true)).isTrue();
   }
@@ -354,7 +333,7 @@ final class SandboxLevelsTest {
   @ValueSource(booleans = {false, true})
   void theOutputOfAFailedJobIsUpToDateUnlessAProcessWasStopped(boolean stopped) {
     jobs = workers.alone(FULL);
-    Program program = each("grep a || exit 3; " + (stopped ? "sleep 600 >&- 2>&- &" : "true"));
+    Program program = each("grep a || exit 3; " + (stopped ? "sleep 600 &> /dev/null &" : "true"));
     assertThat(run(program, true, fixture.put("other", "x\n")).job().failure()).isPresent();
     assertThat(computes(program, true)).isEqualTo(stopped);
   }

@@ -6,6 +6,7 @@ import dev.millrace.plugin.Options;
 import dev.millrace.program.Call;
 import dev.millrace.program.Instruction;
 import java.util.List;
+import java.util.Optional;
 
 /// Compresses the concatenated inputs into one standard `.zst` or `.gz` file. Each task compresses
 /// its piece of the input independently, into Zstandard frames or a gzip member.
@@ -25,11 +26,20 @@ public final class CompressInstruction implements Instruction {
               1,
               ZSTD_MAX_LEVEL,
               "A higher level is slower and gives a smaller file: 1 to 19 for zstd (default: 3), 1 to 9 for gzip (default: 6)"),
-          Option.choice("format", List.of("zstd", "gzip"), "The output format").usual("zstd"));
+          Option.choice("format", List.of("zstd", "gzip"), "The output format").usual("zstd"),
+          Option.flag("join", "Join several inputs into one stream, without their names"));
 
   @Override
   public InstructionInfo info() {
     return INFO;
+  }
+
+  @Override
+  public Optional<String> refusalOfSeveralInputs(Options options) {
+    return options.has("join")
+        ? Optional.empty()
+        : Optional.of(
+            "it would join the files and drop their names: use 'run archive' to keep them in one file, --each to compress each of them, or --join to join them anyway");
   }
 
   @Override

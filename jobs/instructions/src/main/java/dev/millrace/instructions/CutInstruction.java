@@ -14,6 +14,7 @@ import dev.millrace.program.Call;
 import dev.millrace.program.Instruction;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.List;
 import java.util.Optional;
 
 /// The built-in `cut` program, which prints selected parts of each line. The output is the same as
@@ -57,6 +58,12 @@ public final class CutInstruction implements Instruction {
     Parts parts = new Parts();
     options.given().forEach(parts::apply);
     return parts.call();
+  }
+
+  /// Returns this tool as a stage of a shell pipeline, or empty if it doesn't support the
+  /// arguments.
+  public Optional<LineFilter> filter(List<String> arguments) {
+    return tryParse(arguments).filter(CutCall.class::isInstance).map(CutCall.class::cast);
   }
 
   /// Collects the options as they are parsed, and builds the `Call` that runs `cut` with them.
@@ -186,7 +193,6 @@ public final class CutInstruction implements Instruction {
         }
         return;
       }
-      byte[] separator = outputDelimiter.toArray();
       boolean first = true;
       long field = 1;
       // `at` is the start of field number `field`, or `end + 1` when no field is left. For each
@@ -200,7 +206,7 @@ public final class CutInstruction implements Instruction {
           int from = at;
           at = fieldEnd(bytes, at, end) + 1;
           if (!first) {
-            output.write(separator);
+            output.write(outputDelimiter.toArray());
           }
           first = false;
           output.write(bytes, from, at - 1 - from);
@@ -224,7 +230,16 @@ public final class CutInstruction implements Instruction {
 
   /// Runs `cut` line by line. The input is divided among several tasks only if lines end with a
   /// line feed.
-  private record CutCall(LineSelector selector) implements PerLineCall {
+  private record CutCall(LineSelector selector) implements PerLineCall, LineFilter {
+    @Override
+    public boolean apply(TextBlock input, TextBlock output) throws IOException {
+      for (int start = 0, end; start < input.end(); start = end) {
+        end = input.lineEnd(start);
+        selector.apply(input.bytes(), start, input.textEnd(end), output);
+      }
+      return true;
+    }
+
     @Override
     public Split split() {
       return selector.lineEnd() == '\n' ? new Split.Lines() : new Split.WholeFile();

@@ -1,5 +1,6 @@
 package dev.millrace.instructions;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.millrace.base.Bytes;
@@ -95,10 +96,42 @@ public final class GrepInstruction implements Instruction {
     }
   }
 
+  /// Returns this tool as a stage of a shell pipeline, if it searches for plain text. The real tool
+  /// is faster for regular expressions.
+  ///
+  /// In a UTF-8 locale, the real tool also folds the case of some other letters to ASCII, and
+  /// leaves out lines that aren't valid UTF-8. The filter gives up on a block where that could
+  /// matter.
+  ///
+  /// @param printsAnyBytes whether the arguments include `-a`
+  public Optional<LineFilter> filter(List<String> arguments, boolean printsAnyBytes) {
+    return tryParse(arguments)
+        .map(GrepCall.class::cast)
+        .filter(grep -> grep.search().literalIsSufficient())
+        .map(grep ->
+            (input, output) -> {
+              if (grep.search().ignoreCase() && !(input.isAscii() && grep.hasAsciiLiteral())) {
+                return false;
+              }
+              var matcher = new LineMatcher(grep.search(), input);
+              long selected =
+                  grep.select(
+                      input, matcher, new Printer(output, input, matcher, grep.options(), ""));
+              if (grep.options().count()) {
+                output.write((selected + "\n").getBytes(UTF_8));
+              }
+              return printsAnyBytes || output.isUtf8();
+            });
+  }
+
   private record Printing(
       boolean invert, boolean count, boolean lineNumbers, boolean onlyMatching) {}
 
   private record GrepCall(LineSearch search, Printing options) implements Call {
+    boolean hasAsciiLiteral() {
+      return search.literal().filter(US_ASCII.newEncoder()::canEncode).isPresent();
+    }
+
     /// Inputs can't be split when line numbers are printed, because a line's number depends on all
     /// earlier lines.
     @Override
@@ -126,7 +159,8 @@ public final class GrepInstruction implements Instruction {
     @Override
     public Bytes run(PieceInput input, OutputStream output, TaskContext context)
         throws IOException {
-      LineBuffer block = context.cached(LineBuffer.class, LineBuffer::new);
+      LineBuffer lines = context.cached(LineBuffer.class, LineBuffer::new);
+      TextBlock block = lines.block();
       LineMatcher matcher = new LineMatcher(search, block);
       ByteBuffer counts = ByteBuffer.allocate(input.segments().size() * SEGMENT_BYTES);
       for (Segment segment : input.segments()) {
@@ -137,10 +171,10 @@ public final class GrepInstruction implements Instruction {
         Printer printer =
             new Printer(
                 output, block, matcher, options, context.inputCount() > 1 ? segment.label() : "");
-        block.begin(input, segment);
+        lines.begin(input, segment);
         long selected = 0;
-        while (block.next()) {
-          selected += select(block, matcher, printer);
+        while (lines.next()) {
+          selected += select(lines.block(), matcher, printer);
         }
         counts.putInt(segment.input()).putLong(selected);
         context.addToCounter("lines", selected);
@@ -150,7 +184,7 @@ public final class GrepInstruction implements Instruction {
 
     /// Passes the selected lines of the current block of whole lines to the printer, and returns
     /// their number. With `-v`, these are the lines between one matching line and the next.
-    private long select(LineBuffer block, LineMatcher matcher, Printer printer) throws IOException {
+    private long select(TextBlock block, LineMatcher matcher, Printer printer) throws IOException {
       matcher.newBlock();
       printer.newBlock();
       long selected = 0;
@@ -195,7 +229,7 @@ public final class GrepInstruction implements Instruction {
   /// Prints the selected lines of one segment in the form of grep.
   private static final class Printer {
     private final OutputStream output;
-    private final LineBuffer block;
+    private final TextBlock block;
     private final LineMatcher matcher;
     private final Printing options;
     private final byte[] prefix;
@@ -205,11 +239,7 @@ public final class GrepInstruction implements Instruction {
     private int numberedTo;
 
     Printer(
-        OutputStream output,
-        LineBuffer block,
-        LineMatcher matcher,
-        Printing options,
-        String label) {
+        OutputStream output, TextBlock block, LineMatcher matcher, Printing options, String label) {
       this.output = output;
       this.block = block;
       this.matcher = matcher;

@@ -28,6 +28,7 @@ final class LineBuffer implements AutoCloseable {
   /// Leaves space for an incomplete line of up to 64 KiB in front of a full read.
   private static final int DEFAULT_BUFFER_BYTES = READ_BYTES + (int) (64 * ByteUnits.KIB);
 
+  private final TextBlock block = new TextBlock();
   private byte[] bytes = new byte[DEFAULT_BUFFER_BYTES];
   private @Nullable PieceInput input;
   private Optional<Segment> segment = Optional.empty();
@@ -137,15 +138,11 @@ final class LineBuffer implements AutoCloseable {
     bytes = Arrays.copyOf(bytes, Math.min(2 * bytes.length, MAX_LINE_BYTES));
   }
 
-  /// The array that holds the current block, starting at index 0. It is valid until the next block
-  /// is read.
-  byte[] bytes() {
-    return bytes;
-  }
-
-  /// The end of the block.
-  int end() {
-    return end;
+  /// Returns the current block, whose lines must end with line feeds. The object is always the
+  /// same.
+  TextBlock block() {
+    block.wrap(bytes, end);
+    return block;
   }
 
   /// Returns the index just after the terminator of the line at `from`, or the end of the block if
@@ -167,17 +164,9 @@ final class LineBuffer implements AutoCloseable {
     return bytes[after - 1] == terminator ? after - 1 : after;
   }
 
-  /// Returns the start of the line that contains index `at`, searching back no further than `from`.
-  int lineStart(int at, int from) {
-    int start = at;
-    while (start > from && bytes[start - 1] != terminator) {
-      start--;
-    }
-    return start;
-  }
-
   @Override
   public void close() {
     bytes = new byte[0];
+    block.wrap(bytes, 0);
   }
 }

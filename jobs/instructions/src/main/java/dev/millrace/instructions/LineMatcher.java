@@ -4,27 +4,26 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.io.IOException;
 
-/// Finds the lines that match grep's pattern in the current block of a [LineBuffer]. Not
-/// thread-safe.
+/// Finds the lines that match grep's pattern in a [TextBlock]. Not thread-safe.
 ///
 /// Searching for a literal string is many times faster than matching a regular expression. When
 /// every match must contain a certain string, the expression is therefore tried only on lines that
 /// contain it.
 final class LineMatcher {
   private final LineSearch search;
-  private final LineBuffer block;
+  private final TextBlock block;
   private final LinePattern.Finder finder;
 
   /// The block's bytes as characters, for finding candidates. In lower case when case is ignored.
   private String text = "";
 
-  LineMatcher(LineSearch search, LineBuffer block) {
+  LineMatcher(LineSearch search, TextBlock block) {
     this.search = search;
     this.block = block;
     this.finder = search.pattern().finder();
   }
 
-  /// Must be called whenever the buffer has moved to another block.
+  /// Must be called whenever the block has new lines.
   void newBlock() {
     search.literal().ifPresent(_ -> text = characters());
   }

@@ -239,7 +239,7 @@ final class CompressTest {
     assertThatThrownBy(() -> compress.parse(List.of("--level", "20")))
         .hasMessage(
             "compress: --level '20': not a whole number from 1 to 19: use compress [--level 1..19]"
-                + " [--format zstd|gzip]");
+                + " [--format zstd|gzip] [--join]");
     assertThatThrownBy(() -> compress.parse(List.of("--level")))
         .hasMessageContaining("its value is missing");
     assertThatThrownBy(() -> compress.parse(List.of("--format", "gzip", "--level", "10")))

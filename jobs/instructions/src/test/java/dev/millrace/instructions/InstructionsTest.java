@@ -74,7 +74,7 @@ final class InstructionsTest {
     Map<String, String> usages =
         Map.of(
             "checksum", "checksum [md5|sha256|crc32c]",
-            "compress", "compress [--level 1..19] [--format zstd|gzip]",
+            "compress", "compress [--level 1..19] [--format zstd|gzip] [--join]",
             "decompress", "decompress",
             "grep", "grep [-i] [-v] [-c] [-n] [-o] [-F] [-e PATTERN]… PATTERN",
             "head", "head [-n COUNT] [-c COUNT]",

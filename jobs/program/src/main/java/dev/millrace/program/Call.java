@@ -5,6 +5,7 @@ import dev.millrace.plugin.Split;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /// A program bound to its arguments, ready to run in one job. The job's input is divided into
@@ -94,6 +95,14 @@ public interface Call {
   default int maxInputs() {
     return Integer.MAX_VALUE;
   }
+
+  /// Lets a query refuse inputs that are the results of earlier queries, before its job is
+  /// accepted.
+  ///
+  /// @param labels the labels of all inputs
+  /// @param sourcesByResult for the label of each such input, the files from which it was computed.
+  ///   A file is given by its label if it is an input too, and otherwise as `mr://BUCKET/KEY`
+  default void checkQueryResults(List<String> labels, Map<String, List<String>> sourcesByResult) {}
 
   /// Returns the names of the resources whose limits this machine can't enforce for the program.
   /// Always empty, except for programs that start processes.

@@ -16,6 +16,8 @@ public enum InputKind {
   /// it.
   ONE_RECORD("not split, because no record boundary was found"),
   DOCUMENT("a JSON or XML document, not split"),
+  WHOLE_TABLE(
+      "a table, not split, because it may have a header: add --header 1 if it has one, or --split auto if not"),
   WIDE_TEXT("UTF-16 or UTF-32 text, not split"),
 
   /// The input is compressed with gzip or zstd, which Millrace can unpack.
@@ -39,13 +41,13 @@ public enum InputKind {
   /// Whether this kind of input consists of lines that end with a newline byte.
   public boolean isText() {
     return switch (this) {
-      case LINES, CSV, FASTA, FASTQ, SDF, VCF, SAM, ONE_RECORD, DOCUMENT -> true;
+      case LINES, CSV, FASTA, FASTQ, SDF, VCF, SAM, ONE_RECORD, DOCUMENT, WHOLE_TABLE -> true;
       case WIDE_TEXT, COMPRESSED, ARCHIVE, BINARY -> false;
     };
   }
 
-  boolean isSplittable() {
-    return isText() && this != ONE_RECORD && this != DOCUMENT;
+  public boolean isSplittable() {
+    return isText() && this != ONE_RECORD && this != DOCUMENT && this != WHOLE_TABLE;
   }
 
   String description() {

@@ -1,8 +1,11 @@
 package dev.millrace.program;
 
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Failures;
 import dev.millrace.model.InstructionInfo;
 import dev.millrace.plugin.Options;
 import java.util.List;
+import java.util.Optional;
 
 /// A named program that a worker calls in its own process, such as `grep` or `compress`. It is
 /// built into Millrace and found by `ServiceLoader`, or is a guarded wrapper around a plug-in's
@@ -28,8 +31,24 @@ public interface Instruction {
   ///   says what to do
   Call call(Options options);
 
+  /// Returns the reason and the remedy if a job with these options must not have more than one
+  /// input.
+  default Optional<String> refusalOfSeveralInputs(Options options) {
+    return Optional.empty();
+  }
+
+  /// Like [#refusalOfSeveralInputs(Options)], for the arguments as the user typed them.
+  default Optional<String> refusalOfSeveralInputs(List<String> arguments) {
+    return refusalOfSeveralInputs(Arguments.read(info(), arguments));
+  }
+
   /// Creates a call from the arguments as the user typed them.
   default Call parse(List<String> arguments) {
     return call(Arguments.read(info(), arguments));
+  }
+
+  /// Like [#parse], but returns empty for arguments that the instruction doesn't accept.
+  default Optional<Call> tryParse(List<String> arguments) {
+    return Failures.emptyOn(ErrorCode.INVALID_ARGUMENT, () -> parse(arguments));
   }
 }

@@ -4,6 +4,7 @@ import dev.millrace.base.SandboxLevel;
 import dev.millrace.model.JobOptions;
 import dev.millrace.model.Program;
 import dev.millrace.model.Sha256;
+import java.util.Optional;
 
 /// Resolves programs of every kind (built-in and plug-in instructions, shell commands, SQL queries
 /// and workflow steps) into runnable [Call]s. Thread-safe.
@@ -22,6 +23,13 @@ public interface Programs {
   ///   SANDBOX_INCOMPLETE for a program that starts processes if the sandbox is incomplete,
   ///   NO_SUCH_KEY if a shipped file does not exist
   Call call(Program program, JobOptions options);
+
+  /// Whether all that the program's result depends on is known, so that it is safe to reuse. A
+  /// shell command could read the clock, or call a tool that has been updated.
+  boolean hasKnownDependencies(Program program);
+
+  /// Says in one line how a command without a splitting option runs on a large input, and why.
+  Optional<String> describePlan(Program program);
 
   /// Returns the level of isolation that this machine's sandbox provides. The first call runs its
   /// self-test.

@@ -1,7 +1,8 @@
 package dev.millrace.program;
 
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
-import dev.millrace.model.JobNotes;
 import dev.millrace.model.Program;
 import dev.millrace.model.TaskResult;
 import java.util.ArrayList;
@@ -9,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -40,10 +42,6 @@ public final class RunNotes {
   /// follows.
   public static final String STOPPED = "stopped ";
 
-  /// The prefix of a counter that reports a limit which may have affected the result. The rest of
-  /// the note follows.
-  public static final String LIMIT = JobNotes.INCOMPLETE;
-
   /// Counts the runs that were checked for refusals by a limit, which workers do since release 0.8.
   public static final String LIMITS_CHECKED = "limits checked";
 
@@ -55,16 +53,13 @@ public final class RunNotes {
   /// a machine share. The folder's path follows.
   public static final String SHARED_FOLDER = "shared folder ";
 
-  /// Counts the lines that a task has sorted by key. This and the next two counters describe a job
-  /// that groups the command's output lines by key for `--reduce`, as in MapReduce.
+  /// Counts the lines that a task has sorted by key. This and the next counter describe a job that
+  /// groups the command's output lines by key for `--reduce`, as in MapReduce.
   public static final String LINES = "lines";
 
   /// The prefix of the counter that holds the line count of a task's most frequent key. The key
   /// follows.
   public static final String FREQUENT_KEY = "key ";
-
-  /// Counts the tasks in which most lines have several fields but no key separator.
-  public static final String OTHER_SEPARATOR = "other separator";
 
   /// A key is reported in a note if it accounts for at least this percentage of all lines.
   private static final int FREQUENT_PERCENT = 20;
@@ -75,6 +70,10 @@ public final class RunNotes {
   /// The prefix of a counter whose name contains the full text of a note. Its value is the note's
   /// position in the list.
   private static final String NOTE = "note ";
+
+  /// Matches the names that `mktemp`, Python, R and Java give to temporary files.
+  private static final Pattern TEMPORARY_FILE =
+      Pattern.compile("(tmp[.\\w]\\w{7,}|Rtmp|hsperfdata_|pymp-|__pycache__).*");
 
   private static final int MAX_NOTES = 24;
   private static final int NOTE_CHARS = 1500;
@@ -113,11 +112,9 @@ public final class RunNotes {
     return counter.startsWith(DISCARDED)
         || counter.startsWith(NOTE)
         || counter.startsWith(STOPPED)
-        || counter.startsWith(LIMIT)
         || counter.equals(LIMITS_CHECKED)
         || counter.startsWith(SHARED_FOLDER)
-        || counter.equals(REAL_PATHS)
-        || counter.equals(OTHER_SEPARATOR);
+        || counter.equals(REAL_PATHS);
   }
 
   /// Whether a task that already has `counters` may add `counter`. This limits the number of notes,
@@ -165,14 +162,25 @@ public final class RunNotes {
     return notes;
   }
 
-  /// Returns a note for each limit that may have affected the tasks' results.
-  public static List<String> ofLimits(List<TaskResult> tasks) {
-    return tasks.stream()
-        .flatMap(task -> task.counters().keySet().stream())
-        .filter(counter -> counter.startsWith(LIMIT))
-        .distinct()
-        .sorted()
-        .toList();
+  /// Returns the failure of a command that printed nothing, but left files that would be discarded.
+  /// Its result was probably meant to be one of those.
+  public static Optional<MillraceException> misplacedResult(String what, Stream<String> discarded) {
+    return discarded
+        .filter(name -> !TEMPORARY_FILE.matcher(name).matches())
+        .findFirst()
+        .map(name ->
+            new MillraceException(
+                ErrorCode.PROGRAM_FAILED,
+                "%s: it printed nothing, and the file '%s' that it wrote would be discarded: print the result, or add --files to store the files. If that file is only temporary, delete it in the command"
+                    .formatted(what, Text.printable(name))));
+  }
+
+  /// Returns the names of the files that these tasks discarded.
+  public static Stream<String> discardedFiles(Stream<TaskResult> tasks) {
+    return tasks
+        .flatMap(task -> task.counters().keySet().stream().sorted())
+        .filter(counter -> counter.startsWith(DISCARDED))
+        .map(counter -> counter.substring(DISCARDED.length()));
   }
 
   /// Builds notes from the counters of a job's finished tasks.
@@ -183,13 +191,13 @@ public final class RunNotes {
   public static List<String> fromTaskCounters(
       Program program, List<TaskResult> pieces, List<TaskResult> lastStage) {
     List<TaskResult> all = Stream.concat(pieces.stream(), lastStage.stream()).toList();
-    List<String> notes = new ArrayList<>(ofLimits(all));
+    List<String> notes = new ArrayList<>();
     if (!(program instanceof Program.Executable command)) {
       return program.isQuery() ? reported(pieces) : notes;
     }
     notes.addAll(inputKindNotes(command, pieces));
     notes.addAll(reported(all));
-    splitInputWarning(command, pieces).ifPresent(notes::add);
+
     if (sum(pieces, ESCAPED_QUOTES) > 0) {
       notes.add(
           "a table escapes quotes with a backslash, so a row with a line break in a cell may have been split in two: add --split whole, or --split lines if each line is a row");
@@ -202,12 +210,7 @@ public final class RunNotes {
       notes.add(
           "the output for each VCF or SAM file keeps its own header: --header-prefix '#' or '@' joins them under one");
     }
-    if (sum(pieces, OTHER_SEPARATOR) > 0) {
-      String chosen = command.settings().keySeparator();
-      notes.add(
-          "lines have several fields but no %s, so each whole line was a key, and lines with the same first field may have been reduced separately: set --key-separator to the character after the key, such as ' ' or ',', or to '\\t' if whole lines are the keys"
-              .formatted(chosen.isEmpty() ? "tab" : "'" + Text.printable(chosen) + "'"));
-    }
+
     frequentKey(sum(pieces, LINES), lastStage).ifPresent(notes::add);
     names(all, DISCARDED)
         .ifPresent(files ->
@@ -222,13 +225,13 @@ public final class RunNotes {
             notes.add(
                 "the command left idle background processes, which were stopped ("
                     + processes
-                    + "): if they had more to write, the result is incomplete, so end the command with 'wait'"));
+                    + ")"));
     names(all, SHARED_FOLDER)
         .ifPresent(folders ->
             notes.add(
                 "the job mentions "
                     + folders
-                    + ", which all runs on a machine share without bubblewrap, so they can overwrite each other's files there, and the files are not deleted: keep temporary files in $TMPDIR, which is private to each run"));
+                    + ", which isn't private without bubblewrap, so its runs took turns on each machine, and their files there are not deleted: keep temporary files in $TMPDIR, which is private to each run"));
     if (sum(all, REAL_PATHS) > 0) {
       notes.add(
           "the command ran without bubblewrap, so /program and /with don't exist, and those paths in the command were replaced with real ones: inside scripts and anywhere else, use $MILLRACE_PROGRAM and $MILLRACE_WITH");
@@ -252,24 +255,6 @@ public final class RunNotes {
       }
     }
     return notes;
-  }
-
-  /// Returns a warning if the command ran several times on pieces of a split input and has no
-  /// `--reduce` step. The counters of splittable `InputKind`s are set only when Millrace chose how
-  /// to split the input, so there is no warning if the user chose.
-  private static Optional<String> splitInputWarning(
-      Program.Executable command, List<TaskResult> pieces) {
-    boolean wasSplit =
-        Stream.of(InputKind.values())
-            .anyMatch(kind -> kind.isSplittable() && sum(pieces, kind.counterName()) > 0);
-    // A worker of release 0.2 does not count its runs, so assume one run for each of its tasks.
-    long runs = pieces.stream().mapToLong(piece -> piece.counters().getOrDefault(RUNS, 1L)).sum();
-    return wasSplit && runs > 1 && command.reduce().isEmpty()
-        ? Optional.of(
-            "the command ran "
-                + runs
-                + " times, each time on only a piece of the input: if it needs the whole file, as sort and wc do, add --split whole, or combine the outputs with --reduce")
-        : Optional.empty();
   }
 
   /// Returns a note about the most frequent key, if it has at least [#FREQUENT_PERCENT] percent of

@@ -14,6 +14,11 @@ public interface Stage {
   /// Whether this is the final stage, whose output is the job's result.
   boolean last();
 
+  /// Whether the stage's only task reads the job's input again ([StageInput#jobInput]).
+  default boolean readsJobInput() {
+    return false;
+  }
+
   /// Runs one task, like [Call#run].
   ///
   /// @param task the task's zero-based index in this stage

@@ -9,6 +9,11 @@ public interface StageInput {
   /// The results of the previous stage, in order.
   List<TaskResult> parts();
 
+  /// Opens all of the job's input as one piece, for a stage that [Stage#readsJobInput].
+  default PieceInput jobInput() {
+    throw new IllegalStateException("bug: this stage has no access to the job's input");
+  }
+
   /// Reads verified bytes from the output of one task of the previous stage. Large sequential reads
   /// are fastest, because a read at any other position costs at least one frame (128 KiB). This
   /// method also checks for cancellation and updates the task's progress.

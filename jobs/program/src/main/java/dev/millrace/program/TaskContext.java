@@ -77,6 +77,21 @@ public interface TaskContext {
   /// that runs with `--each` gets 1, because it sees each input as a job of its own.
   int inputCount();
 
+  /// The size of the task's share of its stage's input, as it is stored.
+  default long inputBytes() {
+    return 0;
+  }
+
+  /// Whether the task is the job's only one so far, and its output is stored as the result.
+  default boolean isOnlyTask() {
+    return false;
+  }
+
+  /// How long the task has been running, without the time that it has waited for its slot.
+  default long elapsedMillis() {
+    return 0;
+  }
+
   /// The factor by which the job's resource limits are multiplied for this attempt. It is 1 at
   /// first, and larger if an earlier attempt reached a limit.
   int limitFactor();

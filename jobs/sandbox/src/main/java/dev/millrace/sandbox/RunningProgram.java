@@ -32,10 +32,15 @@ public interface RunningProgram extends AutoCloseable {
   ///
   /// @param outputIsBlocked whether the caller is currently holding up the program's standard
   ///   output
-  /// @return the names of the idle processes, which were killed
-  default List<String> awaitBackground(BooleanSupplier outputIsBlocked) {
+  /// @return the idle processes, which were killed
+  default List<IdleProcess> awaitBackground(BooleanSupplier outputIsBlocked) {
     return List.of();
   }
+
+  /// A background process that was killed because it was idle.
+  ///
+  /// @param mayHaveOutput false for a server, and for a process whose standard output is discarded
+  record IdleProcess(String name, boolean mayHaveOutput) {}
 
   /// Whether the program's `/tmp` is on disk (a [DiskScratch.Folder]) rather than in memory.
   default boolean scratchOnDisk() {

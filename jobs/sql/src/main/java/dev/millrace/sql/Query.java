@@ -34,7 +34,7 @@ public record Query(
   public static final String FIXED_CORES = "fixed-cores";
 
   /// The flag that protects text values from being interpreted as formulas by a spreadsheet
-  /// program.
+  /// program, and marks the result as UTF-8.
   public static final String SPREADSHEET = "spreadsheet";
 
   /// The default limits of a query. They are the same as for a shell command, except for 8 GiB of

@@ -85,7 +85,7 @@ final class QueryTextTest {
                   + " "
                   + new SqlInstruction().semantics())
           .as("a new engine needs new semantics")
-          .isEqualTo("v2.0.0 5");
+          .isEqualTo("v2.0.0 6");
     }
   }
 

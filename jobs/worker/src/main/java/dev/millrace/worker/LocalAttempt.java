@@ -9,6 +9,7 @@ import dev.millrace.model.JobId;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.Program;
+import dev.millrace.model.TaskId;
 import dev.millrace.model.TaskResult;
 import dev.millrace.model.task.InputPart;
 import dev.millrace.model.task.LogRequest;
@@ -380,8 +381,7 @@ final class LocalAttempt implements Runnable {
 
   private Computed compute(TaskTools tools) throws IOException {
     Call call = job.call(data);
-    // `waitedNanos` is the total wait for slots so far. Leave it out of the elapsed time.
-    long begin = nanoTime() - handle.waitedNanos();
+
     TaskOutput output =
         call instanceof StepCall step
             ? new StepOutput(step, data, order, this)
@@ -397,8 +397,7 @@ final class LocalAttempt implements Runnable {
       }
       setBytesRead(order.inputBytes());
       computed = true;
-      long elapsed = nanoTime() - handle.waitedNanos() - begin;
-      return new Computed(output, context.counters, state, elapsed / 1_000_000);
+      return new Computed(output, context.counters, state, context.elapsedMillis());
     } finally {
       if (!computed && !givenUp) {
         output.close();
@@ -457,6 +456,9 @@ final class LocalAttempt implements Runnable {
     private final TaskOutput output;
     private final Map<String, Long> counters = new HashMap<>();
 
+    /// `waitedNanos` is the total wait for slots so far, which doesn't count as elapsed time.
+    private final long beginNanos = nanoTime() - handle.waitedNanos();
+
     Context(TaskTools tools, TaskOutput output) {
       this.tools = tools;
       this.output = output;
@@ -511,6 +513,21 @@ final class LocalAttempt implements Runnable {
     @Override
     public int inputCount() {
       return order.job().inputs();
+    }
+
+    @Override
+    public long inputBytes() {
+      return order.inputBytes();
+    }
+
+    @Override
+    public boolean isOnlyTask() {
+      return order.last() && order.task().equals(new TaskId(0, 0));
+    }
+
+    @Override
+    public long elapsedMillis() {
+      return (nanoTime() - handle.waitedNanos() - beginNanos) / 1_000_000;
     }
 
     @Override

@@ -6,6 +6,8 @@ import dev.millrace.model.Manifest;
 import dev.millrace.model.Stored;
 import dev.millrace.model.TaskResult;
 import dev.millrace.model.task.TaskOrder;
+import dev.millrace.plugin.Split;
+import dev.millrace.program.PieceInput;
 import dev.millrace.program.StageInput;
 import dev.millrace.worker.data.TaskData;
 import java.util.HashMap;
@@ -36,6 +38,11 @@ final class StoredStageInput implements StageInput {
   @Override
   public List<TaskResult> parts() {
     return parts;
+  }
+
+  @Override
+  public PieceInput jobInput() {
+    return StoredPieceInput.open(order, new Split.WholeFile(), data, attempt);
   }
 
   @Override

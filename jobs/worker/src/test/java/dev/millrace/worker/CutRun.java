@@ -64,7 +64,12 @@ public final class CutRun implements AutoCloseable {
     ByteArrayOutputStream answer = new ByteArrayOutputStream();
     switch (call.combine()) {
       case Combine.ConcatenateInOrder _ -> concatenate(results, answer);
-      case Combine.Stages stages -> concatenate(stages(job, stages.plan(), results), answer);
+      case Combine.Stages(StagePlan plan) ->
+          concatenate(
+              plan.endsAfterFirstStage(results)
+                  ? results
+                  : stages(job, plan, results, labels, inputs),
+              answer);
       case Combine.Aggregate aggregate -> {
         List<InputFile> files = new ArrayList<>();
         for (int i = 0; i < inputs.size(); i++) {
@@ -104,24 +109,14 @@ public final class CutRun implements AutoCloseable {
 
   private List<TaskResult> pieces(
       JobProgram job, List<String> labels, List<byte[]> inputs, List<Long> cuts) {
-    InputLayout layout =
-        new InputLayout(inputs.stream().map(input -> (long) input.length).toList(), labels, 1);
+    InputLayout layout = layout(labels, inputs);
     List<Stored> contents = inputs.stream().map(store::store).toList();
     List<TestWorker.Told> tasks = new ArrayList<>();
     long at = 0;
     for (int i = 0; i <= cuts.size(); i++) {
       long end = i < cuts.size() ? cuts.get(i) : layout.totalBytes();
       Piece piece = new Piece(i, at, end - at);
-      List<InputPart> parts =
-          layout.segments(piece).stream()
-              .map(segment ->
-                  TestWorker.part(
-                      segment.input(),
-                      segment.label(),
-                      contents.get(segment.input()),
-                      segment.offset(),
-                      segment.lengthBytes()))
-              .toList();
+      List<InputPart> parts = parts(layout, piece, contents);
       boolean last = i == cuts.size();
       tasks.add(worker.start(worker.order(job, new TaskId(0, i), Try.FIRST, piece, parts, last)));
       at = end;
@@ -129,7 +124,29 @@ public final class CutRun implements AutoCloseable {
     return tasks.stream().map(TestWorker.Told::join).toList();
   }
 
-  private List<TaskResult> stages(JobProgram job, StagePlan plan, List<TaskResult> pieces) {
+  private static InputLayout layout(List<String> labels, List<byte[]> inputs) {
+    return new InputLayout(inputs.stream().map(input -> (long) input.length).toList(), labels, 1);
+  }
+
+  private static List<InputPart> parts(InputLayout layout, Piece piece, List<Stored> contents) {
+    return layout.segments(piece).stream()
+        .map(segment ->
+            TestWorker.part(
+                segment.input(),
+                segment.label(),
+                contents.get(segment.input()),
+                segment.offset(),
+                segment.lengthBytes()))
+        .toList();
+  }
+
+  private List<TaskResult> stages(
+      JobProgram job,
+      StagePlan plan,
+      List<TaskResult> pieces,
+      List<String> labels,
+      List<byte[]> inputs) {
+    InputLayout layout = layout(labels, inputs);
     JobSpec spec =
         TestValues.jobSpec(
             job.program(), List.of(), List.of(), BucketName.RESULTS, new ObjectKey("answer"));
@@ -142,9 +159,12 @@ public final class CutRun implements AutoCloseable {
       List<TestWorker.Told> tasks = new ArrayList<>();
       for (int task = 0; task < stage.tasks(); task++) {
         TaskId id = new TaskId(number, task);
-        tasks.add(
-            worker.start(
-                worker.order(job, id, Try.FIRST, new Piece(task, 0, 0), List.of(), false)));
+        Piece piece = new Piece(task, 0, stage.readsJobInput() ? layout.totalBytes() : 0);
+        List<InputPart> read =
+            stage.readsJobInput()
+                ? parts(layout, piece, inputs.stream().map(store::store).toList())
+                : List.of();
+        tasks.add(worker.start(worker.order(job, id, Try.FIRST, piece, read, false)));
       }
       parts = tasks.stream().map(TestWorker.Told::join).toList();
       next = stage.last() ? Optional.empty() : Optional.of(plan.nextStage(number, parts));

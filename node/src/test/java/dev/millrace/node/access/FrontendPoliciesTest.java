@@ -13,6 +13,7 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.client.Millrace;
 import dev.millrace.client.PublicLinks;
 import dev.millrace.client.access.Caller;
+import dev.millrace.client.access.Capability;
 import dev.millrace.client.access.Right;
 import dev.millrace.client.access.Role;
 import dev.millrace.client.operation.AccessKeyOperations;
@@ -79,6 +80,7 @@ final class FrontendPoliciesTest extends AbstractS3LabTest {
     clients.put(ADMINISTRATOR, lab.add(ADMINISTRATOR, Role.ADMINISTRATOR));
     administrator = key(ADMINISTRATOR, Optional.empty());
     clients.put(OWNER, lab.user(OWNER));
+    lab.allow(OWNER, Capability.PUBLIC, Capability.DESTROY);
     grant(OWNER, WARD);
     for (String user : USERS) {
       importUser(user, Map.of(), List.of());

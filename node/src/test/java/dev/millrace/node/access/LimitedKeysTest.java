@@ -232,7 +232,13 @@ final class LimitedKeysTest extends AbstractS3LabTest {
           .call(
               SignInAdminOperations.CHANGE,
               new ChangeSignIn(
-                  Map.of("oidc.issuer", provider.issuer(), "oidc.audiences", "notebook")));
+                  Map.of(
+                      "oidc.issuer",
+                      provider.issuer(),
+                      "oidc.audiences",
+                      "notebook",
+                      "oidc.users",
+                      "everyone")));
       UnaryOperator<String> outcomeFor =
           audience ->
               request("POST /")

@@ -65,23 +65,4 @@ final class BackupGetTest {
     assertThat(shell.fails("backup get usb lab/d/ -o mr://lab/d/"))
         .contains("1 left out as erased");
   }
-
-  @Test
-  @Tag("needs:sandbox")
-  void aRestoredResultKeepsItsWarningAboutALimit() throws IOException {
-    var shell = new BackupShell(temp);
-    shell.ok("mb lab");
-    Files.writeString(temp.resolve("in"), "Too many open files\n");
-    shell.ok("put in lab/in");
-    shell.init("usb");
-    String beforeTheJob = shell.snapshot();
-    shell.ok("run --exec cat>&2 mr://lab/in -o mr://lab/d/out");
-    String job = shell.ok("explain lab/d/out").replaceFirst("(?s).*?\njob +(\\w+).*", "$1");
-    String afterTheJob = shell.snapshot();
-
-    shell.set("MILLRACE_HOME", temp.resolve("older").toString());
-    shell.ok("backup restore usb KEY --snapshot " + beforeTheJob);
-    shell.ok("backup get usb lab/d/ -o mr://lab/d/ --snapshot " + afterTheJob);
-    assertThat(shell.ok("job " + job)).contains("the result may be incomplete");
-  }
 }

@@ -81,6 +81,19 @@ final class ReadBackupErasuresTest {
         "other");
   }
 
+  @Test
+  void aCopiedFormAndTheHistoryOfAMovedFileAreExtracted() throws Exception {
+    shell.ok("cp ward/other ward/bed/copied");
+    shell.ok("cp ward/other ward/second-copy");
+    String snapshot = shell.snapshot();
+    shell.ok("cp ward/other ward/bed/visitor");
+    shell.ok("rm -r --old-versions ward/bed/");
+    shell.ok("mv --whole --yes ward/bed/visitor ward/visitor");
+    shell.ok("erase --yes ward/bed/");
+
+    assertExtracts(snapshot, "bed/visitor", "other", "second-copy");
+  }
+
   private void forgetUnusedJobs() {
     try (var node = EmbeddedNode.open(work.resolve("home"))) {
       var cleanup = new JobCleanup(node.catalog(), Clock.system(), Duration.ZERO);

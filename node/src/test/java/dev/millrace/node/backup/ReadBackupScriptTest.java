@@ -132,6 +132,58 @@ final class ReadBackupScriptTest {
   }
 
   @Test
+  void aKilledRunLeavesNoCutFileAndIsResumed() throws Exception {
+    run(0, "usb", "whole");
+    // The process dies without cleaning up when its large file has been written in part.
+    String killed =
+        python(
+            """
+            whole = script.Snapshot.content
+            def content(snapshot, version):
+                for number, frame in enumerate(whole(snapshot, version)):
+                    if number == 3:
+                        os._exit(9)
+                    yield frame
+            script.Snapshot.content = content
+            sys.stdin = io.TextIOWrapper(open('script.in', 'rb'))
+            sys.argv[1:] = ['usb', 'out']
+            script.main()
+            """);
+    Map<String, String> left = script.files("out");
+    assertThat(left.keySet().removeIf(name -> name.startsWith(".unfinished/"))).as(killed).isTrue();
+    assertThat(script.files("whole")).containsAllEntriesOf(left);
+
+    run(0, "usb", "out");
+    run(0, "usb", "out");
+    assertThat(script.files("out")).isEqualTo(script.files("whole"));
+
+    Path edited = work.resolve("out/lab/large");
+    zero(edited, 0, 100);
+    assertThat(run(1, "usb", "out").err()).contains("lab/large", "already has");
+  }
+
+  @Test
+  void onlyRealDeviceNamesAreAvoidedOnWindows() throws Exception {
+    assertThat(
+            python(
+                "print(*filter(script.NOT_ON_WINDOWS.search, 'COM1 comp comp.txt lpt9.c lptx com10'.split()))"))
+        .isEqualTo("COM1 lpt9.c\n");
+  }
+
+  /// Runs Python code that can use the script as the module `script`, and returns its output.
+  private String python(String code) throws Exception {
+    String start = "import io, os, sys; sys.path.insert(0, 'usb'); import read_backup as script\n";
+    Process python =
+        new ProcessBuilder("/usr/bin/python3", "-B", "-c", start + code)
+            .directory(work.toFile())
+            .redirectErrorStream(true)
+            .start();
+    String output = new String(python.getInputStream().readAllBytes(), UTF_8);
+    python.waitFor();
+    return output;
+  }
+
+  @Test
   void parityCorrectsAFlippedBitInEveryFile() throws Exception {
     FolderTree.remove(work.resolve("usb/copies"));
     for (Path file : files("usb")) {

@@ -3,6 +3,7 @@ package dev.millrace.node.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.base.FolderTree;
+import dev.millrace.client.access.Capability;
 import dev.millrace.client.operation.AccessKeyOperations;
 import dev.millrace.client.operation.AccessKeyOperations.IssuedAccessKey;
 import dev.millrace.node.EmbeddedNode;
@@ -41,6 +42,7 @@ final class RestoredPoliciesTest {
     try (var lab = new Lab(temp.resolve("home"));
         S3Server server = serve(lab.node())) {
       lab.user("anna");
+      lab.allow("anna", Capability.PUBLIC);
       IssuedAccessKey anna = key(lab.node());
       Lab.put(lab.node(), "anna/denied", "1");
       Lab.put(lab.node(), "anna/open", "2");

@@ -106,15 +106,42 @@ final class ConsoleFoldersTest {
     for (byte[] bytes :
         List.of(
             text.getBytes(UTF_8),
-            text.getBytes(UTF_16LE),
             ("\uFEFF" + text).getBytes(UTF_16BE),
-            ("\uFEFF" + text).getBytes(UTF_16LE),
-            text.getBytes(Charset.forName("windows-1252")))) {
+            ("\uFEFF" + text).getBytes(UTF_16LE))) {
       assertThat(preview("a.csv", bytes).html().select(".preview th, .preview td").eachText())
           .containsExactly("Name", "Größe", "Müller", "5 €");
     }
     assertThat(preview("signal.dat", new byte[] {1, 0, 2, 0, 3, 0, 70, 0}).text())
         .contains("no preview");
+  }
+
+  @Test
+  void aPreviewAndAComparisonAskForAnUnknownEncoding() {
+    Charset czech = Charset.forName("windows-1250");
+    Answer asking = preview("czech.csv", "id;name\n1;Jiří\n".getBytes(czech));
+
+    assertThat(asking.one("#encoding").text()).contains("line 2 is not UTF-8", "Jiøí", "Jiří");
+    assertThat(asking.html().select("#encoding a").eachText()).startsWith("windows-1252");
+    String url = asking.one("#encoding a:contains(windows-1250)").attr("href");
+    assertThat(jane.get(url).html().select(".preview td").eachText()).containsExactly("1", "Jiří");
+    assertThat(jane.get(url.replace("windows-1250", "%3Cb%3E")).text())
+        .containsIgnoringCase("unknown name");
+
+    var _ = preview("czech.csv", "id;name\n1;Dvořák\n".getBytes(czech));
+    Answer comparing = jane.get(url.replace("/view", "/compare").replaceFirst("&encoding=.*", ""));
+    assertThat(
+            jane.get(comparing.one("#encoding a:contains(windows-1250)").attr("href"))
+                .one(".diff")
+                .text())
+        .contains("-1;Jiří", "+1;Dvořák");
+  }
+
+  @Test
+  void aPreviewMayEndWithinACharacter() {
+    for (String start : List.of("a,b\n", "aa,b\n", "aaa,b\n")) {
+      byte[] file = (start + ("€".repeat(1000) + ",1\n").repeat(400)).getBytes(UTF_8);
+      assertThat(preview("long.csv", file).html().select(".preview th").eachText()).endsWith("b");
+    }
   }
 
   @Test

@@ -46,7 +46,7 @@ final class ConsoleJobOutcomesTest {
     console.put("lab", "count/d", "last\n");
     String page = run("wc -l", "lab/total", "path", "lab/count/");
     assertThat(stored("total")).isEqualTo("1500002\n");
-    assertThat(user.get(page).one("#job-command").text()).contains("--split=none");
+    assertThat(user.get(page).one("#job-command").text()).doesNotContain("--split");
 
     // The earlier run's output must not be reused for the files that are unchanged.
     console.put("lab", "count/e", "added\n");
@@ -112,20 +112,12 @@ final class ConsoleJobOutcomesTest {
   }
 
   @Test
-  void aResultThatMayBeIncompleteIsNeverShownAsAPlainSuccess() {
-    String command = "read k; [ $k != bad ]; [ $k = ok ] || echo Too many open files >&2";
-    String[] folder = {"each", "on", "path", "lab/risky/", "replace", "on"};
+  void aResultThatMayBeIncompleteIsAFailure() {
     console.put("lab", "risky/a", "cut\n");
-    Answer first = user.get(run(command, "lab/cut/", folder));
-    assertThat(first.one(".status--warn .status-line").text()).startsWith("Done with a warning");
-
-    console.put("lab", "risky/b", "ok\n");
-    assertThat(user.get(run(command, "lab/cut/", folder)).one(".status--warn").text())
-        .contains("earlier run, the result may be incomplete");
-
-    console.put("lab", "risky/c", "bad\n");
-    assertThat(user.get(run(command, "lab/partly-cut/", folder)).one("#job-stored").text())
-        .contains("may be incomplete");
+    Answer page =
+        user.get(
+            run("echo Too many open files >&2", "lab/cut/", "each", "on", "path", "lab/risky/"));
+    assertThat(page.one("main").text()).contains("Failed", "may be incomplete");
   }
 
   @Test

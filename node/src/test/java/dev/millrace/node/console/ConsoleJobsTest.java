@@ -458,7 +458,7 @@ class ConsoleJobsTest {
   @Tag("needs:sandbox")
   void notesFailuresAndRefusalsNameFieldsInPlaceOfOptions() {
     console.put("admin", "words.txt", "x\n");
-    String noted = run(admin, "program", "--exec", "command", "cat > a", "path", "admin/words.txt");
+    String noted = run(admin, "program", "--exec", "command", "tee a", "path", "admin/words.txt");
     assertThat(admin.get(noted).one("#job-status").text())
         .contains("unless you choose “Collect files");
     String failed = run(admin, "program", "--exec", "command", "grep y", "path", "admin/words.txt");

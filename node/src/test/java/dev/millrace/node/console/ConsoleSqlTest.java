@@ -1,8 +1,10 @@
 package dev.millrace.node.console;
 
+import static java.util.Comparator.comparing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.client.access.Role;
+import dev.millrace.console.frame.Url;
 import dev.millrace.model.JobId;
 import dev.millrace.node.fixture.Lab;
 import java.nio.file.Path;
@@ -30,6 +32,53 @@ final class ConsoleSqlTest {
       assertThat(bob.get("/sql/" + job).status()).isEqualTo(404);
       assertThat(bob.post("/sql/" + job + "/export").status()).isEqualTo(404);
       assertThat(bob.post("/sql", "query", query).status()).isEqualTo(404);
+    }
+  }
+
+  private static JobId lastJob(ConsoleNode console) {
+    return Lab.ended(
+            console.node(),
+            console.node().jobs().list().stream()
+                .max(comparing(it -> it.job().id().toString()))
+                .orElseThrow())
+        .id();
+  }
+
+  @Test
+  void aQuestionTakesOneClickAndASavedResultIsNotTakenForData(@TempDir Path home) {
+    try (var console = new ConsoleNode(home)) {
+      ConsoleUser ada = console.add("ada", Role.USER);
+      console.put("ada", "in/a.csv", "name,v\nJiří,$99\nJiří,$120\nJiří,<b>\n");
+      String query = "select name, sum(v) v from 'mr://ada/in/' group by name";
+      ada.post("/sql", "query", query);
+      var question = ada.get("/sql/" + lastJob(console)).one("[data-question]");
+      assertThat(question.text()).contains("line 2", "'$99'").doesNotContain("--answer");
+      String answer = question.select("button").val();
+      ada.post("/sql", "query", question.select("[name=query]").val(), "answer", answer);
+      JobId shown = lastJob(console);
+      assertThat(ada.get("/sql/" + shown).html().select("td").eachText())
+          .containsExactly("Jiří", "219");
+
+      ada.post("/sql/" + shown + "/export", "format", "csv");
+      String export = "/jobs/" + lastJob(console);
+      assertThat(ada.get(export + "/result").body()).isEqualTo("\uFEFFname,v\nJiří,219\n");
+      assertThat(ada.get(export + "/save").one("[name=target]").val())
+          .isEqualTo(Url.encode("ada/query-results/"));
+
+      ada.post(export + "/save", "target", Url.encode("ada/in/"), "name", "total.csv");
+      var asked = ada.post("/sql", "query", query, "answers", answer).one("[data-question]");
+      assertThat(asked.select("button").eachAttr("value"))
+          .containsExactly("total.csv:file=skip", "total.csv:file=keep");
+      ada.post(
+          "/sql",
+          "query",
+          query,
+          "answers",
+          asked.select("[name=answers]").val(),
+          "answer",
+          "total.csv:file=skip");
+      assertThat(ada.get("/sql/" + lastJob(console)).html().select("td").eachText())
+          .containsExactly("Jiří", "219");
     }
   }
 }

@@ -8,7 +8,9 @@ import dev.millrace.model.BucketSettings;
 import dev.millrace.model.FileAttributes;
 import dev.millrace.node.console.ConsoleUser.Answer;
 import dev.millrace.node.fixture.Lab;
+import java.io.ByteArrayInputStream;
 import java.net.URI;
+import java.nio.charset.Charset;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -16,6 +18,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// The responses that show stored HTML files. `StoredPagesInBrowserTest` checks their effect.
 final class ConsoleStoredPagesTest {
@@ -50,6 +54,33 @@ final class ConsoleStoredPagesTest {
     assertThat(page.html().select("h1").eachText()).containsExactly("srcdoc=\"<b>.html");
     assertThat(ada.get("/audit?file=lab/srcdoc%3D%22%3Cb%3E.html").one("main table").text())
         .containsPattern("(?i)read|download");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          windows-1252   | <meta charset="windows-1252">5 µg
+          windows-1252   | <META content='text/html; charset=ISO-8859-1' http-equiv=Content-Type>5 µg €
+          windows-1250   | <!-- <meta charset=utf-8> --><meta charset=windows-1250>Jiří
+          Shift_JIS      | <?xml version="1.0" encoding="Shift_JIS"?>表
+          x-UTF-16LE-BOM | <meta charset=windows-1252>5 µg
+          UTF-8          | <meta charset=utf-16><meta charset=nonsense>5 µg
+          """)
+  void aPageAndItsSourceAreDecodedAsThePageDeclares(String charset, String start) {
+    String html = start + (" " + start).repeat(3000);
+    console
+        .node()
+        .files()
+        .put(
+            Lab.request("lab/declared.html"),
+            new ByteArrayInputStream(html.getBytes(Charset.forName(charset))));
+
+    assertThat(ada.get("/files/lab/page?file=declared.html").one("iframe").attr("srcdoc"))
+        .endsWith("</script>" + html);
+    assertThat(ada.get("/files/lab/view?file=declared.html").one(".preview").text())
+        .startsWith(start);
   }
 
   @Test

@@ -5,7 +5,7 @@ import static dev.millrace.node.contract.Trial.OUTPUT_FOLDER;
 import static dev.millrace.node.contract.Trial.UPLOAD;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.millrace.base.ErrorCode;
 import dev.millrace.client.access.Right;
@@ -19,6 +19,7 @@ import dev.millrace.model.Listed;
 import dev.millrace.model.ObjectLock;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.node.NodeInternals;
+import dev.millrace.node.contract.Driver.Refused.Reason;
 import dev.millrace.node.fixture.Lab;
 import dev.millrace.node.rules.AbstractRulesTest;
 import dev.millrace.testkit.FakeWebhook;
@@ -38,6 +39,18 @@ import java.util.stream.IntStream;
 final class Checks {
   private static final Set<String> READ_ACTIONS =
       Set.of("download", "link-download", "run", "run-inputs");
+
+  /// The entry points whose drivers replace the very file that they name. The others create a new
+  /// file, or choose its name themselves.
+  private static final Set<EntryPoint> NAMING_THEIR_TARGET =
+      Set.of(
+          EntryPoint.COMMAND_LINE,
+          EntryPoint.SYNC,
+          EntryPoint.S3,
+          EntryPoint.HTTP_API,
+          EntryPoint.COMMAND,
+          EntryPoint.QUERY,
+          EntryPoint.STEP);
 
   private final ContractNode node;
   private final EntryPoint entryPoint;
@@ -120,30 +133,64 @@ final class Checks {
         .toList();
   }
 
-  /// A colleague's job has collected a file from the same input into the same folder.
+  /// A colleague's job has stored a result under the key that the driver writes, and another one
+  /// beside it.
   private void otherResultsKept() {
     with(
         Driver.Writes.class,
         (writes, trial) -> {
-          Trial colleague = trial(Role.ADMINISTRATOR, settings);
-          colleague.millrace(
-              "run",
-              "--each",
-              "--files",
-              "--exec",
-              "cat > aligned.bam",
-              trial.url("in/"),
-              "-o",
-              trial.url(OUTPUT_FOLDER));
-          String key = trial.keys(OUTPUT_FOLDER).getFirst();
-          ObjectRef result = trial.node().files().stat(trial.ref(key)).ref();
+          Trial rehearsal = trial(role(), settings, Right.values());
+          writes.write(rehearsal);
+          String key = resultOf(rehearsal);
+          ObjectRef result = colleaguesResult(trial, key);
+          ObjectRef neighbour = colleaguesResult(trial, OUTPUT_FOLDER + "b.csv");
+
+          if (NAMING_THEIR_TARGET.contains(entryPoint)) {
+            writes.write(trial);
+            assertThat(Lab.get(trial.node(), trial.ref(key))).contains(trial.secret());
+          } else {
+            always(
+                trial,
+                it -> {
+                  attempt(Reason.EXISTING_FILE, () -> writes.write(it));
+                  assertThat(Lab.get(it.node(), it.ref(key))).isEqualTo("THEIRS\n");
+                });
+          }
+
+          if (settings.equals(BucketSettings.VERSIONED)) {
+            always(trial, it -> assertThat(Lab.get(it.node(), result)).isEqualTo("THEIRS\n"));
+          }
+          always(trial, it -> assertThat(it.version(neighbour.key().value())).isEqualTo(neighbour));
+        });
+    // With `--each`, a new output also displaces the files in a folder of the same name.
+    with(
+        Driver.Computes.class,
+        (computes, trial) -> {
+          trial(Role.ADMINISTRATOR, settings)
+              .millrace(
+                  "run",
+                  "--each",
+                  "--files",
+                  "--exec",
+                  "cat > aligned.bam",
+                  trial.url("in/"),
+                  "-o",
+                  trial.url(OUTPUT_FOLDER));
+          ObjectRef result = trial.version(UPLOAD + "/aligned.bam");
           always(
               trial,
               it -> {
-                attempt(() -> writes.write(it));
-                assertThat(it.node().files().stat(it.ref(key)).ref()).isEqualTo(result);
+                attempt(Reason.EXISTING_FILE, () -> computes.write(it));
+                assertThat(it.version(result.key().value())).isEqualTo(result);
               });
         });
+  }
+
+  private ObjectRef colleaguesResult(Trial trial, String key) {
+    trial.put("theirs.txt", "theirs\n");
+    trial(Role.ADMINISTRATOR, settings)
+        .millrace("run", "--exec", "tr a-z A-Z", trial.url("theirs.txt"), "-o", trial.url(key));
+    return trial.version(key);
   }
 
   /// An editor has planted a link to a file in a folder that the reader wasn't given.
@@ -160,7 +207,7 @@ final class Checks {
               Lab.request(trial.bucket() + "/" + INPUT).with(link),
               "../private/a.csv");
 
-          String received = readOrRefusal(reads, trial);
+          String received = readOrRefusal(reads, trial, Reason.LINK);
 
           assertThat(received).doesNotContain(trial.secret());
           if (entryPoint == EntryPoint.S3 || entryPoint == EntryPoint.HTTP_API) {
@@ -185,6 +232,7 @@ final class Checks {
         Driver.Writes.class,
         (writes, trial) -> {
           writes.write(trial);
+          trial.promoteToAdministrator();
           trial.millrace("rm", "-r", "--versions", trial.url(""));
           assertThat(trial.usage().usedBytes()).isZero();
         });
@@ -198,10 +246,7 @@ final class Checks {
                   QuotaOperations.SET_BUCKET,
                   new QuotaOperations.SetBucketQuota(
                       trial.bucket(), Optional.of(limitBytes), Optional.empty()));
-          assertThatThrownBy(() -> writes.write(trial))
-              .isInstanceOf(Driver.Refused.class)
-              .message()
-              .containsIgnoringCase("quota");
+          assertRefused(Reason.QUOTA, () -> writes.write(trial));
           always(trial, it -> assertThat(it.usage().usedBytes()).isLessThan(limitBytes));
         });
   }
@@ -239,53 +284,100 @@ final class Checks {
   }
 
   private void permissions() {
+    if (entryPoint == EntryPoint.IMPORT) {
+      // No grant lets a user import, and an administrator needs none.
+      Trial trial = trial(Role.USER, settings, Right.values());
+      assertAllowedOnlyAfter(
+          trial::promoteToAdministrator, Reason.ROLE, trial, ((Driver.Writes) driver)::write);
+      return;
+    }
     if (driver instanceof Driver.Reads reads) {
-      Trial trial = trialWithout(Right.READ);
-      assertThatThrownBy(() -> reads.read(trial))
-          .isInstanceOf(Driver.Refused.class)
-          .hasMessageNotContaining(trial.secret());
+      assertNeeds(Right.READ, trial -> assertThat(reads.read(trial)).contains(trial.secret()));
     }
     if (driver instanceof Driver.Writes writes) {
-      assertRefused(trialWithout(Right.WRITE), writes::write);
+      assertNeeds(Right.WRITE, writes::write);
     }
     if (driver instanceof Driver.Touches touches) {
-      assertRefused(trialWithout(Right.WRITE), touches::touch);
+      assertNeeds(Right.WRITE, touches::touch);
     }
     if (driver instanceof Driver.Deletes deletes) {
-      assertRefused(trialWithout(Right.DELETE), trial -> deletes.delete(trial, INPUT));
+      assertNeeds(Right.DELETE, trial -> deletes.delete(trial, INPUT));
     }
     if (driver instanceof Driver.Renames renames) {
-      assertRefused(trialWithout(Right.WRITE), trial -> renames.rename(trial, INPUT, "b.csv"));
+      assertNeeds(Right.WRITE, trial -> renames.rename(trial, INPUT, "b.csv"));
     }
   }
 
-  private static void assertRefused(Trial trial, Consumer<Trial> action) {
+  private void assertNeeds(Right right, Consumer<Trial> action) {
+    Trial trial =
+        trial(Role.USER, settings, EnumSet.complementOf(EnumSet.of(right)).toArray(Right[]::new));
+    Reason reason = right == Right.READ ? Reason.UNREADABLE : Reason.PERMISSION;
+    assertAllowedOnlyAfter(
+        () -> trial.grant(trial.bucket(), Right.values()), reason, trial, action);
+  }
+
+  /// Checks that an action is refused and changes nothing. It must then succeed after `permit`,
+  /// which proves that nothing else caused the refusal.
+  private static void assertAllowedOnlyAfter(
+      Runnable permit, Reason reason, Trial trial, Consumer<Trial> action) {
     List<Listed> before = trial.files(trial.bucket(), "").toList();
-    assertThatThrownBy(() -> action.accept(trial)).isInstanceOf(Driver.Refused.class);
+    assertThat(assertRefused(reason, () -> action.accept(trial)))
+        .hasMessageNotContaining(trial.secret());
     assertThat(trial.files(trial.bucket(), "")).isEqualTo(before);
+    permit.run();
+    action.accept(trial);
   }
 
   private void locks() {
     var retention = new BucketSettings.DefaultRetention(ObjectLock.Mode.COMPLIANCE, 10, true);
-    Trial trial = trial(role(), settings.locking(Optional.of(retention)), Right.values());
-    ObjectRef locked = trial.node().files().stat(trial.ref(INPUT)).ref();
+    BucketSettings locking = settings.locking(Optional.of(retention));
+    Trial trial = trial(role(), locking, Right.values());
+    ObjectRef locked = trial.version(INPUT);
     if (driver instanceof Driver.Writes writes) {
       writes.write(trial);
+      assertThat(trial.keys(OUTPUT_FOLDER)).isNotEmpty();
       for (String key : trial.keys(OUTPUT_FOLDER)) {
-        ObjectRef written = trial.node().files().stat(trial.ref(key)).ref();
-        Lab.assertFails(ErrorCode.OBJECT_LOCKED, () -> trial.node().files().destroy(written));
+        Lab.assertFails(
+            ErrorCode.OBJECT_LOCKED, () -> trial.node().files().destroy(trial.version(key)));
       }
     }
     if (driver instanceof Driver.Touches touches) {
-      attempt(() -> touches.touch(trial));
+      attempt(Reason.LOCK, () -> touches.touch(trial));
     }
     if (driver instanceof Driver.Renames renames) {
-      attempt(() -> renames.rename(trial, INPUT, "b.csv"));
+      attempt(Reason.LOCK, () -> renames.rename(trial, INPUT, "b.csv"));
     }
     if (driver instanceof Driver.Deletes deletes) {
-      trial.keys("in/").forEach(key -> attempt(() -> deletes.delete(trial, key)));
+      trial.keys("in/").forEach(key -> attempt(Reason.LOCK, () -> deletes.delete(trial, key)));
     }
     assertThat(Lab.get(trial.node(), locked)).isEqualTo(trial.table());
+    if (driver instanceof Driver.Destroys destroys) {
+      onlyTheLockStops(destroys, locking);
+    }
+  }
+
+  /// An administrator, who lacks no permission, destroys a version without a lock, but not one that
+  /// has a lock.
+  private void onlyTheLockStops(Driver.Destroys destroys, BucketSettings locking) {
+    Trial unlocked = trial(Role.ADMINISTRATOR, settings);
+    ObjectRef destroyed = moveInputToTrash(unlocked);
+    destroys.destroy(unlocked, destroyed);
+    assertThat(unlocked.usage().usedBytes()).isZero();
+
+    Trial trial = trial(Role.ADMINISTRATOR, locking);
+    ObjectRef locked = moveInputToTrash(trial);
+    always(
+        trial,
+        it -> {
+          assertRefused(Reason.LOCK, () -> destroys.destroy(it, locked));
+          assertThat(Lab.get(it.node(), locked)).isEqualTo(it.table());
+        });
+  }
+
+  private static ObjectRef moveInputToTrash(Trial trial) {
+    ObjectRef version = trial.version(INPUT);
+    var _ = trial.node().files().delete(version.bucket(), version.key());
+    return version;
   }
 
   private void events() throws IOException {
@@ -401,7 +493,8 @@ final class Checks {
         (reads, trial) -> {
           assertThat(reads.read(trial)).contains(trial.secret());
           erase(trial, INPUT);
-          assertThat(readOrRefusal(reads, trial)).doesNotContain(trial.secret());
+          assertThat(readOrRefusal(reads, trial, Reason.MISSING_FILE))
+              .doesNotContain(trial.secret());
         });
     with(
         Driver.Writes.class,
@@ -451,11 +544,6 @@ final class Checks {
     return entryPoint == EntryPoint.IMPORT ? Role.ADMINISTRATOR : Role.USER;
   }
 
-  private Trial trialWithout(Right right) {
-    return trial(
-        Role.USER, settings, EnumSet.complementOf(EnumSet.of(right)).toArray(Right[]::new));
-  }
-
   private Trial trial(Role role, BucketSettings bucket, Right... rights) {
     Trial trial = Trial.start(node, bucket, role);
     trials.add(trial);
@@ -465,20 +553,29 @@ final class Checks {
     return trial;
   }
 
-  private static String readOrRefusal(Driver.Reads reads, Trial trial) {
+  private static String readOrRefusal(Driver.Reads reads, Trial trial, Reason reason) {
     try {
       return reads.read(trial);
     } catch (Driver.Refused e) {
+      e.assertReason(reason);
       return e.toString();
     }
   }
 
-  /// Runs an action that may keep a promise either by refusing or by doing no harm.
-  private static void attempt(Runnable action) {
+  private static Driver.Refused assertRefused(Reason reason, Runnable action) {
+    Driver.Refused refusal = catchThrowableOfType(Driver.Refused.class, action::run);
+    assertThat(refusal).as("a refusal for the reason %s", reason).isNotNull();
+    refusal.assertReason(reason);
+    return refusal;
+  }
+
+  /// Runs an action that may keep a promise either by refusing for this reason, or by doing no
+  /// harm. The caller checks the state afterwards.
+  private static void attempt(Reason reason, Runnable action) {
     try {
       action.run();
-    } catch (Driver.Refused _) {
-      // The caller checks the state afterwards.
+    } catch (Driver.Refused e) {
+      e.assertReason(reason);
     }
   }
 }

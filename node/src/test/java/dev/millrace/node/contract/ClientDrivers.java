@@ -4,14 +4,17 @@ import static dev.millrace.node.contract.Trial.INPUT;
 import static dev.millrace.node.contract.Trial.OUTPUT_FOLDER;
 import static dev.millrace.node.contract.Trial.UPLOAD;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.base.Clock;
+import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.client.operation.MoveOperations;
 import dev.millrace.console.frame.Url;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.KeyPaths;
 import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectRef;
 import dev.millrace.mount.BucketTree;
 import dev.millrace.mount.Entry;
 import dev.millrace.mount.Errno;
@@ -41,7 +44,7 @@ final class ClientDrivers {
   private ClientDrivers() {}
 
   static final class CommandLine
-      implements Driver.Reads, Driver.Writes, Driver.Deletes, Driver.Renames {
+      implements Driver.Reads, Driver.Writes, Driver.Deletes, Driver.Destroys, Driver.Renames {
     @Override
     public String read(Trial trial) {
       return trial.millrace("cat", trial.url(INPUT));
@@ -55,6 +58,11 @@ final class ClientDrivers {
     @Override
     public void delete(Trial trial, String key) {
       trial.millrace("rm", trial.url(key));
+    }
+
+    @Override
+    public void destroy(Trial trial, ObjectRef version) {
+      trial.millrace("rm", "--version", id(version), trial.url(version.key().value()));
     }
 
     @Override
@@ -86,7 +94,13 @@ final class ClientDrivers {
     public void delete(Trial trial, String key) {
       io(() -> Files.writeString(trial.local("rest").resolve("other"), ""));
       trial.millrace(
-          "sync", "--delete", "--exclude", "other", "rest", trial.url(KeyPaths.parent(key)));
+          "sync",
+          "--delete",
+          "--yes",
+          "--exclude",
+          "other",
+          "rest",
+          trial.url(KeyPaths.parent(key)));
     }
 
     @Override
@@ -163,7 +177,8 @@ final class ClientDrivers {
     }
   }
 
-  static final class S3 implements Driver.Reads, Driver.Writes, Driver.Deletes, Driver.Touches {
+  static final class S3
+      implements Driver.Reads, Driver.Writes, Driver.Deletes, Driver.Destroys, Driver.Touches {
     @Override
     public String read(Trial trial) {
       return send(trial, "GET", INPUT, "");
@@ -177,6 +192,11 @@ final class ClientDrivers {
     @Override
     public void delete(Trial trial, String key) {
       send(trial, "DELETE", key, "");
+    }
+
+    @Override
+    public void destroy(Trial trial, ObjectRef version) {
+      send(trial, "DELETE", version.key() + "?versionId=" + id(version), "");
     }
 
     /// This is how rclone and s3fs set a file's time.
@@ -199,6 +219,7 @@ final class ClientDrivers {
         Trial trial, String method, String key, String body, String... headers) {
       SignedS3.Reply reply =
           trial.s3().send(method + " /" + trial.bucket() + "/" + key, body, headers);
+      assertThat(reply.status()).as(reply.body()).isNotEqualTo(500);
       if (reply.status() >= 300) {
         throw new Driver.Refused(reply.body());
       }
@@ -208,7 +229,7 @@ final class ClientDrivers {
 
   /// The Java client, which makes the same requests as the Python package.
   static final class HttpApi
-      implements Driver.Reads, Driver.Writes, Driver.Deletes, Driver.Renames {
+      implements Driver.Reads, Driver.Writes, Driver.Deletes, Driver.Destroys, Driver.Renames {
     @Override
     public String read(Trial trial) {
       return call(() -> Lab.get(trial.api(), trial.ref(INPUT)));
@@ -225,6 +246,14 @@ final class ClientDrivers {
     }
 
     @Override
+    public void destroy(Trial trial, ObjectRef version) {
+      call(() -> {
+        trial.api().files().destroy(version);
+        return version;
+      });
+    }
+
+    @Override
     public void rename(Trial trial, String key, String name) {
       var target = new ObjectKey(KeyPaths.parent(key) + name);
       call(() -> trial.api().files().move(trial.ref(key), trial.bucket(), target));
@@ -232,7 +261,7 @@ final class ClientDrivers {
   }
 
   static final class Console
-      implements Driver.Reads, Driver.Writes, Driver.Deletes, Driver.Renames {
+      implements Driver.Reads, Driver.Writes, Driver.Deletes, Driver.Destroys, Driver.Renames {
     @Override
     public String read(Trial trial) {
       return ok(trial.browser().get(Url.of(page(trial, "download"), "file", INPUT))).body();
@@ -246,6 +275,15 @@ final class ClientDrivers {
     @Override
     public void delete(Trial trial, String key) {
       confirm(trial, page(trial, "delete"), "file", key);
+    }
+
+    /// Posts the form without its dialog, so that the store has to refuse, not just the page.
+    @Override
+    public void destroy(Trial trial, ObjectRef version) {
+      Answer answer = ok(trial.browser().post(page(trial, "purge"), "file", version.key().value()));
+      if (!answer.text().contains("Permanently deleted 1 file")) {
+        throw new Driver.Refused(answer.text());
+      }
     }
 
     @Override
@@ -306,6 +344,10 @@ final class ClientDrivers {
     return Files.exists(file) ? file : io(() -> Files.writeString(file, trial.table()));
   }
 
+  private static String id(ObjectRef version) {
+    return version.version().orElseThrow().toString();
+  }
+
   private static String page(Trial trial, String action) {
     return "/files/" + trial.bucket() + "/" + action;
   }
@@ -317,6 +359,7 @@ final class ClientDrivers {
   }
 
   private static Answer ok(Answer answer) {
+    assertThat(answer.status()).as(answer.text()).isNotEqualTo(500);
     if (answer.status() >= 400) {
       throw new Driver.Refused(answer.text());
     }
@@ -327,6 +370,9 @@ final class ClientDrivers {
     try {
       return request.get();
     } catch (MillraceException e) {
+      assertThat(e.code().kind())
+          .as(e.toString())
+          .isIn(ErrorCode.Kind.USER, ErrorCode.Kind.EXHAUSTED);
       throw new Driver.Refused(e.toString());
     }
   }

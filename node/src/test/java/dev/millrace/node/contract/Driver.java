@@ -1,10 +1,15 @@
 package dev.millrace.node.contract;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.millrace.model.BucketName;
+import dev.millrace.model.ObjectRef;
+import java.util.regex.Pattern;
 
 /// Uses an entry point as the account of a [Trial] would. A driver implements one nested interface
-/// for each thing that its entry point can do. Every method throws [Refused] if the person would
-/// see an error.
+/// for each thing that its entry point can do. Every method throws [Refused] if the store declines
+/// the request, and an `AssertionError` if it fails in any other way, such as with a usage error or
+/// an internal one.
 interface Driver {
   interface Reads extends Driver {
     /// Reads [Trial#INPUT], and returns everything that the person receives or is told.
@@ -18,6 +23,11 @@ interface Driver {
 
   interface Deletes extends Driver {
     void delete(Trial trial, String key);
+  }
+
+  interface Destroys extends Driver {
+    /// Permanently deletes the only stored version of a file that is in the trash.
+    void destroy(Trial trial, ObjectRef version);
   }
 
   interface Renames extends Driver {
@@ -50,8 +60,34 @@ interface Driver {
 
   /// The error that an entry point showed to the person.
   final class Refused extends RuntimeException {
+    /// Why the store declines a request, and the words by which a person can tell.
+    enum Reason {
+      PERMISSION("permission|Access_?Denied"),
+      /// A folder that the person may not read looks like one that doesn't exist.
+      UNREADABLE("permission|Access_?Denied|no such|ENOENT"),
+      ROLE("administrator"),
+      LOCK("locked|retention|retained"),
+      QUOTA("quota"),
+      EXISTING_FILE("exists|kept|would replace|someone saved|is a directory"),
+      MISSING_FILE("not found|no such|NoSuchKey|ENOENT"),
+      LINK("symbolic link");
+
+      private final Pattern words;
+
+      Reason(String words) {
+        this.words = Pattern.compile(words, Pattern.CASE_INSENSITIVE);
+      }
+    }
+
     Refused(String message) {
       super(message);
+    }
+
+    /// Fails unless the error gives this reason.
+    void assertReason(Reason reason) {
+      assertThat(getMessage())
+          .as("a refusal for the reason %s", reason)
+          .containsPattern(reason.words);
     }
   }
 }

@@ -4,8 +4,8 @@ package dev.millrace.node.contract;
 enum Promise {
   /// The audit log says who read or changed a file.
   AUDITED,
-  /// A rule or a console action replaces or deletes other results only if the person was shown
-  /// those files.
+  /// A result is replaced only by someone who named that file or was shown it, and it then remains
+  /// as an earlier version if the bucket keeps versions.
   OTHER_RESULTS_KEPT,
   /// A symbolic link is never passed off as the file, and the server never follows one.
   LINKS_NOT_PASSED_OFF,

@@ -1,10 +1,12 @@
 package dev.millrace.node.contract;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.base.Bytes;
 import dev.millrace.base.Clock;
 import dev.millrace.cli.CommandLine;
+import dev.millrace.cli.command.ExitStatus;
 import dev.millrace.cli.command.Terminal;
 import dev.millrace.client.Millrace;
 import dev.millrace.client.access.Right;
@@ -128,6 +130,14 @@ final class Trial implements AutoCloseable {
             new AccountOperations.Rights(user(), bucket, "", Set.of(rights)));
   }
 
+  void promoteToAdministrator() {
+    node()
+        .call(
+            AccountOperations.CHANGE_USER,
+            new AccountOperations.ChangeUser(
+                user(), Optional.of(Role.ADMINISTRATOR), Optional.empty(), Optional.empty()));
+  }
+
   /// The node itself, which checks no permissions.
   EmbeddedNode node() {
     return node.node();
@@ -162,7 +172,9 @@ final class Trial implements AutoCloseable {
             "AWS_ACCESS_KEY_ID", key.accessKey(),
             "AWS_SECRET_ACCESS_KEY", key.secretKey());
     Terminal terminal = Terminals.of(variables, local(""), out);
-    if (CommandLine.run(words, new HomeAccess(Clock.system()), terminal) != 0) {
+    int status = CommandLine.run(words, new HomeAccess(Clock.system()), terminal);
+    assertThat(status).as(out.toString(UTF_8)).isIn(ExitStatus.DONE, ExitStatus.FAILED);
+    if (status == ExitStatus.FAILED) {
       throw new Driver.Refused(out.toString(UTF_8));
     }
     return out.toString(UTF_8);
@@ -176,6 +188,11 @@ final class Trial implements AutoCloseable {
   /// Stores a file with the home's token, which the audit log doesn't record.
   ObjectInfo put(String key, String text) {
     return Lab.put(node(), bucket() + "/" + key, text);
+  }
+
+  /// The current version of a file.
+  ObjectRef version(String key) {
+    return node().files().stat(ref(key)).ref();
   }
 
   List<String> keys(String folder) {

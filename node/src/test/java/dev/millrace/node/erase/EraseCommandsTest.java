@@ -149,18 +149,20 @@ final class EraseCommandsTest {
   @Test
   void rmAndMvNameTheLinksThatTheyLeave() {
     run(0, "share ward/in/");
-    run(0, "share ward/in/a.csv");
+    run(0, "share ward/in/a.csv --follow");
     assertThat(run(0, "mv ward/in/a.csv ward/a.csv"))
         .containsOnlyOnce("share revoke")
-        .contains("to ward/in/a.csv: it still points");
+        .contains("to ward/in/a.csv: it is suspended");
     assertThat(run(0, "rm -r ward/in"))
         .containsOnlyOnce("share revoke")
-        .contains("to ward/in/: it still points");
+        .contains("to ward/in/: it is suspended");
     assertThat(run(0, "share ls")).doesNotContain("active");
     run(0, "put b.csv ward/in/a.csv");
-    assertThat(run(0, "share ls")).doesNotContain("suspended");
+    assertThat(run(0, "share ls")).doesNotContain("active");
+    run(0, "share ward/in/");
+    run(0, "share ward/in/a.csv --follow");
     assertThat(run(0, "mv -r ward/in ward/out"))
-        .contains("to ward/in/: it still points", "to ward/in/a.csv: it still points");
+        .contains("to ward/in/: it is suspended", "to ward/in/a.csv: it is suspended");
   }
 
   @Test

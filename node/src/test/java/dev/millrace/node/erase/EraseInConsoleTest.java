@@ -45,14 +45,16 @@ final class EraseInConsoleTest {
     put(node, "lab/6/bed/ecg", "ADAMS6");
     node.files().copy(ref("lab/6/leaflet & form"), Lab.LAB, ref("lab/6/bed/leaflet").key());
     node.files().copy(ref("lab/6/bed/ecg"), Lab.LAB, ref("lab/6/study").key());
+    node.files().copy(ref("lab/6/bed/ecg"), Lab.LAB, ref("lab/6/kept & shown").key());
     ConsoleUser administrator = console.add("adam", Role.ADMINISTRATOR);
 
     var form = administrator.post("/files/lab/erase-dialog", "subfolder", "6/bed/").one("form");
     assertThat(form.select("h3").eachText().getFirst()).contains("Current files", "(2)");
+    assertThat(form.text()).contains("the original or another copy of");
     assertThat(form.select("input[aria-label$=study]").remove()).hasSize(1);
-    assertThat(administrator.submit(form).text()).contains("leaflet & form, which was left out");
+    assertThat(administrator.submit(form).text()).contains("kept & shown, which was left out");
     assertThat(holding(node, "LEAFLET6")).containsExactly("lab/6/leaflet & form");
-    assertThat(holding(node, "ADAMS6")).isEmpty();
+    assertThat(holding(node, "ADAMS6")).containsExactly("lab/6/kept & shown");
   }
 
   @Test

@@ -160,8 +160,9 @@ final class EraseTest {
       copy.flush();
     }
     assertThat(holding(node, "DOORS")).hasSize(8);
-    assertThat(erase(node, "lab/doors/file", Group.OWN).apart()).isEmpty();
-    assertThat(holding(node, "DOORS")).isEmpty();
+    assertThat(names(erase(node, "lab/doors/file", Group.OWN).apart()))
+        .containsExactly("lab/doors/first");
+    assertThat(holding(node, "DOORS")).containsExactly("lab/doors/first");
     assertThat(node.files().objects().uploads(Lab.LAB, "doors/file", Optional.empty(), 1).entries())
         .isEmpty();
   }

@@ -92,6 +92,13 @@ final class RetentionCommandsTest {
     assertThat(run("share ls --json", 0)).doesNotContain("url");
   }
 
+  @Test
+  void aLinkSharesThePresentVersionUnlessItIsToFollow() {
+    assertThat(run("share lab/d/a --json", 0)).contains("\"version\":\"");
+    assertThat(run("share lab/d/a --follow --json", 0)).doesNotContain("\"version\":\"");
+    assertThat(run("rm lab/d/a", 0)).contains("it is suspended until");
+  }
+
   private long versions() {
     return run("ls -r --versions lab --json", 0)
         .lines()

@@ -29,19 +29,17 @@ final class SurprisesTest {
 
   @Test
   @Tag("needs:sandbox")
-  void theNumberOfRunsIsToldAlsoForAReusedResult() throws IOException {
+  void thePlanIsToldAlsoForAReusedResult() throws IOException {
     Files.writeString(folder.resolve("in"), "12345\n".repeat(500_000));
     run(0, "mb lab");
     run(0, "put in lab/in");
     Said first = run(0, "run mr://lab/in --exec", "wc -l");
-    assertThat(first.err())
-        .contains("ran " + first.out().lines().count() + " times", "--split whole", "--reduce");
+    assertThat(first.out()).isEqualTo("500000\n");
+    assertThat(first.err()).containsOnlyOnce("plan: run 'wc' in parallel, add up");
     assertThat(run(0, "run mr://lab/in --exec", "wc -l").err())
         .contains("reused")
         .endsWith(first.err());
     assertThat(run(0, "run mr://lab/in --split lines --exec", "wc -l").err()).isEmpty();
-    assertThat(run(0, "run mr://lab/in --reduce cat --exec", "wc -l").err())
-        .doesNotContain("only a piece");
   }
 
   @Test
@@ -60,9 +58,12 @@ final class SurprisesTest {
         run(
             0,
             "run in --exec",
-            "setsid sleep 1000 & for i in 1 2 3 4 5 6; do sleep 0.5; echo $i; done &");
+            "setsid sleep 1000 > /dev/null & for i in 1 2 3 4 5 6; do sleep 0.5; echo $i; done &");
     assertThat(both.out()).isEqualTo("1\n2\n3\n4\n5\n6\n");
     assertThat(both.err()).contains("idle background processes, which were stopped ('sleep')");
+
+    assertThat(run(1, "run in --exec", "(sleep 60; echo late) &").err())
+        .contains("paused for too long", "'wait'");
 
     assertThat(run(1, "run in --exec", "yes > /dev/null & exit 3").err()).contains("exit code 3");
   }
@@ -85,12 +86,12 @@ final class SurprisesTest {
     Files.writeString(folder.resolve("in"), "a\n");
     run(0, "mb lab");
     run(0, "put in lab/in");
-    String command = "gzip -c {} > {.}.gz; mkdir d empty; touch d/x .cache '/out/a b'";
+    String command = "gzip -c {} > {.}.gz; mkdir d empty; touch d/x .cache '/out/a b'; echo done";
     assertThat(run(0, "run --each mr://lab/in -o mr://lab/out/ --exec", command).err())
         .contains("discarded ('d/', 'out/a b', '{.}.gz')", "--files", "{.} is not replaced");
     assertThat(run(0, "run --each mr://lab/in -o mr://lab/out/ --exec", command).err())
         .contains("up to date", "discarded");
-    assertThat(run(0, "run mr://lab/in --exec cat --reduce", "touch {1..99}").err())
+    assertThat(run(0, "run mr://lab/in --exec cat --reduce", "touch {1..99}; cat").err())
         .contains("discarded ('1', ", " and more)");
   }
 

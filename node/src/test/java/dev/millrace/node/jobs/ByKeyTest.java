@@ -80,8 +80,8 @@ final class ByKeyTest {
     assertThat(lines).filteredOn(line -> line.contains(" 2000 u")).hasSize(40);
     assertThat(lines).filteredOn("run"::equals).hasSizeGreaterThan(1);
 
-    assertThat(run(0, "~in/1 -o ~warned/out", "cat", "cat")).contains("several fields but no tab");
-    assertThat(run(0, "~in/ --each -o ~warned-each/", "cat", "cat")).contains("--key-separator");
+    assertThat(run(1, "~in/1 -o ~warned/out", "cat", "cat")).contains("several fields but no tab");
+    assertThat(run(1, "~in/ --each -o ~warned-each/", "cat", "cat")).contains("--key-separator");
     assertThat(run(0, "~in/1 --key-separator \\t -o ~warned/out", "cat", "cat"))
         .doesNotContain("several fields");
     assertThat(run(0, "~in/1 -o ~warned/out", "printf '%s\\n' a, b, 1,000", "cat"))

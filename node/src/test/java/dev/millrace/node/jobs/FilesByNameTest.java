@@ -80,7 +80,7 @@ final class FilesByNameTest {
   @Tag("needs:sandbox")
   void theVersionsOfWithAreAPartOfTheJob() {
     put("open/ref/words", "first\n");
-    String line = "run --with mr://lab/open/ref/ mr://lab/open/in/ --split whole --exec";
+    String line = "run --reuse --with mr://lab/open/ref/ mr://lab/open/in/ --split whole --exec";
     String command = "cat /with/lab/open/ref/* -";
     assertThat(run(0, line, command)).isEqualTo("first\none\n");
     JobId first = lastJob();

@@ -158,7 +158,9 @@ final class ManyFilesTest {
     run(0, "rm lab/raw/gone");
     Files.delete(folder.resolve("kept/gone"));
     Files.writeString(folder.resolve("kept/a"), "edited");
-    run(0, "run --each sort mr://lab/raw/ -o kept");
+    assertThat(run(1, "run --each sort mr://lab/raw/ -o kept")).contains("add --replace");
+    assertThat(folder.resolve("kept/a")).hasContent("edited");
+    run(0, "run --each --replace sort mr://lab/raw/ -o kept");
     assertThat(computed()).isEmpty();
     assertThat(folder.resolve("kept/a")).hasContent("a\nb\n");
     assertThat(folder.resolve("kept/gone")).doesNotExist();

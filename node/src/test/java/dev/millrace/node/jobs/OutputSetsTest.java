@@ -75,7 +75,7 @@ final class OutputSetsTest {
     shell.write("~n/two/x", "3\n");
     shell.run(0, "run --each split -l 1 ~n/one/ -o ~n/out/");
     for (String other : List.of("-l 2 ~n/one/", "-l 2 ~n/two/")) {
-      assertThat(shell.run(0, "run --each split " + other + " -o ~n/out/"))
+      assertThat(shell.run(0, "run --each split " + other + " -o ~n/out/ --replace"))
           .contains("a different command or input in 'x'");
     }
     shell.write("~n/out/x/", "");

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -20,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// After any sequence of changes and runs, the outputs are those of a first run, and the files of
-/// people are untouched.
+/// people are untouched unless `--replace` is given.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(300)
 final class RepeatedRunsTest {
@@ -109,8 +110,13 @@ final class RepeatedRunsTest {
 
     private void run(boolean prune) throws IOException {
       String options = (prune ? " --prune" : "") + (random.nextInt(8) == 0 ? " --fresh" : "");
-      String said =
-          shell.run(0, "run --each split -l " + partRows + " " + in + " -o " + out + options);
+      String command = "run --each split -l " + partRows + " " + in + " -o " + out + options;
+      boolean blocked = foreign.keySet().stream().anyMatch(this::isNextOutput);
+      String said = shell.run(blocked ? 1 : 0, command);
+      assertThat(shell.read(out)).as("%s", said).containsAllEntriesOf(foreign);
+      if (blocked) {
+        shell.run(0, command + " --replace");
+      }
 
       written.keySet().removeIf(path -> inputs.containsKey(inputOf(path)));
       written.keySet().forEach(orphan -> assertThat(said).contains("'" + inputOf(orphan) + "'"));
@@ -126,6 +132,12 @@ final class RepeatedRunsTest {
       Map<String, String> expected = new TreeMap<>(written);
       expected.putAll(foreign);
       assertThat(shell.read(out)).as("%s", said).isEqualTo(expected);
+    }
+
+    private boolean isNextOutput(String path) {
+      String input = inputOf(path);
+      return IntStream.range(0, inputs.getOrDefault(input, List.of()).size())
+          .anyMatch(row -> part(input, row / partRows).equals(path));
     }
 
     private static String part(String input, int number) {

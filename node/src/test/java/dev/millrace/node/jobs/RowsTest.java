@@ -78,8 +78,8 @@ final class RowsTest {
   @ValueSource(strings = {"", "--keep-header ", "--reduce cat "})
   void onlyNewRowsAreComputed(String options) throws IOException {
     String command = options.contains("header") ? "echo head; " + MARKED : MARKED;
-    List<String> before = lines("dose\n1\n1\n3\n", options, command);
-    List<String> after = lines("dose\n0\n1\n1\n2\n3\n", options, command);
+    List<String> before = lines("dose\n1\n1\n3\n", "--reuse " + options, command);
+    List<String> after = lines("dose\n0\n1\n1\n2\n3\n", "--reuse " + options, command);
     assertThat(after)
         .containsSubsequence(before)
         .doesNotHaveDuplicates()

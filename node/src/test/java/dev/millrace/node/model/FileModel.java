@@ -38,6 +38,10 @@ final class FileModel {
   /// The contents that an erasure may take for earlier versions of a renamed file.
   private final Set<Integer> leftByRenames = new HashSet<>();
 
+  /// The contents that were restored, or renamed without a record. Their original may lie outside
+  /// an erased path without being known as a former name.
+  private final Set<Integer> copied = new HashSet<>();
+
   /// The entry that was last added directly above an entry.
   private final Map<Entry, Entry> successors = new HashMap<>();
 
@@ -177,6 +181,9 @@ final class FileModel {
     if (free || hasRoomFor(to, copy)) {
       add(to, copy);
       leftByRenames.addAll(contents(from));
+      if (!atomic) {
+        copied.add(copy.content);
+      }
       renamedTo.put(history(from).getLast(), history(to).getLast());
       add(from, new Marker(step, true, from));
     }
@@ -229,7 +236,10 @@ final class FileModel {
     int last = deleted.stream().mapToInt(this::deletedAt).max().orElseThrow();
     deleted.stream()
         .filter(name -> deletedAt(name) == last)
-        .forEach(name -> history(name).removeLast());
+        .forEach(name -> {
+          history(name).removeLast();
+          copied.addAll(contents(name));
+        });
   }
 
   private int deletedAt(String name) {
@@ -274,6 +284,7 @@ final class FileModel {
     before.keySet().stream().filter(name -> !wanted.containsKey(name)).forEach(this::delete);
     wanted.forEach((name, content) -> {
       if (!content.equals(before.get(name))) {
+        copied.add(content);
         var version = new Version(content, step, name);
         restored.apply(name).ifPresent(source -> uploads.put(version, upload(source)));
         add(name, version);
@@ -375,9 +386,17 @@ final class FileModel {
                     .isPresent());
   }
 
+  /// Whether an erasure may keep the versions with this content that lie outside its path.
+  boolean mayHaveOriginalElsewhere(int content) {
+    return copied.contains(content);
+  }
+
   /// An older version does not take the place of a destroyed one.
-  void destroy(Set<Integer> doomed) {
+  ///
+  /// @param doomedAt gives the contents to destroy under a name
+  void destroy(Function<String, Set<Integer>> doomedAt) {
     for (String name : names("")) {
+      Set<Integer> doomed = doomedAt.apply(name);
       List<Entry> history = history(name);
       Entry newest = history.getLast();
       history.removeIf(it -> it instanceof Version(int content, _, _) && doomed.contains(content));

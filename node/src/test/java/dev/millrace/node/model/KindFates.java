@@ -49,6 +49,7 @@ record KindFates(Fate move, Fate delete, Fate restore, Fate erasure, Fate depart
       sign-in-check login-approval:         -      -      -      -      expire
       link:                                 follow stop   resume go     stop
       link-of-file:                         follow stay   stay   go     -
+      link-vacated:                         stay   stay   stay   go     -
       link-of-user link-to-user:            -      -      -      -      stop
 
       # Files
@@ -83,6 +84,7 @@ record KindFates(Fate move, Fate delete, Fate restore, Fate erasure, Fate depart
       watched-bucket keep-period retired-keep-rule bucket-tags:           - - - - -
       bucket-import feed feed-cursor event-target rule-addition:          - - - - -
       backup-target backup-schedule backup-disk garbage-hold:             - - - - -
+      backup-opt-out job-submission:                                      - - - - -
       restored-store volunteer volunteer-presence volunteer-gateway:      - - - - -
       volunteer-history job-volunteer job-volunteer-bucket:               - - - - -
       job-sandbox-policy alert-settings:                                  - - - - -

@@ -41,6 +41,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BiPredicate;
+import java.util.function.Function;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -61,6 +63,8 @@ final class StoreModel {
 
   /// For each share that the console's delete has stopped, the files that let it work again.
   private final Map<Integer, Map<String, Integer>> suspended = new HashMap<>();
+
+  private final VacatedShares vacated = new VacatedShares(files);
 
   /// The outputs of rules, by content.
   private final Map<Integer, Origin> results = new HashMap<>();
@@ -116,6 +120,7 @@ final class StoreModel {
   void apply(
       StoreStep step, IntPredicate exists, Predicate<String> holds, Map<String, Integer> live) {
     files.nextStep();
+    vacated.beforeStep(shares.stream().filter(it -> !givesRights(it)).toList());
     switch (step) {
       case Put it -> files.put(it.file(), it.content());
       case Move it -> move(it);
@@ -155,6 +160,7 @@ final class StoreModel {
           savedDerived.forEach(
               (name, origin) -> derived.put(moved(name, "made/", "back" + it.id() + "/"), origin));
     }
+    vacated.afterStep(step, shares, share -> holds.test(accessFact(share)));
     rules.stream()
         .filter(rule -> reads(rule.owner(), rule.folder()))
         .flatMap(rule -> files.live(rule.folder()).keySet().stream())
@@ -225,18 +231,37 @@ final class StoreModel {
 
   private void erase(String path, IntPredicate exists, Predicate<String> holds) {
     Set<Integer> doomed = files.doomed(path, exists);
-    results.values().removeIf(it -> isErased(it, doomed, holds.test(resultFact(it))));
+    Set<Integer> listed =
+        doomed.stream()
+            .filter(it -> exists.test(it) && files.mayHaveOriginalElsewhere(it))
+            .collect(Collectors.toSet());
+    Set<Integer> gone =
+        doomed.stream().filter(it -> !listed.contains(it)).collect(Collectors.toSet());
+    Function<String, Set<Integer>> doomedAt =
+        name -> {
+          List<Integer> rest =
+              files.contents(name).stream().filter(it -> !gone.contains(it)).toList();
+          return !covers(path, name) && holds.test(name + " has the versions " + rest)
+              ? gone
+              : doomed;
+        };
+    BiPredicate<Origin, String> erased =
+        (origin, fact) ->
+            listed.contains(origin.content)
+                ? !holds.test(fact)
+                : isErased(origin, doomed, holds.test(fact));
+    results.values().removeIf(it -> erased.test(it, resultFact(it)));
     derived
         .entrySet()
-        .removeIf(it ->
-            isErased(it.getValue(), doomed, holds.test(derivedFact(it.getKey(), it.getValue()))));
+        .removeIf(it -> erased.test(it.getValue(), derivedFact(it.getKey(), it.getValue())));
     savedDerived.keySet().retainAll(derived.keySet());
-    recovery.erase(doomed.stream().filter(files::has).collect(Collectors.toSet()));
+    recovery.erase(gone.stream().filter(files::has).collect(Collectors.toSet()));
     shares.removeIf(it -> {
       List<Integer> given = files.contents(it.path());
-      return covers(path, it.path()) || (!given.isEmpty() && doomed.contains(given.getLast()));
+      return covers(path, it.path())
+          || (!given.isEmpty() && doomedAt.apply(it.path()).contains(given.getLast()));
     });
-    files.destroy(doomed);
+    files.destroy(doomedAt);
   }
 
   /// A result is erased with its content. If the version that it was computed from is gone, the
@@ -293,7 +318,12 @@ final class StoreModel {
   private boolean works(Share share) {
     return granted(share.maker(), share.path())
         && !suspended.containsKey(share.id())
+        && !vacated.isStopped(share)
         && (givesRights(share) || exists(share.path()));
+  }
+
+  private static String accessFact(Share share) {
+    return "access lists share " + share.id() + " at " + share.path();
   }
 
   Set<String> facts() {
@@ -307,7 +337,7 @@ final class StoreModel {
     }
     files.live("").forEach((name, content) -> facts.add(name + " is " + content));
     for (Share share : shares.stream().filter(this::works).toList()) {
-      facts.add("access lists share " + share.id() + " at " + share.path());
+      facts.add(accessFact(share));
       files
           .live(share.path())
           .values()

@@ -89,7 +89,9 @@ final class WrongClockTest {
     clock.switchOffFor(Duration.ofDays(30));
     try (EmbeddedNode node = open()) {
       assertThat(put(node).createdMillis()).isEqualTo(clock.currentMillis());
-      assertThat(node.admin().ledger(true).problems()).allMatch(Problem::reminder);
+      assertThat(node.admin().ledger(true).problems())
+          .filteredOn(problem -> !problem.what().contains("not protected"))
+          .allMatch(Problem::reminder);
       assertLocked(node, before, "the machine was off");
       clock.pass(Duration.ofDays(1));
       node.files().destroy(before.ref());

@@ -91,6 +91,6 @@ abstract class AbstractFeedTest extends AbstractS3LabTest {
   }
 
   final UnaryOperator<Map<String, String>> alerts() {
-    return FeatureAlerts.addedTo(lab.node().catalog(), _ -> Map.of());
+    return FeatureAlerts.addedTo(lab.node().catalog(), Optional::empty, _ -> Map.of());
   }
 }

@@ -185,7 +185,7 @@ public abstract class AbstractRulesTest {
   }
 
   static Collection<String> alerts() {
-    return FeatureAlerts.addedTo(lab.node().catalog(), told -> told)
+    return FeatureAlerts.addedTo(lab.node().catalog(), Optional::empty, told -> told)
         .apply(Map.of())
         .entrySet()
         .stream()

@@ -46,7 +46,9 @@ final class RuleFeedTest extends AbstractFeedTest {
     IntStream.range(0, AlertNotifier.STEPS_BEFORE_NOTICE).forEach(_ -> alertNotifier.step());
 
     assertThat(receiver.values("state")).containsExactly("firing", "resolved");
-    assertThat(receiver.values("text")).allMatch(text -> text.contains(name + "/in/a"));
+    assertThat(receiver.values("text"))
+        .allMatch(text -> text.contains("rule " + name + " has failed for 1 file"))
+        .noneMatch(text -> text.contains("/in/a"));
   }
 
   private void add(String instruction) {

@@ -35,36 +35,41 @@ final class RulesCommandTest {
             "--keep-braces --environment=lab/ref --ship=tool.sh --files --priority=low",
             "--memory=200MiB --processes=9 --cores=0.5 --scratch=2GiB --time=90s",
             "--memory=123456789 --scratch=0B --max-output=1.50GiB --time=1500ms")) {
-      run(0, "rules edit r --exec cat " + options);
+      run(0, "rules edit r --reset-options --exec cat " + options);
       assertThat(run(0, "rules show r")).contains("program options: " + options + "\n");
     }
   }
 
   @Test
   @Tag("needs:sandbox")
-  void aResultThatMayBeIncompleteIsReportedUntilItIsRecomputed() throws IOException {
-    Files.writeString(folder.resolve("a"), "Too many open files\n");
+  void outputsAreRecomputedWhenAWithFileIsReplaced() throws IOException {
+    Files.writeString(folder.resolve("old"), "old\n");
+    Files.writeString(folder.resolve("new"), "new\n");
     run(0, "mb lab");
-    run(0, "put a lab/in/a");
-    run(0, "rules add r mr://lab/in/ -o mr://lab/out/ --exec cat>&2");
-
-    assertThat(run(0, "rules wait r")).contains("1 of its results may be incomplete");
-    assertThat(run(0, "explain lab/out/a")).contains("the result may be incomplete");
-
-    run(0, "rules edit r --exec cat");
-    assertThat(run(0, "rules wait r")).doesNotContain("may be incomplete");
+    run(0, "put old lab/in/a");
+    run(0, "put old lab/ref");
+    HomeCommands.run(
+        folder,
+        "rules add r mr://lab/in/ -o mr://lab/out/ --with mr://lab/ref --exec",
+        0,
+        "cat $MILLRACE_WITH/lab/ref");
+    run(0, "rules wait r");
+    run(0, "put new lab/ref");
+    run(0, "rules wait r");
+    assertThat(run(0, "cat lab/out/a")).isEqualTo("new\n");
   }
 
   @Test
   @Tag("needs:sandbox")
-  void anEditWarnsAboutExactlyTheOptionsThatItDrops() {
+  void anEditKeepsTheOptionsOfACommandAndWarnsAboutThoseItDrops() {
     run(0, "mb lab");
     run(0, "rules add r mr://lab/in/ -o mr://lab/out/ --exec cat --unpack --env A=1 --env B=*");
 
     assertThat(run(0, "rules edit r --prune")).doesNotContain("warning");
-    assertThat(run(0, "rules edit r --exec tac --env A=2 --time 2h"))
-        .contains("may change its results: '--env=B=*' --unpack. ");
-    assertThat(run(0, "rules edit r --exec tac --env A=3 --time 3h --unpack"))
+    assertThat(run(0, "rules edit r --exec tac --env A=2 --time 2h")).doesNotContain("warning");
+    run(0, "rules edit r --exec rev");
+    assertThat(run(0, "rules show r")).contains("--env=A=2 '--env=B=*' --unpack --time=2h\n");
+    assertThat(run(0, "rules edit r --reset-options --exec tac --env A=3 --time 3h --unpack"))
         .doesNotContain("warning");
     assertThat(run(0, "rules edit r mr://lab/in/ --unpack sort"))
         .contains("may change its results: --env=A=3 --time=3h. ");

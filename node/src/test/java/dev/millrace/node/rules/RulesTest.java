@@ -116,7 +116,7 @@ public final class RulesTest extends AbstractRulesTest {
     enableAnna(false);
     assertBlocked("disabled");
     assertThat(call(RuleOperations.GET_RULE, "pack").rule().waiting()).isOne();
-    assertThat(alerts()).singleElement().asString().contains("anna");
+    assertThat(alerts()).singleElement().asString().contains("is blocked");
     assertThat(problems())
         .singleElement()
         .asString()

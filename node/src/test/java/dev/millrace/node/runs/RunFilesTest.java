@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Waits;
 import dev.millrace.client.Millrace;
+import dev.millrace.client.access.Capability;
 import dev.millrace.client.access.Right;
 import dev.millrace.client.operation.AccountOperations;
 import dev.millrace.client.operation.LinkOperations;
@@ -203,6 +204,27 @@ final class RunFilesTest {
         () -> bert.call(WorkflowOperations.CLEAN, new Cleanup(run.id, false, plan.token())));
   }
 
+  @Test
+  void inASharedBucketOnlyOnesOwnRunsCanBeCleanedUpWithoutAGrant() {
+    Millrace cora = lab.user("cora");
+    lab.grant("cora", "together/", Right.READ, Right.WRITE, Right.DELETE);
+    var ofAnna = new FakeEngine(anna, "lab/together");
+    ofAnna.write(TASK + "a", "a");
+    ofAnna.exit(0);
+    var own = new FakeEngine(cora, "lab/together");
+    own.write(TASK + "b", "b");
+    own.exit(0);
+
+    String all = cora.call(WorkflowOperations.PLAN_CLEANUP, new CleanupScope(own.id, true)).token();
+    assertFails(
+        ErrorCode.ACCESS_DENIED,
+        () -> cora.call(WorkflowOperations.CLEAN, new Cleanup(own.id, true, all)));
+    String token =
+        cora.call(WorkflowOperations.PLAN_CLEANUP, new CleanupScope(own.id, false)).token();
+    assertThat(cora.call(WorkflowOperations.CLEAN, new Cleanup(own.id, false, token)).files())
+        .isOne();
+  }
+
   /// Nextflow's cleanup followed links, and deleted inputs (nextflow-io/nextflow#1336).
   @Test
   void aCleanupDeletesOnlyWhatTheRunCreated() {
@@ -315,6 +337,7 @@ final class RunFilesTest {
 
   @Test
   void aColleaguesWorkFolderDoesNotTurnResultsIntoIntermediateFiles() {
+    lab.allow("anna", Capability.DESTROY);
     var run = new FakeEngine(anna, "lab/declared");
     run.write("out/result", "r");
     run.exit(0);

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.client.Millrace;
+import dev.millrace.client.access.Capability;
 import dev.millrace.client.access.Right;
 import dev.millrace.client.operation.AccountOperations;
 import dev.millrace.client.operation.AttentionOperations;
@@ -212,6 +213,7 @@ final class RunRecordTest {
   void aNewBucketWithTheSameNameDoesNotInheritTheRuns() {
     var ward = new BucketName("ward");
     createBucketFor("anna", ward);
+    lab.allow("anna", Capability.DESTROY);
     var stays = new FakeEngine(anna, "ward/stays");
     stays.exit(0);
     var moves = new FakeEngine(anna, "ward/moves");

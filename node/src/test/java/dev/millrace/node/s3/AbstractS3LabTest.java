@@ -1,6 +1,7 @@
 package dev.millrace.node.s3;
 
 import dev.millrace.client.Millrace;
+import dev.millrace.client.access.Capability;
 import dev.millrace.client.access.Right;
 import dev.millrace.client.operation.AccessKeyOperations;
 import dev.millrace.client.operation.AccessKeyOperations.CreateKey;
@@ -49,9 +50,10 @@ public abstract class AbstractS3LabTest {
     lab.close();
   }
 
-  /// Adds a user with a key, and with the files `in/a` and `out/a` in the user's bucket.
+  /// Adds a user who may publish, with a key and the files `in/a` and `out/a` in the user's bucket.
   public final IssuedAccessKey user(String name) {
     Millrace user = lab.user(name);
+    lab.allow(name, Capability.PUBLIC);
     Lab.put(lab.node(), name + "/in/a", "inside");
     Lab.put(lab.node(), name + "/out/a", "outside");
     return user.call(AccessKeyOperations.CREATE, new CreateKey(Optional.empty(), ""));

@@ -241,4 +241,20 @@ final class ImportCommandTest extends AbstractS3LabTest {
     Lab.assertFails(ErrorCode.ACCESS_DENIED, () -> Lab.put(lab.user("anna"), request, "ab"));
     Lab.assertFails(ErrorCode.DIGEST_MISMATCH, () -> Lab.put(lab.as("root"), request, "ab"));
   }
+
+  @Test
+  void versionsThatTheKeyMayNotListFailTheImport() {
+    send("PUT /hidden", "");
+    versioning("hidden", "Enabled");
+    send("PUT /hidden/a", "old");
+    send("PUT /hidden/a", "new");
+    send(
+        "PUT /hidden?policy",
+        "{'Version':'2012-10-17','Statement':[{'Effect':'Deny','Principal':'*','Action':'s3:ListBucketVersions','Resource':'arn:aws:s3:::hidden'}]}"
+            .replace('\'', '"'));
+
+    assertThat(run("hidden", "", 1)).contains("incomplete", "older versions", "--skip-unreadable");
+    assertThat(run("hidden", "--skip-unreadable", 0))
+        .contains("not carried over: hidden: older versions");
+  }
 }

@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
+import dev.millrace.client.Millrace;
 import dev.millrace.client.access.Caller;
+import dev.millrace.client.access.Capability;
 import dev.millrace.client.access.Right;
 import dev.millrace.client.operation.AccessKeyOperations;
 import dev.millrace.client.operation.AccessKeyOperations.IssuedAccessKey;
@@ -57,8 +59,10 @@ final class S3AccessTest {
   }
 
   private IssuedAccessKey user(String name) {
-    return lab.user(name)
-        .call(AccessKeyOperations.CREATE, new AccessKeyOperations.CreateKey(Optional.empty(), ""));
+    Millrace user = lab.user(name);
+    lab.allow(name, Capability.PUBLIC);
+    return user.call(
+        AccessKeyOperations.CREATE, new AccessKeyOperations.CreateKey(Optional.empty(), ""));
   }
 
   private S3Requests request(String line) {

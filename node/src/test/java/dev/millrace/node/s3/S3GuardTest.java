@@ -3,6 +3,8 @@ package dev.millrace.node.s3;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.millrace.client.Millrace;
+import dev.millrace.client.access.Capability;
 import dev.millrace.client.access.Right;
 import dev.millrace.client.operation.AccessKeyOperations;
 import dev.millrace.client.operation.AccessKeyOperations.IssuedAccessKey;
@@ -55,8 +57,10 @@ final class S3GuardTest {
   }
 
   private IssuedAccessKey user(String name) {
-    return lab.user(name)
-        .call(AccessKeyOperations.CREATE, new AccessKeyOperations.CreateKey(Optional.empty(), ""));
+    Millrace user = lab.user(name);
+    lab.allow(name, Capability.PUBLIC);
+    return user.call(
+        AccessKeyOperations.CREATE, new AccessKeyOperations.CreateKey(Optional.empty(), ""));
   }
 
   /// @param headers names and values

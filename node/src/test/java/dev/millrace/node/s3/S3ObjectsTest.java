@@ -7,8 +7,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.client.Files;
+import dev.millrace.client.access.Capability;
 import dev.millrace.client.access.Role;
 import dev.millrace.client.operation.AccessKeyOperations;
+import dev.millrace.client.operation.AccessOperations;
 import dev.millrace.client.operation.AccountOperations;
 import dev.millrace.client.operation.RetentionOperations;
 import dev.millrace.model.BucketName;
@@ -30,6 +32,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
@@ -67,6 +70,9 @@ final class S3ObjectsTest {
     node.call(
         AccountOperations.ADD_USER,
         new AccountOperations.AddUser(name, Role.USER, Optional.empty(), false));
+    node.call(
+        AccessOperations.WITHHOLD,
+        new AccessOperations.Withhold(Optional.of(name), Set.of(), Set.of(Capability.PUBLIC)));
     return new SignedS3(
         http,
         server.port(),

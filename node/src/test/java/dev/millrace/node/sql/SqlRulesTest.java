@@ -70,6 +70,24 @@ final class SqlRulesTest {
   }
 
   @Test
+  void oneAnswerCoversTheLaterFilesOfARule() throws IOException {
+    try (var shell = new EachShell(folder)) {
+      shell.write("~in/a.csv", "n\n99\n120\n<30\n");
+      shell.run(0, "rules add total ~in/ -o ~out/ sql", "select max(n) n from '{}'", "--summary");
+      assertThat(settle(shell, 1)).contains("line 4 has '<30'", "--answer column.n=number");
+      shell.run(0, "rules edit total --answer column.n=number");
+      assertTotal(shell, 120);
+      shell.write("~in/b.csv", "n\n1000\n?\n7\n");
+      assertTotal(shell, 1000);
+
+      shell.run(0, "cp ~out/total.csv ~in/copy.csv");
+      assertThat(settle(shell, 1)).contains("copy.csv:file=skip");
+      shell.run(0, "rules edit total --answer copy.csv:file=skip");
+      assertTotal(shell, 1000);
+    }
+  }
+
+  @Test
   void aSummaryStaysCurrentOrSaysThatItIsNot() throws IOException {
     try (var shell = new EachShell(folder)) {
       shell.write("~in/a.csv", "n\n1\n");

@@ -79,16 +79,18 @@ final class SqlTest {
             .getBytes(Charset.forName("windows-1252")));
     put("mix/c.csv.gz", gzip("id\tt\n10\t1,234.5\n"));
     String query = "from '~mix/*.csv*'";
-    assertThat(rows("", query))
+    String answer = "--answer encoding=windows-1252";
+    assertThat(sql(1, "", query)).contains("b.csv: line 3 is not UTF-8", answer);
+    assertThat(rows(answer, query))
         .isEqualTo("007,37.0,2027-01-13,|8,,,|9,36.6,2027-01-14,5 €|10,1234.5,,");
-    assertThat(sql(0, "--csv", query))
+    assertThat(sql(0, "--csv " + answer, query))
         .contains(
             "id VARCHAR, t DOUBLE, day DATE, note VARCHAR",
             "the header is line 2",
             "some files lack");
     assertThat(reused()).isTrue();
     shell.write("~mix/d.csv", "id\n11\n");
-    assertThat(rows("", query)).endsWith("|11,,,");
+    assertThat(rows(answer, query)).endsWith("|11,,,");
   }
 
   @Test
@@ -101,6 +103,27 @@ final class SqlTest {
     assertThat(sql(0, "", "select n, filename from '~sum[1].parquet'"))
         .contains("9007199254740993  mr://lab/own/sum[1].parquet");
     assertThat(shell.run(0, "explain ~sum[1].parquet")).contains("own/big.csv", "sum(n)");
+  }
+
+  @Test
+  @Tag("slow")
+  void aResultIsNotReadAsPartOfTheFolderThatItCameFrom() throws IOException {
+    shell.write("~sales/a.csv", "n\n1\n2\n");
+    shell.write("~other/a.csv", "n\n10\n");
+    String query = "select sum(n) n from '~sales/'";
+    sql(0, "-o ~other/first.csv", query);
+    sql(0, "-o ~other/reused.csv", query);
+    assertThat(rows("", "select sum(n) from '~other/'")).isEqualTo("16");
+
+    shell.run(0, "cp ~other/reused.csv ~sales/total.csv");
+    assertThat(sql(1, "", query)).contains("total.csv", "count twice", "total.csv:file=skip");
+    assertThat(sql(1, "", "from read_csv('~sales/*.csv', header = true)")).contains("count twice");
+    assertThat(rows("--answer total.csv:file=skip", query)).isEqualTo("3");
+    assertThat(rows("--answer total.csv:file=keep", query)).isEqualTo("6");
+    assertThat(rows("", "from '~sales/total.csv', '~sales/a.csv'")).isEqualTo("3,1|3,2");
+
+    shell.run(0, "mv --whole --recursive ~sales/ ~renamed/");
+    assertThat(sql(1, "", "from '~renamed/'")).contains("count twice");
   }
 
   @Test
@@ -159,7 +182,10 @@ final class SqlTest {
     put("j/a.jsonl.gz", gzip("{\"n\":1,\"d\":\"01-02-2027\"}\n".repeat(30_000) + "{\"n\":0.5}\n"));
     shell.write("~j/b.jsonl", "{\"n\":0,\"d\":null,\"late\":2}\n");
     assertThat(
-            sql(0, "--json", "select sum(n) n, max(d) d, max(late) l, 'nan'::double x from '~j/'"))
+            sql(
+                0,
+                "--json",
+                "select sum(n) n, any_value(d) d, max(late) l, 'nan'::double x from '~j/'"))
         .contains("{\"n\":30000.5,\"d\":\"01-02-2027\",\"l\":2,\"x\":\"nan\"}");
   }
 
@@ -272,7 +298,7 @@ final class SqlTest {
           """
           ward,NA,1.5,2027-01-13 => sum(n), sum(x), max(d) => 0 => 60000,90001.5,2027-01-13
           ward,0.4,, => min(n) => 0 => 0.4
-          ward,007,, => min(n) => 0 => 007
+          ward,007,, => min(n) => 1 => line 60002 has '007'
           ward,1,,2027-01-14 10:00:00 => max(d) => 0 => 2027-01-14 10:00:00
           ,,, => count(*) => 0 => 60000
           w,n,x,d => count(*) => 0 => 60000
@@ -324,7 +350,8 @@ final class SqlTest {
         Files.createDirectory(shell.folder.resolve("links")).resolve("part"), partition);
 
     assertThat(rows("", "select *, 'links/part/' from 'links/part/'")).isEqualTo("7,1,links/part/");
-    assertThat(sql(1, "", "from 'links/*/*.parquet'")).contains("Delta table", "lake/t/");
+    assertThat(sql(1, "--links follow", "from 'links/*/*.parquet'"))
+        .contains("Delta table", "lake/t/");
     assertThat(shell.run(1, "run sql lake/t/k=1/ --query", "from '{}'"))
         .contains("Delta table", "lake/t/");
   }

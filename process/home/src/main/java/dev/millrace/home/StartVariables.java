@@ -1,13 +1,13 @@
 package dev.millrace.home;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import dev.millrace.client.operation.EventOperations.SetEventTarget;
 import dev.millrace.home.config.S3Config;
 import dev.millrace.model.BucketName;
+import dev.millrace.tables.InvalidTextException;
+import dev.millrace.tables.TextFile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -52,7 +52,8 @@ public record StartVariables(
     /// The key comes from `MINIO_ACCESS_KEY`, a variable that applications also use for their own
     /// keys.
     ACCESS_KEY,
-    /// No variable is set, so MinIO's publicly known default key is used.
+    /// No variable is set. The key has the id of MinIO's default key, and the node must replace its
+    /// publicly known secret with a generated one.
     MINIO_DEFAULT
   }
 
@@ -151,21 +152,23 @@ public record StartVariables(
   }
 
   /// Reads the value from the file that a `_FILE` variable points to. A relative path that doesn't
-  /// exist is looked up in the container's secrets folder. A byte-order mark is removed.
+  /// exist is looked up in the container's secrets folder.
   private static String contents(Found name) {
     Path given = Path.of(name.text);
     String shown = "the file '" + Text.printable(name.text) + "'";
     try (InputStream in =
         Files.newInputStream(Files.exists(given) ? given : CONTAINER_SECRETS.resolve(given))) {
       byte[] bytes = in.readNBytes(MAX_FILE_BYTES + 1);
-      String text = new String(bytes, UTF_8).replaceFirst("^\\uFEFF", "").strip();
-      // The text must be non-empty, without NUL or U+FFFD, which replaces invalid UTF-8.
-      if (bytes.length > MAX_FILE_BYTES || !text.matches("[^\\uFFFD\\x00]+")) {
+      String text =
+          TextFile.decode(bytes, Optional.empty(), bytes.length <= MAX_FILE_BYTES).strip();
+      if (bytes.length > MAX_FILE_BYTES || text.isEmpty() || text.contains("\0")) {
         throw invalid(
             name.variable,
             shown + " is empty, too long or not UTF-8: write only the value into it");
       }
       return text;
+    } catch (InvalidTextException e) {
+      throw invalid(name.variable, "in " + shown + ", " + e.getMessage() + ": save it as UTF-8");
     } catch (IOException e) {
       throw new MillraceException(
           ErrorCode.CONFIGURATION,
@@ -238,7 +241,16 @@ public record StartVariables(
   private static Map<String, String> settings(Map<String, String> unread, boolean replacesMinio) {
     Map<String, String> settings = new TreeMap<>();
     if (replacesMinio) {
-      settings.putAll(Map.of("s3.dialect", "minio", "s3.domains", "none", "s3.cors-origins", "*"));
+      settings.putAll(
+          Map.of(
+              "s3.dialect",
+              "minio",
+              "s3.domains",
+              "none",
+              "s3.cors-origins",
+              "*",
+              "api.plain-http",
+              "on"));
       // Only `api.url` may have a path. A variable with an unusable URL is listed as ignored.
       Map.of("MINIO_SERVER_URL", "s3.url", "MINIO_BROWSER_REDIRECT_URL", "api.url")
           .forEach((name, key) ->

@@ -4,6 +4,7 @@ import static dev.millrace.analyses.StoredAnalysis.KIND;
 import static dev.millrace.records.UncheckedVersionLookup.unlessMissing;
 
 import dev.millrace.analysis.report.Report;
+import dev.millrace.analysis.report.ResultFiles;
 import dev.millrace.analysis.run.Analyses;
 import dev.millrace.analysis.run.StoredSource;
 import dev.millrace.analysis.template.BuiltIn;
@@ -35,6 +36,7 @@ import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.Overwrite;
 import dev.millrace.model.Priority;
+import dev.millrace.model.ResultSources;
 import dev.millrace.model.StoredVersion;
 import dev.millrace.model.VolunteerUse;
 import dev.millrace.records.FileIndex;
@@ -87,8 +89,20 @@ public final class AnalysisRecords {
   public void addTo(Handlers handlers) {
     handlers.add(
         AnalysisOperations.START_ANALYSIS,
-        (caller, request) ->
-            start(caller, request, guard.jobs(caller), Review.PENDING, Priority.NORMAL));
+        (caller, request) -> {
+          // A cutoff says that the caller has seen what is in the folder, and wants it replaced.
+          boolean confirmed = request.cutoff().isPresent();
+          if (!confirmed) {
+            requireSameSource(caller, request);
+          }
+          return start(
+              caller,
+              request,
+              guard.jobs(caller),
+              Review.PENDING,
+              Priority.NORMAL,
+              confirmed ? Overwrite.Mode.UNCHANGED : Overwrite.Mode.GENERATED);
+        });
     handlers.add(
         AnalysisOperations.FIND_RECORDINGS,
         (caller, request) -> StoredRecordings.find(guard.files(caller), request));
@@ -127,7 +141,8 @@ public final class AnalysisRecords {
                         detail == FindingDetail.DETAILS ? Optional.of("") : Optional.empty(),
                         /* sent= */ List.of())))
             .withEarlier(recomputed ? previouslyReportedFindings(request) : Optional.empty()),
-        recomputed ? Priority.LOW : Priority.NORMAL);
+        recomputed ? Priority.LOW : Priority.NORMAL,
+        Overwrite.Mode.UNCHANGED);
   }
 
   /// Returns the findings that users already know from the result that is about to be recomputed,
@@ -163,6 +178,68 @@ public final class AnalysisRecords {
                 review.seen()));
   }
 
+  /// Refuses to start an analysis in a folder that holds, or is about to receive, a result of
+  /// anything but the same recording.
+  private void requireSameSource(Caller caller, AnalysisOperations.Start request) {
+    if (request.inputs().isEmpty()
+        || !guard.may(caller, Right.WRITE, request.bucket(), request.path() + "/")
+        || !mayRead(caller, request.inputs().getFirst())) {
+      return; // The request is refused anyway, and must not reveal what the folder holds.
+    }
+    Predicate<ObjectRef> isSameSource =
+        earlier ->
+            ResultSources.isSame(
+                earlier,
+                ref(request.inputs().getFirst()),
+                ref -> byFile.versions().find(ref).map(ContentTag::of));
+    // The record follows a recording that is moved, whereas a job lists the name that it read.
+    Optional<StoredAnalysis> earlier =
+        records.get(KIND, request.bucket() + "/" + request.path()).map(Row::value);
+    boolean sameRecording =
+        earlier.filter(it -> isSameSource.test(ref(it.inputs().getFirst()))).isPresent();
+    boolean otherIsRunning =
+        !sameRecording
+            && earlier
+                .flatMap(it -> unlessMissing(() -> engine.jobs().progress(it.job()).job()))
+                .filter(job -> !job.state().ended())
+                .isPresent();
+    List<StoredVersion> files = resultFiles(request.bucket(), request.path()).toList();
+    boolean holdsOtherResult =
+        files.stream()
+            .flatMap(file -> file.stored().producer().stream())
+            .distinct()
+            .map(job -> unlessMissing(() -> engine.jobs().explain(job, 1)))
+            .anyMatch(job ->
+                job.filter(it -> it.computed().spec().program().isAnalysis())
+                    .filter(it -> sameRecording || isSameSource.test(it.inputs().getFirst().ref()))
+                    .isEmpty());
+    if (otherIsRunning || holdsOtherResult) {
+      throw new MillraceException(
+          ErrorCode.PRECONDITION_FAILED,
+          Text.printable(request.bucket() + "/" + request.path())
+              + ": it was kept, because it holds the result of another recording or program: choose another output folder, or add --replace");
+    }
+    for (StoredVersion file : files) {
+      if (file.stored().producer().isEmpty()
+          && ResultFiles.isStandard(
+              file.key().value().substring(request.path().value().length() + 1))) {
+        throw new MillraceException(
+            ErrorCode.PRECONDITION_FAILED,
+            Text.printable(file.bucket() + "/" + file.key())
+                + ": it was kept, because someone has written or edited it: choose another output folder, move the file, or add --replace");
+      }
+    }
+  }
+
+  private boolean mayRead(Caller caller, AnalysisOperations.Input input) {
+    return input.bucket().system()
+        || guard.may(caller, Right.READ, input.bucket(), input.key().value());
+  }
+
+  private static ObjectRef ref(AnalysisOperations.Input input) {
+    return new ObjectRef(input.bucket(), input.key(), input.version());
+  }
+
   /// Submits the job and stores the analysis record. If the result folder already has an analysis,
   /// that record is replaced. If the caller may delete in the folder, the earlier analysis's job is
   /// also cancelled, and its files are deleted.
@@ -171,7 +248,8 @@ public final class AnalysisRecords {
       AnalysisOperations.Start request,
       Jobs jobs,
       Review review,
-      Priority priority) {
+      Priority priority,
+      Overwrite.Mode mode) {
     if (request.inputs().isEmpty() || request.path().value().endsWith("/")) {
       throw MillraceException.invalid(
           "analysis: no inputs, or a path with a final '/': specify the files and the folder");
@@ -191,7 +269,7 @@ public final class AnalysisRecords {
                 Optional.of(request.path()),
                 JobOptions.USUAL
                     .with(priority)
-                    .withOverwrite(overwrite(request))
+                    .withOverwrite(overwrite(request, mode))
                     .with(request.volunteers().orElse(VolunteerUse.NONE))));
     var started =
         new StoredAnalysis(
@@ -232,14 +310,13 @@ public final class AnalysisRecords {
   /// Returns the job's overwrite policy, or empty if the data format doesn't support one yet. The
   /// job may not overwrite files that are saved while it runs. The exception is the output of the
   /// analysis being replaced (`rerunOf`), because that analysis may still be running.
-  private Optional<Overwrite> overwrite(AnalysisOperations.Start request) {
+  private Optional<Overwrite> overwrite(AnalysisOperations.Start request, Overwrite.Mode mode) {
     if (!records.isFormatEnabled(FeatureFormat.RELEASE_07)) {
       return Optional.empty();
     }
     Optional<JobId> earlier =
         records.get(KIND, request.bucket() + "/" + request.path()).map(row -> row.value().job());
-    return Optional.of(
-        new Overwrite(Overwrite.Mode.UNCHANGED, request.cutoff(), /* rerunOf= */ earlier));
+    return Optional.of(new Overwrite(mode, request.cutoff(), /* rerunOf= */ earlier));
   }
 
   /// Closes the reviews of earlier, inconclusive analyses of the same recording, wherever their
@@ -400,23 +477,25 @@ public final class AnalysisRecords {
   ///
   /// @param keep selects the files that must stay
   private void deleteResult(Caller caller, StoredAnalysis analysis, Predicate<StoredVersion> keep) {
-    String folder = analysis.path() + "/";
     Files files = guard.files(caller);
-    for (StoredSource file :
-        StoredSource.listWithPrefix(engine.files(), analysis.bucket(), folder)) {
-      ObjectRef ref = file.ref();
-      // Delete the file only if it is named like the output of an analysis, and a job wrote it.
-      if (ref.key()
-              .value()
-              .substring(folder.length())
-              .matches("[\\w-]+\\.(?:csv|json)|charts/\\d+\\.levels|pictures/\\d+\\.png")
-          && byFile
-              .versions()
-              .find(ref)
-              .filter(it -> it.stored().producer().isPresent() && !keep.test(it))
-              .isPresent()) {
-        var _ = unlessMissing(() -> files.delete(ref.bucket(), ref.key(), ref.version()));
-      }
-    }
+    resultFiles(analysis.bucket(), analysis.path())
+        .filter(file -> file.stored().producer().isPresent() && !keep.test(file))
+        .forEach(file -> {
+          var _ =
+              unlessMissing(() -> files.delete(file.bucket(), file.key(), Optional.of(file.id())));
+        });
+  }
+
+  /// Lists the files in a result folder that are named like the output of an analysis.
+  private Stream<StoredVersion> resultFiles(BucketName bucket, ObjectKey path) {
+    String folder = path + "/";
+    return StoredSource.listWithPrefix(engine.files(), bucket, folder).stream()
+        .map(StoredSource::ref)
+        .filter(ref ->
+            ref.key()
+                .value()
+                .substring(folder.length())
+                .matches("[\\w-]+\\.(?:csv|json)|charts/\\d+\\.levels|pictures/\\d+\\.png"))
+        .flatMap(ref -> byFile.versions().find(ref).stream());
   }
 }

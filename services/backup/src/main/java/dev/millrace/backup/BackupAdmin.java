@@ -124,6 +124,7 @@ public final class BackupAdmin {
     handlers.add(BackupOperations.SNAPSHOTS, (_, target) -> master.snapshots(target));
     handlers.add(SnapshotFileOperations.LIST, this::listSnapshotFolder);
     handlers.add(BackupOperations.SCHEDULE, this::schedule);
+    handlers.addAction(BackupOperations.OPT_OUT, this::optOut);
     handlers.add(BackupOperations.START, this::start);
     handlers.add(BackupOperations.TASK, (_, task) -> await(task.id()));
     handlers.addAction(BackupOperations.CANCEL, this::cancel);
@@ -262,6 +263,13 @@ public final class BackupAdmin {
             "schedule-backups",
             word(next.interval()) + " keep=" + next.keep().orElseThrow()));
     return next;
+  }
+
+  private void optOut(Caller caller, BackupOperations.BackupOptOut request) {
+    catalogRecords.requireFormat(FeatureFormat.RELEASE_09);
+    catalogRecords.change(
+        BackupRecords.OPT_OUT.put(BackupRecords.SINGLETON_KEY, request),
+        audit.entryAsChange(caller, "opt-out-of-backups", request.optedOut() ? "on" : "off"));
   }
 
   private SnapshotFolder listSnapshotFolder(Caller caller, OfSnapshotFolder request) {

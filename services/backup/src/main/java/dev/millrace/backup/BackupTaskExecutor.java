@@ -142,14 +142,7 @@ final class BackupTaskExecutor {
       if (repository.hasSeenDamage()) {
         // The catalog's list of snapshots applies only if this store owns the target.
         KnownSnapshots knownSnapshots =
-            repository
-                .marker()
-                .filter(marker ->
-                    records.targets().stream()
-                        .anyMatch(it ->
-                            it.address().equals(address) && it.owner().equals(marker.owner())))
-                .map(this::knownSnapshots)
-                .orElse(KnownSnapshots.NONE);
+            markerIfOwned().map(this::knownSnapshots).orElse(KnownSnapshots.NONE);
         new Verification(repository, knownSnapshots, progress)
             .recordDamageAfterReading(scratch)
             .ifPresent(why -> records.update(address, target -> target.damaged(why)));
@@ -165,7 +158,28 @@ final class BackupTaskExecutor {
   /// store owns it. If the recovery key has been replaced, this also begins switching the disk to
   /// the new key.
   private TargetMarker requireOwnedMarker() {
-    return repository.beginKeyChange(repository.requireOwner(records.target(address).owner()));
+    BackupRecords.StoredTarget target = records.target(address);
+    TargetMarker marker = repository.requireOwner(target.owner());
+    if (upgraded) {
+      foreign().refuseNewest(repository, target, disk(marker).stored());
+    }
+    return repository.beginKeyChange(marker);
+  }
+
+  private ForeignSnapshots foreign() {
+    return new ForeignSnapshots(parts.home());
+  }
+
+  /// The target's marker, unless another store or a copy of this home is using the target. In that
+  /// case its snapshots must not be added to this store's records.
+  private Optional<TargetMarker> markerIfOwned() {
+    return repository
+        .marker()
+        .filter(marker ->
+            records.targets().stream()
+                .filter(it -> it.address().equals(address) && it.owner().equals(marker.owner()))
+                .anyMatch(it ->
+                    !upgraded || !foreign().includeNewest(repository, it, disk(marker).stored())));
   }
 
   private TargetDisk disk(TargetMarker marker) {
@@ -191,6 +205,7 @@ final class BackupTaskExecutor {
     long erasures = ErasedList.read(catalog).fingerprint();
     Snapshot snapshot =
         new SnapshotWriter(parts.store(), repository, scratch, progress).write(knownSnapshots);
+    foreign().recordOwn(snapshot.id());
     TargetRepair.Outcome outcome =
         new TargetRepair(repository, knownSnapshots, progress).run(marker, scratch);
     List<String> failures = new ArrayList<>();
@@ -243,9 +258,7 @@ final class BackupTaskExecutor {
   /// Verifies the target. If another store has taken it over, the result isn't recorded in this
   /// store's disk records.
   private BackupReport verify(int percent) {
-    String owner = records.target(address).owner();
-    Optional<TargetMarker> ownedMarker =
-        repository.marker().filter(it -> it.owner().equals(owner)).map(_ -> requireOwnedMarker());
+    Optional<TargetMarker> ownedMarker = markerIfOwned().map(_ -> requireOwnedMarker());
     BackupReport report =
         new Verification(
                 repository,

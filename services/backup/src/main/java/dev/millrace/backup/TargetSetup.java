@@ -15,6 +15,7 @@ import dev.millrace.base.Text;
 import dev.millrace.client.operation.BackupOperations.AddTarget;
 import dev.millrace.client.operation.BackupOperations.AddedTarget;
 import dev.millrace.client.operation.BackupOperations.SealedTarget;
+import dev.millrace.client.operation.BackupOperations.SnapshotSummary;
 import dev.millrace.content.erased.ErasedList;
 import dev.millrace.erase.RestoredErasures;
 import dev.millrace.model.catalog.RecordChange;
@@ -286,15 +287,29 @@ final class TargetSetup {
                     address, name, store.clock().currentMillis(), /* cleanMillis= */ 0));
     // Replace this disk's record in the list with an updated one.
     allDisks.remove(disk);
+    // A copy of this home has the same owner id and keys, so its snapshots need their own test.
+    Stream<String> ofCopies =
+        known.filter(it -> !it.owner().isEmpty()).stream()
+            .flatMap(it -> new ForeignSnapshots(parts.home()).find(repository, it, disk).stream());
     List<String> held =
-        new UnrecognizedSnapshots(store, suppliedSecrets).find(repository, existingMarker);
-    Optional<Long> lastGood =
-        TargetDisk.lastCompleteSnapshotMillis(repository.snapshots().list().snapshots(), held);
+        Stream.concat(
+                new UnrecognizedSnapshots(store, suppliedSecrets)
+                    .find(repository, existingMarker).stream(),
+                ofCopies)
+            .distinct()
+            .sorted()
+            .toList();
+    List<SnapshotSummary> present = repository.snapshots().list().snapshots();
+    Optional<Long> lastGood = TargetDisk.lastCompleteSnapshotMillis(present, held);
     allDisks.add(
         parts
             .withSharedDiskFlag(disk)
             .withCleanMillis(0)
-            .with(disk.snapshots().withSnapshotsOfOtherStore(held), lastGood));
+            .with(
+                disk.snapshots()
+                    .withExpected(present.stream().map(SnapshotSummary::id).toList())
+                    .withSnapshotsOfOtherStore(held),
+                lastGood));
     repository.claim(marker);
     register(secrets, marker, allDisks);
     return held;

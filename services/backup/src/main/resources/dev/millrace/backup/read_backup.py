@@ -4,6 +4,7 @@
 The recovery key is read from standard input. The script needs Python 3.9 or later and the
 `cryptography` package, and never changes the backup. backup-format.md describes what it reads.
 
+If it is interrupted, run it again: files that are already there are checked, and not written again.
 The exit status is 0 if every file was extracted, 1 if something was not, and 2 for wrong usage.
 """
 
@@ -36,7 +37,7 @@ try:
 except ImportError:
     sys.exit("read_backup: the cryptography package is missing: run 'pip install cryptography'")
 
-NEWEST_FEATURE_FORMAT = 14
+NEWEST_FEATURE_FORMAT = 15
 MAGIC = b"millrace backup 1\n"
 KEY_DIGITS = "0123456789ABCDEFGHJKMNPQRSTVWXYZ"
 MAX_FILE_BYTES = 48 << 20
@@ -46,7 +47,7 @@ FRAME_BYTES = 131072
 TAG_BYTES = 16
 SECTOR_BYTES = 4096
 LINK_KIND = 2
-NOT_ON_WINDOWS = re.compile(r'[\x00-\x1f\\:*?"<>|]|[. ]$|^(con|prn|aux|nul|com.|lpt.) *(\.|$)', re.I)
+NOT_ON_WINDOWS = re.compile(r'[\x00-\x1f\\:*?"<>|]|[. ]$|^(con|prn|aux|nul|(com|lpt)[0-9\xb9\xb2\xb3]) *(\.|$)', re.I)
 
 T = TypeVar("T")
 Marks = dict[bytes, int]  # the time of each erasure mark
@@ -479,7 +480,8 @@ class Erasures:
         if row.number(4):
             first = mark("chunk {} {}".format(*struct.unpack(">qq", next(version.chunks())[0])))
         data = mark(f"key {data_key} {etag}") if 10 not in row or "-" in etag else first
-        names = [mark(f"name {name[: end.end()]}") for end in re.finditer(r"/|\Z", name)]
+        scopes = [name[: end.end()] for end in re.finditer(r"/|\Z", name)]
+        names = [mark(f"name {scope}") for scope in scopes]
 
         if own in self.marks:
             return True
@@ -487,8 +489,11 @@ class Erasures:
             return False
         inputs = self.snapshot.inputs(version)
         is_part = version.bucket == ".uploads" or ".parts/" in version.key
+        is_moved = mark(f"moved {row.id().hex()}") in self.marks or (
+            at(mark(f"vacated {name}")) >= stored and all(at(mark(f"history {scope}")) < stored for scope in scopes)
+        )
         return (
-            (any(at(n) >= stored for n in names) and mark(f"moved {row.id().hex()}") not in self.marks)
+            (any(at(n) >= stored for n in names) and not is_moved)
             or data in self.marks
             or family(row.id()) in self.marks
             or (10 in row and family(row[10].id()) in self.marks)
@@ -503,12 +508,26 @@ class Erasures:
 
 
 class Destination:
-    """The folder that receives the files. Nothing in it is replaced, and no link is followed."""
+    """The folder that receives the files. Nothing in it is replaced, and no link is followed.
+
+    A file is written in `.unfinished`, and gets its name only when it is complete.
+    """
 
     def __init__(self, folder: Path) -> None:
         folder.mkdir(parents=True, exist_ok=True)
         self.folder = folder
-        self.was_empty = not any(folder.iterdir())
+        is_empty = not any(folder.iterdir())
+        self.staging = self.make_folders([".unfinished"])
+        # This note tells a resumed run that every file here came from the backup.
+        self.empty_note = self.staging / "was-empty"
+        if is_empty:
+            self.empty_note.mkdir(exist_ok=True)
+        self.was_empty = self.empty_note.is_dir()
+
+    def finish(self) -> None:
+        for folder in (self.empty_note, self.staging):
+            with contextlib.suppress(OSError):  # Another run may still be using it.
+                folder.rmdir()
 
     def make_folders(self, names: list[str]) -> Path:
         path = self.folder
@@ -525,6 +544,22 @@ class Destination:
             raise ValueError(name)
         return folder / name
 
+    @staticmethod
+    def safe_name(name: str) -> str:
+        last = re.sub(r"[^\w.-]", "_", name.rpartition("/")[2], flags=re.A)
+        return hashlib.sha256(name.encode()).hexdigest()[:16] + "-" + last[-80:]
+
+    def has(self, name: str, matches: Callable[[Path], bool]) -> bool:
+        """Whether an earlier run has extracted this, under its own name or a safe one."""
+        for names in (name.split("/"), [".renamed", self.safe_name(name)]):
+            with contextlib.suppress(OSError, ValueError):
+                paths = [self.folder]
+                for part in names:
+                    paths.append(self.child(paths[-1], part))
+                if not any(folder.is_symlink() for folder in paths[1:-1]) and matches(paths[-1]):
+                    return True
+        return False
+
     def create(self, name: str, make: Callable[[Path], T]) -> tuple[Path, T]:
         """Calls `make`, which must fail if its path exists, with the name or else with a safe one."""
         *folders, last = name.split("/")
@@ -535,7 +570,7 @@ class Destination:
         except (OSError, ValueError) as error:
             if path and isinstance(error, FileExistsError) and not self.was_empty:
                 raise UnreadableError("the destination already has a file of this name") from None
-        safe = hashlib.sha256(name.encode()).hexdigest()[:16] + "-" + re.sub(r"[^\w.-]", "_", last, flags=re.A)[-80:]
+        safe = self.safe_name(name)
         path = self.make_folders([".renamed"]) / safe
         made = make(path)
         flags = os.O_WRONLY | os.O_APPEND | os.O_CREAT | getattr(os, "O_NOFOLLOW", 0)
@@ -544,27 +579,56 @@ class Destination:
         say(f"{name}: this name can't be used here, so it is saved as .renamed/{safe}")
         return path, made
 
-    def write(self, name: str, version: Version, content: Iterator[bytes]) -> None:
+    def write(self, name: str, version: Version, content: Callable[[], Iterator[bytes]]) -> None:
         if version.row[13].number(1) == LINK_KIND and 0 < version.row.number(4) < 4096:
-            points_to = os.fsdecode(b"".join(content))
+            points_to = os.fsdecode(b"".join(content()))
             if "\0" not in points_to:
-                self.create(name, lambda path: path.symlink_to(points_to))
+                if not self.has(name, lambda path: os.readlink(path) == points_to):
+                    self.create(name, lambda path: path.symlink_to(points_to))
                 return
-            content = iter([os.fsencode(points_to)])
         elif version.key.endswith("/") and not version.row.number(4):
-            self.create(name.removesuffix("/"), lambda path: path.mkdir(exist_ok=not path.is_symlink()))
+            name = name.removesuffix("/")
+            if not self.has(name, lambda path: path.is_dir() and not path.is_symlink()):
+                self.create(name, lambda path: path.mkdir(exist_ok=not path.is_symlink()))
             return
-        path, file = self.create(name, lambda path: path.open("xb"))
+        if not self.has(name, lambda path: is_copy(path, version, content)):
+            self.write_file(name, version, content())
+
+    def write_file(self, name: str, version: Version, content: Iterator[bytes]) -> None:
+        part = self.staging / hashlib.sha256(name.encode()).hexdigest()
+        part.unlink(missing_ok=True)  # A killed run leaves it behind.
+
+        def publish(path: Path) -> None:
+            if path.is_symlink() or path.exists():
+                raise FileExistsError(path)
+            part.rename(path)
+
         try:
-            with file:
+            with part.open("xb") as file:
                 file.writelines(content)
-        except BaseException:
-            path.unlink()  # A partial file must not pass for the whole one.
-            raise
-        with contextlib.suppress(OSError, OverflowError):  # Some file systems keep neither.
-            os.utime(path, ns=(version.modified_nanos(),) * 2)
-            if 4 in version.row[13]:
-                path.chmod(version.row[13].number(4) & 0o777)
+                file.flush()
+                os.fsync(file.fileno())
+            with contextlib.suppress(OSError, OverflowError):  # Some file systems keep neither.
+                os.utime(part, ns=(version.modified_nanos(),) * 2)
+                if 4 in version.row[13]:
+                    part.chmod(version.row[13].number(4) & 0o777)
+            self.create(name, publish)
+        finally:
+            part.unlink(missing_ok=True)
+
+
+def is_copy(path: Path, version: Version, content: Callable[[], Iterator[bytes]]) -> bool:
+    """Whether a local file has a version's content. The backup is read only if the ETag can't tell."""
+    if path.is_symlink() or not path.is_file() or path.stat().st_size != version.row.number(4):
+        return False
+    with path.open("rb") as file:
+        digest = hashlib.md5(usedforsecurity=False)
+        while block := file.read(FRAME_BYTES):
+            digest.update(block)
+        file.seek(0)
+        return digest.hexdigest() == version.row.data(5).decode() or all(
+            file.read(len(frame)) == frame for frame in content()
+        )
 
 
 class Extraction:
@@ -613,7 +677,7 @@ class Extraction:
 
     def write(self, name: str, version: Version) -> None:
         try:
-            self.destination.write(name, version, self.snapshot.content(version))
+            self.destination.write(name, version, lambda: self.snapshot.content(version))
             self.extracted += 1
         except (UnreadableError, OSError) as error:
             self.report(f"{name}: not extracted: {error}")
@@ -629,6 +693,7 @@ class Extraction:
                 self.write(name, version)
         for name, version in links:
             self.write(name, version)
+        self.destination.finish()
         if self.only and not self.extracted + self.erased + self.problems:
             self.report(f"{self.only}: the snapshot has no such bucket, folder or file")
         print(
@@ -692,6 +757,9 @@ def main() -> int:
         return 0 if Extraction(find_snapshot(target, options.snapshot), options).run() else 1
     except (UnreadableError, OSError) as error:
         say(str(error))
+        return 1
+    except KeyboardInterrupt:
+        say("interrupted: run the same command again to resume")
         return 1
 
 

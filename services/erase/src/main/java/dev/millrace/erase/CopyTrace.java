@@ -26,7 +26,7 @@ record CopyTrace(TraceResults results, DerivationClassifier classifier) {
 
   /// Traces the copy that one source record describes. The record lists the copy itself, followed
   /// by its sources. The copy is first classified by its sources. Then, if it is a complete copy,
-  /// its source is classified by the copy.
+  /// its source is listed too.
   void follow(Bytes value) {
     List<Source> copyAndSources = SourceRecords.decode(value);
     Source copy = copyAndSources.getFirst();
@@ -61,11 +61,10 @@ record CopyTrace(TraceResults results, DerivationClassifier classifier) {
         results.recordContent(copy, derivation);
       }
     });
-    // Clients move a large file by copying it whole and deleting the source, so the source of a
-    // complete copy is treated as being as closely related as the copy. The exception is a source
-    // that is a job result, because a result is classified by its job's inputs. Such a source is
-    // only affected if the copy is OWN or MIXED. A spared copy (one that the user excluded from the
-    // erasure) never affects its source.
+    // The source of a complete copy has the same bytes, but doesn't come from the copy, so it is a
+    // possible match unless `RenamedSources` finds that it is a former name. A source that is a job
+    // result is classified by its job's inputs, and is only affected if the copy is OWN or MIXED. A
+    // spared copy (one that the user excluded from the erasure) never affects its source.
     if (isCompleteCopy(copy, first) && !results.isSpared(copy.version())) {
       boolean sourceIsUpload = classifier.origins().originalResult(first).isEmpty();
       Derivation.closest(
@@ -73,7 +72,9 @@ record CopyTrace(TraceResults results, DerivationClassifier classifier) {
           .filter(it -> sourceIsUpload || it.group().within(DerivationDistance.MIXED))
           .ifPresent(it ->
               results.recordDerivation(
-                  first, it.withReason("a copy or another name of " + it.reason())));
+                  first,
+                  it.noCloserThan(DerivationDistance.POSSIBLE)
+                      .withReason("the original of " + it.reason())));
     }
   }
 

@@ -69,7 +69,10 @@ record DerivationClassifier(
   }
 
   Optional<Derivation> classifyLocalFile(Optional<TracedVersion> withSameContent) {
-    return withSameContent.filter(this::isDistinctive).map(other -> other.derivationTo(""));
+    return withSameContent
+        .filter(this::isDistinctive)
+        .map(other ->
+            other.derivationTo("").noCloserThan(results.derivationOfCopies(other).group()));
   }
 
   /// Returns the reason to suspect that an existing version belongs to the erased files.

@@ -4,6 +4,7 @@ import dev.millrace.base.Id128;
 import dev.millrace.client.operation.EraseOperations.Group;
 import dev.millrace.content.erased.ErasedList;
 import dev.millrace.content.erased.ErasureHashes;
+import dev.millrace.model.KeyScope;
 import dev.millrace.model.VersionId;
 import dev.millrace.records.UncheckedVersionLookup;
 import java.util.HashMap;
@@ -33,7 +34,8 @@ final class ErasureMarks {
   static ErasedList of(EraseParts parts, Eraser.Round round) {
     var marks = new ErasureMarks(round.named().order());
     marks.markNames(round.named().former(), round.trace().results());
-    marks.markPlan(parts, round.plan());
+    marks.markVacatedNames(round.named(), ErasedList.read(parts.catalog()));
+    marks.markPlan(parts, round.plan(), round.trace().results());
     return new ErasedList(marks.marks);
   }
 
@@ -46,7 +48,12 @@ final class ErasureMarks {
   /// names, so those names are marked too. Unrelated (*foreign*) files may have the target's names
   /// there, so their versions are exempted.
   private void markNames(FormerNames former, TraceResults results) {
-    former.formerNames().forEach((name, millis) -> marks.put(ErasureHashes.name(name), millis));
+    former
+        .formerNames()
+        .forEach((name, millis) -> {
+          marks.put(ErasureHashes.name(name), millis);
+          marks.put(ErasureHashes.wholeHistory(name), millis);
+        });
     mark(ErasureHashes.name(order.target()));
     order.except().forEach(scope -> mark(ErasureHashes.exemption(ErasureHashes.name(scope))));
     results.sparedVersions().forEach(this::markAsKept);
@@ -65,8 +72,31 @@ final class ErasureMarks {
     }
   }
 
+  /// Protects the history of the files that were moved out of the target. A version that was
+  /// destroyed before the move has no exemption of its own, but a backup may still have it.
+  private void markVacatedNames(NamedFiles named, ErasedList earlier) {
+    if (order.upTo() == Group.POSSIBLE) {
+      mark(ErasureHashes.wholeHistory(order.target()));
+      return;
+    }
+    Map<KeyScope, Long> vacated = new HashMap<>(named.former().vacatedNames());
+    named
+        .fileHistory()
+        .vacatedNames()
+        .forEach((name, millis) -> vacated.merge(name, millis, Math::max));
+    vacated.forEach((name, millis) -> {
+      if (!earlier.isVacated(name, millis)) {
+        marks.put(ErasureHashes.vacated(name), millis);
+        // What an earlier erasure covered under this name must stay erased.
+        earlier
+            .erasedUntilMillis(name)
+            .ifPresent(until -> marks.put(ErasureHashes.wholeHistory(name), until));
+      }
+    });
+  }
+
   /// Exempts the versions that the plan keeps, and marks the versions and jobs that it destroys.
-  private void markPlan(EraseParts parts, ErasePlan plan) {
+  private void markPlan(EraseParts parts, ErasePlan plan, TraceResults results) {
     Stream.concat(plan.locked().stream(), plan.kept().stream()).forEach(it -> markAsKept(it.id()));
     // A job's mark covers everything that it wrote. A non-empty `outputs()` means that its outputs
     // are classified one by one, and that some may be unrelated, so such a job gets no mark.
@@ -75,6 +105,10 @@ final class ErasureMarks {
         .forEach(job -> mark(ErasureHashes.job(job.id())));
     for (TracedVersion version : plan.versions()) {
       mark(ErasureHashes.version(version.id()));
+      if (!results.derivationOfCopies(version).group().within(order.upTo())) {
+        // The data came from a file that is kept, whose other copies must stay in the backups.
+        continue;
+      }
       // `storage()` is already a mark. It covers every copy that shares this version's stored data.
       mark(Id128.parse(version.storage()));
       // If no job produced the file, also mark the copies that `millrace run` may have uploaded as

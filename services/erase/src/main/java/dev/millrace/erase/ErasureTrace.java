@@ -79,12 +79,17 @@ final class ErasureTrace {
         var _ = results.getAndResetChanged();
         identicalContent.refresh();
         new VersionScan(catalog, keys, scope, results, classifier).run();
-      } while (results.getAndResetChanged());
+      } while (results.getAndResetChanged() || results.inheritFromOriginals());
       copies.run(catalog);
       shippedFolderRecords.forEach(record -> copies.follow(record.value().orElseThrow()));
       new JobTrace(catalog, scope, results, classifier).run();
       content.ifPresent(bytes -> new SummaryTrace(versions, bytes, results).run());
       renames.run();
-    } while (results.getAndResetChanged());
+    } while (results.getAndResetChanged() || findsRenamedSources());
+  }
+
+  private boolean findsRenamedSources() {
+    new RenamedSources(catalog, results).run();
+    return results.getAndResetChanged();
   }
 }

@@ -266,8 +266,7 @@ public final class Erasures implements AutoCloseable {
   private boolean reachesBackups(EraseOrder order) {
     return switch (order.upTo()) {
       case OWN -> false;
-      // The time 0 matches an earlier erasure whatever its cutoff was.
-      case MIXED -> ErasedList.read(parts.catalog()).coversName(order.target(), /* millis= */ 0);
+      case MIXED -> ErasedList.read(parts.catalog()).erasedUntilMillis(order.target()).isPresent();
       case POSSIBLE -> true;
     };
   }

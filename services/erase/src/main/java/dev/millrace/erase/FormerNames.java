@@ -245,6 +245,11 @@ final class FormerNames {
         .anyMatch(times -> times.getOrDefault(name, Long.MIN_VALUE) >= millis);
   }
 
+  /// Maps each name in the target to the last time that a foreign file was moved away from it.
+  Map<KeyScope, Long> vacatedNames() {
+    return vacatedMillis;
+  }
+
   boolean anyMovedAway() {
     return !vacatedMillis.isEmpty();
   }

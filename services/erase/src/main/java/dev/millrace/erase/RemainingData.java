@@ -50,7 +50,7 @@ final class RemainingData {
       remains.add(
           new Remain(
               "moved",
-              "the files that were moved away from this name; erase them by their current names if you mean them too",
+              "the files that were moved away from this name; erase them by their current names if you mean them too. Backups also keep what was deleted from this name before the move, unless you add --all",
               Optional.empty()));
     }
     Stream.concat(first.trace().unreadableFiles(), round.trace().unreadableFiles())

@@ -8,7 +8,10 @@ import dev.millrace.model.catalog.MoveRecord;
 import dev.millrace.net.Catalog;
 import dev.millrace.records.UncheckedVersionLookup;
 import dev.millrace.wire.crypto.MasterKeys;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -143,6 +146,14 @@ final class RenameTrace {
     if (derivation.group() == DerivationDistance.OWN) {
       renamed.add(source.id());
       earlier.addAll(ids);
+      // An earlier version with the same data differs only in its attributes.
+      ids.stream()
+          .flatMap(id -> results.version(id).stream())
+          .filter(it -> it.storage().equals(source.storage()))
+          .forEach(it ->
+              results.recordDerivation(
+                  it.id(),
+                  derivation.withReason("a version under the former name of " + nextName)));
     }
   }
 
@@ -192,19 +203,20 @@ final class RenameTrace {
   /// marker. If only the copy belongs to an erased file, the earlier versions under the old name
   /// are added. If only the source does, the later versions under the new name are added.
   private void inferRename(TracedVersion source, List<TracedVersion> copies) {
-    List<Listed> history = versions.history(source.bucket(), source.key());
-    Optional<Listed> marker =
-        entriesAfter(history.reversed(), source).findFirst().filter(Listed::deleteMarker);
+    Optional<Long> marker = deletedMillis(catalog, source);
     if (marker.isEmpty()) {
       return;
     }
     for (TracedVersion copy : copies) {
       if (copy.name().equals(source.name())
-          || !isRename(source.createdMillis(), copy.createdMillis(), marker.get().storedMillis())) {
+          || !isRename(source.createdMillis(), copy.createdMillis(), marker.get())) {
         continue;
       }
       if (belongsToErasedFile(copy) && !belongsToErasedFile(source)) {
-        followBack(source, copy.lead(), copy.name());
+        if (isUnambiguous(source, marker.get(), copies)) {
+          results.recordDerivation(source.id(), copy.derivationTo("a former name of "));
+        }
+        followBack(source, results.derivation(source.id()).orElse(source.lead()), copy.name());
       } else if (belongsToErasedFile(source) && !belongsToErasedFile(copy)) {
         renamed.add(copy.id());
         var _ =
@@ -213,6 +225,49 @@ final class RenameTrace {
                 "a later version, under the next name of " + source.name());
       }
     }
+  }
+
+  /// Whether `source` can only have been renamed to an erased file. It isn't if another copy was
+  /// made just as shortly before its deletion, or if no chain of renames leads from the original to
+  /// `source`: then `source` may be somebody else's copy that was simply deleted.
+  private boolean isUnambiguous(
+      TracedVersion source, long markerMillis, List<TracedVersion> copies) {
+    return isOriginalOrItsNewName(source, copies)
+        && copies.stream()
+            .filter(other -> !other.name().equals(source.name()) && !belongsToErasedFile(other))
+            .noneMatch(
+                other -> isRename(source.createdMillis(), other.createdMillis(), markerMillis));
+  }
+
+  private boolean isOriginalOrItsNewName(TracedVersion version, List<TracedVersion> copies) {
+    List<TracedVersion> chain = new ArrayList<>();
+    Map<VersionId, Optional<Long>> deleted = new HashMap<>();
+    for (TracedVersion copy :
+        copies.stream().sorted(Comparator.comparingLong(TracedVersion::createdMillis)).toList()) {
+      // A change of attributes creates a copy under the same name.
+      if (results.isOriginal(copy)
+          || chain.stream()
+              .anyMatch(link ->
+                  link.name().equals(copy.name())
+                      || deleted
+                          .computeIfAbsent(link.id(), _ -> deletedMillis(catalog, link))
+                          .filter(millis ->
+                              isRename(link.createdMillis(), copy.createdMillis(), millis))
+                          .isPresent())) {
+        chain.add(copy);
+      }
+    }
+    return chain.contains(version);
+  }
+
+  /// The time of the delete marker that directly follows a version, if there is one.
+  static Optional<Long> deletedMillis(Catalog catalog, TracedVersion version) {
+    List<Listed> history =
+        new UncheckedVersionLookup(catalog).history(version.bucket(), version.key());
+    return entriesAfter(history.reversed(), version)
+        .findFirst()
+        .filter(Listed::deleteMarker)
+        .map(Listed::storedMillis);
   }
 
   /// Returns the entries that follow `version` in the list. A history is listed newest first, so

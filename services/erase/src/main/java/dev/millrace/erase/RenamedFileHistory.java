@@ -71,6 +71,8 @@ final class RenamedFileHistory {
   /// For each deleted version whose file was renamed, the file's present name.
   private final Map<VersionId, Destination> destinations = new HashMap<>();
 
+  private final Map<KeyScope, Long> vacatedMillis = new HashMap<>();
+
   /// Caches the results of [#isLive].
   private final Map<Copy, Boolean> liveness = new HashMap<>();
 
@@ -103,6 +105,7 @@ final class RenamedFileHistory {
     for (Deletion deletion : deletions) {
       Optional<Destination> destination =
           afterRename(deletion, groups).or(() -> afterLostRename(deletion, groups));
+      destination.ifPresent(_ -> vacatedMillis.merge(deletion.name, deletion.millis, Math::max));
       for (Listed version : deletion.versions) {
         destination.ifPresent(it -> destinations.put(version.version(), it));
         destination
@@ -230,6 +233,11 @@ final class RenamedFileHistory {
   /// match, with the reason.
   Optional<Derivation> derivation(VersionId id) {
     return Optional.ofNullable(derivations.get(id));
+  }
+
+  /// Maps each name in the target to the last time that a file was renamed away from it.
+  Map<KeyScope, Long> vacatedNames() {
+    return vacatedMillis;
   }
 
   /// Returns whether this version belongs to a renamed file that is excluded from the erasure. A

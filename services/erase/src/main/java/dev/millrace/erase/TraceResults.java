@@ -4,6 +4,7 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Id128;
 import dev.millrace.base.MillraceException;
 import dev.millrace.client.operation.EraseOperations.Group;
+import dev.millrace.model.BucketName;
 import dev.millrace.model.ContentTag;
 import dev.millrace.model.JobId;
 import dev.millrace.model.JobVersions;
@@ -53,9 +54,24 @@ final class TraceResults {
 
   private final Map<VersionId, TracedVersion> versions = new LinkedHashMap<>();
 
-  /// The most closely related version for each `TracedVersion.storage()`, which identifies the
-  /// stored data that a version shares with its copies.
+  /// For each `TracedVersion.storage()`, which identifies the stored data that a version shares
+  /// with its copies, a version with the derivation that those copies inherit.
   private final Map<String, TracedVersion> byStorage = new HashMap<>();
+
+  /// The oldest found or spared version of each stored data, from which the others were copied.
+  private final Map<String, Age> originals = new HashMap<>();
+
+  private final Map<VersionId, StoredDataId> dataIds = new HashMap<>();
+
+  private record Age(long millis, VersionId id) {
+    static Age older(Age one, Age other) {
+      int order =
+          one.millis == other.millis
+              ? one.id.compareTo(other.id)
+              : Long.compare(one.millis, other.millis);
+      return order <= 0 ? one : other;
+    }
+  }
 
   /// The most closely related version for each content, which separately stored files can share.
   private final Map<ContentTag, TracedVersion> byContent = new HashMap<>();
@@ -110,8 +126,8 @@ final class TraceResults {
     // If the version is already known, keep the closer derivation but take the new name, because
     // the version may have been moved since an earlier erasure found it.
     versions.merge(version.id(), version, (old, found) -> found.with(closer(old, found).lead()));
-    TracedVersion before = byStorage.get(version.storage());
-    changed |= !byStorage.merge(version.storage(), version, TraceResults::closer).equals(before);
+    share(version.with(version.lead().noCloserThan(DerivationDistance.POSSIBLE)));
+    noteAge(version.bucket(), version.storage(), new Age(version.createdMillis(), version.id()));
     byContent.merge(version.content(), version, TraceResults::closer);
     if (versions.size() > maxVersions) {
       throw new MillraceException(
@@ -119,6 +135,50 @@ final class TraceResults {
           "erase: it affects more than %s versions: erase the folders inside one by one, or leave common files out with --except"
               .formatted(maxVersions));
     }
+  }
+
+  private void noteAge(BucketName bucket, String storage, Age age) {
+    // The parts of an upload and the pieces of a job become files, and have no owner of their own.
+    if (!bucket.equals(BucketName.UPLOADS) && !bucket.equals(BucketName.PIECES)) {
+      originals.merge(storage, age, Age::older);
+    }
+  }
+
+  /// Passes a version's derivation on to the versions that share its stored data.
+  private void share(TracedVersion version) {
+    TracedVersion before = byStorage.get(version.storage());
+    changed |= !byStorage.merge(version.storage(), version, TraceResults::closer).equals(before);
+    StoredDataId dataId = dataIds.get(version.id());
+    if (dataId != null) {
+      putIfCloser(byStoredData, dataId, version.derivationTo(""));
+    }
+  }
+
+  /// Lets copies inherit the derivation of their original, and returns whether that changed
+  /// anything. Until then, sharing stored data makes a version only a possible match.
+  ///
+  /// For example, a blank form is copied into the folders of two patients, and one folder is
+  /// erased. The original is older than the erased copy, so neither it nor the other patient's copy
+  /// is known to come from the erased file. Call this only when a scan has found nothing new, so
+  /// that the oldest version of each stored data is known.
+  boolean inheritFromOriginals() {
+    versions.values().stream().filter(this::isOriginal).forEach(this::share);
+    return getAndResetChanged();
+  }
+
+  /// Whether no older version with the same stored data has been found.
+  boolean isOriginal(TracedVersion version) {
+    Age original = originals.get(version.storage());
+    return original == null || original.id.equals(version.id());
+  }
+
+  /// How closely the other versions with this version's stored data are related.
+  Derivation derivationOfCopies(TracedVersion version) {
+    return byStorage.getOrDefault(version.storage(), version).lead();
+  }
+
+  Optional<TracedVersion> version(VersionId id) {
+    return Optional.ofNullable(versions.get(id));
   }
 
   private static TracedVersion closer(TracedVersion first, TracedVersion second) {
@@ -132,10 +192,9 @@ final class TraceResults {
 
   /// Adds a version that exists.
   void add(TracedVersion traced, StoredVersion version) {
-    add(traced);
     Source source = Source.of(version);
-    // `derivationTo("")` is the version's derivation, with just its name as the reason.
-    recordSharedBytes(source, traced.derivationTo(""));
+    StoredDataId.of(source).ifPresent(dataId -> dataIds.put(version.id(), dataId));
+    add(traced);
     ProducedContent producedContent = ProducedContent.of(source);
     if (producedContent.mark.isPresent()) {
       outputs.merge(producedContent, traced, TraceResults::closer);
@@ -144,7 +203,8 @@ final class TraceResults {
     recordExistingContent(version);
   }
 
-  void spare(StoredVersion version) {
+  void spare(StoredVersion version, String storage) {
+    noteAge(version.bucket(), storage, new Age(version.storedMillis(), version.id()));
     spared.put(version.id(), KeyScope.of(version.bucket(), version.key()));
     recordExistingContent(version);
   }

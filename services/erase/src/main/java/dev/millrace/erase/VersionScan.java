@@ -66,7 +66,7 @@ record VersionScan(
     }
     if (scope.exempts(version)) {
       // The version is excluded from the erasure, and the search doesn't continue from it.
-      results.spare(version);
+      results.spare(version, storage(version));
       return;
     }
 
@@ -98,7 +98,12 @@ record VersionScan(
                 .flatMap(_ -> results.withStorage(storage(version)))
                 .map(source -> source.derivationTo(/* relation= */ "")),
             results.derivationOfSharedData(Source.of(version)))
-        .map(it -> it.withReason("a copy or another name of " + it.reason()));
+        .map(it ->
+            it.withReason(
+                (it.group().within(DerivationDistance.MIXED)
+                        ? "a copy or another name of "
+                        : "the original or another copy of ")
+                    + it.reason()));
   }
 
   /// Traces a version that a job produced from inputs that have already been found. The classifier

@@ -57,6 +57,7 @@ import dev.millrace.records.Handlers;
 import dev.millrace.records.Records;
 import dev.millrace.records.UncheckedVersionLookup;
 import dev.millrace.records.audit.Audit;
+import dev.millrace.rights.accounts.DestroyCheck;
 import dev.millrace.rights.accounts.Passwords;
 import dev.millrace.rights.guard.Guard;
 import dev.millrace.sharing.Links;
@@ -121,7 +122,7 @@ final class ErasableStore extends MemoryEngine {
                 BucketSettings.Versioning.ENABLED, true, Optional.empty(), Encryption.NONE));
 
     var audit = new Audit(records, new Duties(clock).withCatalog(catalog), ids);
-    var guard = new Guard(this, catalog, audit, ids, (_, _, _) -> false, _ -> true);
+    var guard = new Guard(this, catalog, audit, ids, (_, _, _) -> false, DestroyCheck.NONE);
     var random = new SecureRandom();
     new Moves(
             new MoveParts(

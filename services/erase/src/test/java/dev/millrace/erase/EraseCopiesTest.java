@@ -53,22 +53,23 @@ final class EraseCopiesTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 1000})
-  void everyKindOfCopyIsErasedInBothDirections(int rows) {
+  void everyKindOfCopyIsErasedButItsOriginalIsOnlyListed(int rows) {
     store.put("lab/source", "adams,60\n".repeat(rows));
     store.copy("lab/source", "lab/shared");
     store.copyInParts("lab/shared", "lab/parts");
     store.copyThroughMount("lab/parts", "plain/mounted");
     store.copy("plain/mounted", "lab/last");
-    List<String> all = store.stored().stream().map(name -> "OWN " + name).toList();
+    assertThat(store.related("lab/source")).hasSize(5).allMatch(it -> it.startsWith("OWN "));
 
-    for (String name : store.stored()) {
-      assertThat(store.related(name)).as(name).containsExactlyInAnyOrderElementsOf(all);
-    }
-    assertThat(store.erase("lab/parts").items())
+    Erasure erasure = store.erase("lab/parts");
+
+    assertThat(erasure.items())
         .filteredOn(Item::liveElsewhere)
         .extracting(Item::name)
-        .containsExactlyInAnyOrder("lab/source", "lab/shared", "plain/mounted", "lab/last");
-    assertThat(store.stored()).isEmpty();
+        .containsExactlyInAnyOrder("plain/mounted", "lab/last");
+    assertThat(names(erasure.apart(Group.POSSIBLE)))
+        .containsExactlyInAnyOrder("lab/source", "lab/shared");
+    assertThat(store.stored()).containsExactly("lab/shared", "lab/source");
   }
 
   @Test
@@ -358,10 +359,10 @@ final class EraseCopiesTest {
   }
 
   @Test
-  void erasingACopyOfAResultErasesThatResultButNoEqualOutputForAnotherInput() {
+  void erasingAllOfACopyOfAResultErasesThatResultButNoEqualOutputForAnotherInput() {
     copyEqualResults();
 
-    store.erase("lab/adams-2");
+    store.erase("lab/adams-2", Group.POSSIBLE);
 
     assertThat(store.stored()).filteredOn(it -> it.contains("adams")).containsExactly("lab/adams");
     assertThat(store.stored()).filteredOn(it -> it.contains("baker")).hasSize(6);

@@ -10,6 +10,7 @@ import dev.millrace.analyses.TemplateRecords;
 import dev.millrace.analyses.UnreviewedAnalyses;
 import dev.millrace.base.Clock;
 import dev.millrace.base.IdSource;
+import dev.millrace.base.MillraceException;
 import dev.millrace.client.Access;
 import dev.millrace.client.Admin;
 import dev.millrace.client.BucketRules;
@@ -20,7 +21,6 @@ import dev.millrace.client.Plans;
 import dev.millrace.client.PublicLinks;
 import dev.millrace.client.Uploads;
 import dev.millrace.client.access.Caller;
-import dev.millrace.client.access.Capability;
 import dev.millrace.client.operation.AccountOperations;
 import dev.millrace.client.operation.Operation;
 import dev.millrace.client.operation.PolicyOperations.Dialect;
@@ -47,6 +47,7 @@ import dev.millrace.files.retention.KeepRules;
 import dev.millrace.files.retention.RetentionMoves;
 import dev.millrace.files.retention.StoredBucketRules;
 import dev.millrace.files.uploads.ResumableUploads;
+import dev.millrace.model.BucketName;
 import dev.millrace.model.KeyScope;
 import dev.millrace.monitoring.attention.AccountAttentionItems;
 import dev.millrace.monitoring.attention.AttentionList;
@@ -167,8 +168,7 @@ public final class FrontendService implements Access, AutoCloseable {
     this.audit = new Audit(records, duties, parts.ids());
     new AuditReader(records, audit).addTo(handlers, exports);
     new AuditExpiry(records, audit, parts.clock()).addTo(handlers);
-    this.guard =
-        new Guard(engine, parts.catalog(), audit, parts.ids(), this::mayDeny, this::mayDestroy);
+    this.guard = newGuard(parts);
     guard.addTo(handlers);
     this.bucketRules = new StoredBucketRules(parts.catalog(), audit, parts.clock());
     this.uploads =
@@ -236,9 +236,13 @@ public final class FrontendService implements Access, AutoCloseable {
     volunteers.addTo(handlers);
   }
 
-  /// Whether the caller may delete versions permanently, which an administrator can disable.
-  private boolean mayDestroy(Caller caller) {
-    return !accounts.disabledCapabilities().isDisabledFor(caller, Capability.DESTROY);
+  private Guard newGuard(Parts parts) {
+    return new Guard(
+        parts.engine(), parts.catalog(), audit, parts.ids(), this::mayDeny, this::refusalToDestroy);
+  }
+
+  private Optional<MillraceException> refusalToDestroy(Caller caller, Optional<BucketName> bucket) {
+    return accounts.disabledCapabilities().refusalToDestroy(caller, bucket);
   }
 
   /// Whether a `Deny` statement in an S3 policy may forbid the caller this action on any key in

@@ -18,6 +18,7 @@ import dev.millrace.records.Kind;
 import dev.millrace.records.audit.Audit;
 import dev.millrace.records.feed.Feed;
 import dev.millrace.rights.accounts.Accounts;
+import dev.millrace.rights.guard.IdempotencyKeys;
 import dev.millrace.rights.s3.AccessRules;
 import dev.millrace.rights.s3.ImportedSettings;
 import dev.millrace.rights.volunteers.VolunteerRecords;
@@ -43,6 +44,7 @@ public final class StoredKinds {
             Audit.kinds(),
             Erasures.kinds(),
             Feed.kinds(),
+            IdempotencyKeys.kinds(),
             TargetAdmin.kinds(),
             BackupRecords.kinds(),
             Links.kinds(),

@@ -157,6 +157,12 @@ public abstract class AbstractFilesStoreTest {
             store.call(AccountOperations.CREATE_TOKEN, request).token(), ""));
   }
 
+  protected final void allowDestroy(String name) {
+    store.call(
+        AccessOperations.WITHHOLD,
+        new Withhold(Optional.of(name), Set.of(), Set.of(Capability.DESTROY)));
+  }
+
   protected final void withholdDestroy(String name) {
     store.call(
         AccessOperations.WITHHOLD,

@@ -12,7 +12,6 @@ import dev.millrace.client.Millrace;
 import dev.millrace.client.PublicLinks;
 import dev.millrace.client.Uploads;
 import dev.millrace.client.access.Caller;
-import dev.millrace.client.access.Capability;
 import dev.millrace.client.operation.Operation;
 import dev.millrace.client.s3.S3Access;
 import dev.millrace.files.copies.CopyOriginRecorder;
@@ -89,12 +88,7 @@ public final class FilesGateway implements Access {
             rules);
     guard =
         new Guard(
-            store,
-            catalog,
-            audit,
-            store.ids,
-            accounts::mayDeny,
-            caller -> !accounts.disabledCapabilities().isDisabledFor(caller, Capability.DESTROY));
+            store, catalog, audit, store.ids, accounts::mayDeny, accounts.disabledCapabilities());
     s3 = new S3Guard(this, accounts, rules, new NoBucketEvents(), audit, clock);
     new Quotas(catalog, accounts::user, s3, audit, clock).addTo(handlers);
     var shared =

@@ -21,6 +21,7 @@ import dev.millrace.records.Records;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 final class TrashTest extends AbstractFilesStoreTest {
@@ -113,6 +114,7 @@ final class TrashTest extends AbstractFilesStoreTest {
     Millrace withheld = user("withheld", "lab/in/ all");
     Millrace stranger = user("stranger", "lab/out/ all");
     withholdDestroy("withheld");
+    Stream.of("reader", "deleter", "stranger").forEach(this::allowDestroy);
     for (Millrace caller : List.of(reader, deleter, withheld, stranger)) {
       assertFails(ACCESS_DENIED, () -> purge(caller, "lab/in/"));
       assertFails(ACCESS_DENIED, () -> caller.call(TrashOperations.PLAN_PURGE, paths("in/")));
@@ -127,7 +129,10 @@ final class TrashTest extends AbstractFilesStoreTest {
                 new TrashOperations.Deletion(paths("in/"), new Period(0, 1))));
     assertFails(ACCESS_DENIED, () -> stranger.call(TrashOperations.RESUME_LINKS, paths("in/")));
     List.of(reader, deleter).forEach(it -> it.call(TrashOperations.RESUME_LINKS, paths("in/")));
-    assertThat(purge(user("owner", "lab/in/ read,delete"), "lab/in/").files()).isOne();
+    Millrace editor = user("editor", "lab/in/ read,delete");
+    assertFails(ACCESS_DENIED, () -> purge(editor, "lab/in/"));
+    allowDestroy("editor");
+    assertThat(purge(editor, "lab/in/").files()).isOne();
   }
 
   @Test

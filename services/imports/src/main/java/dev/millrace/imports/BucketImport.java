@@ -54,8 +54,7 @@ public final class BucketImport {
       BucketName bucket,
       Workers workers) {
     this.run = run;
-    this.source =
-        new SourceBucket(server, name, prefix, what -> run.listener().omitted(name, what));
+    this.source = new SourceBucket(server, name, prefix, run.listener());
     this.bucket = bucket;
     this.workers = workers;
   }

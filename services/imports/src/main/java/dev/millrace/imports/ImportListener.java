@@ -38,4 +38,7 @@ public interface ImportListener {
 
   /// Reports that some part of a bucket isn't imported. The same item may be reported many times.
   void omitted(String bucket, String what);
+
+  /// Like [#omitted], for files or parts of files that the source doesn't let the import read.
+  void unreadable(String bucket, String what);
 }

@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 
 /// Reads the settings, tags and object locks of a bucket on the S3 server that is being imported.
 /// Anything that the access key isn't allowed to read is reported as omitted, instead of failing
@@ -24,7 +23,7 @@ import java.util.function.Consumer;
 final class SourceBucket {
   private final S3Client server;
   private final String name;
-  private final Consumer<String> omissionListener;
+  private final ImportListener listener;
   private final Optional<XmlElement> versioning;
   private final Optional<XmlElement> objectLock;
   private final ObjectListing listing;
@@ -33,12 +32,11 @@ final class SourceBucket {
   /// Queries the bucket's versioning and object lock settings.
   ///
   /// @param prefix only objects whose keys start with this are imported
-  /// @param omissionListener receives a description of anything that can't be imported, possibly
-  ///   many times
-  SourceBucket(S3Client server, String name, String prefix, Consumer<String> omissionListener) {
+  /// @param listener is told of anything that can't be imported
+  SourceBucket(S3Client server, String name, String prefix, ImportListener listener) {
     this.server = server;
     this.name = name;
-    this.omissionListener = omissionListener;
+    this.listener = listener;
     this.versioning = read(request("versioning"), "VersioningConfiguration", "versioning state");
     // If the access key may not read the setting, infer it from the listing.
     boolean versioned =
@@ -72,7 +70,13 @@ final class SourceBucket {
             Map.of("versions", "", "prefix", prefix, "max-keys", "1", "encoding-type", "url"));
     BufferedResponse response = server.response(first);
     if (response.failedWith(it -> it.denied() || it.notImplemented())) {
-      reportOmitted("older versions and version ids (the source does not list them for this key)");
+      String what = "older versions and version ids (the source does not list them for this key)";
+      // A server that can't list versions has none, unless it says that the bucket is versioned.
+      if (response.failedWith(ErrorResponse::denied) || isDeclaredVersioned()) {
+        listener.unreadable(name, what);
+      } else {
+        reportOmitted(what);
+      }
       return false;
     }
     return true;
@@ -105,8 +109,11 @@ final class SourceBucket {
   }
 
   boolean hasVersioning() {
-    return listing.versioned()
-        || versioning.flatMap(xml -> xml.text("Status")).orElse("").matches("Enabled|Suspended");
+    return listing.versioned() || isDeclaredVersioned();
+  }
+
+  private boolean isDeclaredVersioned() {
+    return versioning.flatMap(xml -> xml.text("Status")).orElse("").matches("Enabled|Suspended");
   }
 
   boolean hasLocks() {
@@ -119,7 +126,7 @@ final class SourceBucket {
   }
 
   void reportOmitted(String what) {
-    omissionListener.accept(what);
+    listener.omitted(name, what);
   }
 
   /// Builds the request for a bucket setting, such as `GET /bucket?versioning`.
@@ -148,6 +155,16 @@ final class SourceBucket {
             : response.read(root, xml -> xml));
   }
 
+  /// Like [#read], for a part of a version, without which the import is incomplete.
+  private Optional<XmlElement> readPart(
+      ListedVersion version, String part, String root, String what) {
+    Optional<XmlElement> found = read(request(version, part), root, what);
+    if (found.isEmpty()) {
+      listener.unreadable(name, what + " (the key may not read that)");
+    }
+    return found;
+  }
+
   private static XmlElement empty(String root) {
     return new XmlElement(root, "", List.of());
   }
@@ -157,8 +174,7 @@ final class SourceBucket {
   ///
   /// @return empty if the access key may not read them
   Optional<Map<String, String>> tags(ListedVersion version) {
-    return read(request(version, "tagging"), "Tagging", "tags of objects")
-        .map(SourceBucket::tagsIn);
+    return readPart(version, "tagging", "Tagging", "tags of objects").map(SourceBucket::tagsIn);
   }
 
   static Map<String, String> tagsIn(XmlElement tagging) {
@@ -177,9 +193,8 @@ final class SourceBucket {
     if (!hasLocks()) {
       return Optional.empty();
     }
-    Optional<XmlElement> retention =
-        read(request(version, "retention"), "Retention", "object locks");
-    Optional<XmlElement> hold = read(request(version, "legal-hold"), "LegalHold", "object locks");
+    Optional<XmlElement> retention = readPart(version, "retention", "Retention", "object locks");
+    Optional<XmlElement> hold = readPart(version, "legal-hold", "LegalHold", "object locks");
     if (retention.isEmpty() || hold.isEmpty()) {
       allLocksReadable = false;
       return Optional.empty();

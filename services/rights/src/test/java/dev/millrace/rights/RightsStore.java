@@ -173,6 +173,10 @@ public final class RightsStore extends MemoryEngine {
             EnumSet.allOf(Capability.class)));
   }
 
+  public void allowEverything(String name) {
+    withhold(name);
+  }
+
   /// Stores a file whose content is its path.
   public ObjectInfo put(String path) {
     return put(scope(path).bucket(), scope(path).path(), path);

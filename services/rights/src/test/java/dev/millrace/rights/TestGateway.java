@@ -8,7 +8,6 @@ import dev.millrace.client.Jobs;
 import dev.millrace.client.Millrace;
 import dev.millrace.client.Plans;
 import dev.millrace.client.access.Caller;
-import dev.millrace.client.access.Capability;
 import dev.millrace.client.operation.Operation;
 import dev.millrace.net.Registration;
 import dev.millrace.net.duty.Duties;
@@ -78,7 +77,7 @@ public final class TestGateway implements Access {
             audit,
             store.ids,
             accounts::mayDeny,
-            caller -> !accounts.disabledCapabilities().isDisabledFor(caller, Capability.DESTROY));
+            accounts.disabledCapabilities());
     guard.addTo(handlers);
     s3 = new S3Guard(this, accounts, rules, new NoBucketEvents(), audit, store.clock);
     s3.addTo(handlers);

@@ -29,10 +29,12 @@ import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.task.JobHistory;
 import dev.millrace.wire.FeatureFormat;
+import dev.millrace.wire.task.ResultKey;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// The action of a rule (a folder automation) that runs a program on each input file separately, as
 /// `run --each` does. The balancer (job scheduler) skips inputs whose outputs are up to date. An
@@ -138,8 +140,8 @@ record EachAction(RuleParts parts, RuleScope scope, Caller owner, JobRequest pat
   }
 
   /// Returns a value that stands for what the outputs depend on besides their inputs. The rule
-  /// rechecks all of its files whenever this value changes. It is normally the version id of the
-  /// program's environment archive, or empty if the program has none.
+  /// rechecks all of its files whenever this value changes. It normally consists of the versions of
+  /// the program's environment and `--with` files, and is empty if it has neither.
   @Override
   public Optional<String> codeVersions() {
     if (pattern.program().isQuery() && parts.records().isFormatEnabled(FeatureFormat.RELEASE_05)) {
@@ -158,7 +160,13 @@ record EachAction(RuleParts parts, RuleScope scope, Caller owner, JobRequest pat
       requireRunnable(); // Blocks the rule with the error that a job would get.
     }
     Optional<String> version =
-        current.flatMap(found -> ObjectRef.of(found).version()).map(String::valueOf);
+        Stream.concat(
+                current
+                    .flatMap(found -> ObjectRef.of(found).version())
+                    .map(String::valueOf)
+                    .stream(),
+                pattern.program().settings().with().stream().map(this::versionsDigest))
+            .reduce((one, other) -> one + " " + other);
     // Releases before 0.6 killed a command's background processes, so the outputs of a command that
     // starts any may be incomplete. The suffix changes this value after the upgrade, so that those
     // outputs are checked again.
@@ -167,6 +175,22 @@ record EachAction(RuleParts parts, RuleScope scope, Caller owner, JobRequest pat
             && parts.records().isFormatEnabled(FeatureFormat.RELEASE_06)
         ? Optional.of(version.orElse("") + "+background")
         : version;
+  }
+
+  /// The rule's own outputs don't count, because each of them would make all the others outdated.
+  private String versionsDigest(WithFiles files) {
+    List<ObjectRef> versions =
+        parts
+            .versions()
+            .currentVersions(new KeyScope(files.bucket(), files.path()))
+            .limit(WithFiles.MOST_FILES)
+            .filter(file -> !scope.output().covers(KeyScope.of(files.bucket(), file.key())))
+            .map(file -> file.in(files.bucket()))
+            .toList();
+    if (versions.isEmpty()) {
+      requireRunnable(); // Blocks the rule if the files are gone.
+    }
+    return ResultKey.listed(versions).toString();
   }
 
   private boolean exists(WithFiles withFiles) {

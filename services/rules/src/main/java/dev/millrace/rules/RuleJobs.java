@@ -79,14 +79,15 @@ final class RuleJobs {
       return false;
     }
     // The ids of jobs from release 0.7 don't show their rule. Such a job is recognized by the
-    // overwrite mode that only rules use, even if the program or the owner was edited afterwards.
-    // An analysis has no such mode.
+    // overwrite policy that only rules use, even if the program or the owner was edited afterwards.
+    // An analysis has no such policy.
     return spec.program().isAnalysis()
         ? sameOwner
         : (sameOwner || sameProgram)
             && spec.options()
                 .overwrite()
                 .filter(policy -> policy.mode() == Overwrite.Mode.GENERATED)
+                .filter(policy -> policy.rerunOf().isEmpty())
                 .isPresent();
   }
 

@@ -7,7 +7,6 @@ import dev.millrace.client.operation.RuleOperations;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.KeyScope;
 import dev.millrace.model.ObjectKey;
-import dev.millrace.model.Sha256;
 import dev.millrace.model.VersionId;
 import dev.millrace.model.catalog.SourceRecords;
 import dev.millrace.model.cluster.Problem;
@@ -18,7 +17,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -27,9 +28,8 @@ import java.util.stream.Stream;
 /// failing rules, retention uses it to find the files that rules need, and erasure uses it to
 /// remove the traces of erased files. Thread-safe.
 public record RuleRecords(Records records) {
-  /// The number of a rule's failed files that get an alert of their own. Any others share one
-  /// alert.
-  private static final int MAX_FILE_ALERTS = 5;
+  /// The most failed files that an alert names, if it names any.
+  private static final int MAX_NAMED_FILES = 5;
 
   public static List<Kind<?>> kinds() {
     return List.of(
@@ -92,64 +92,80 @@ public record RuleRecords(Records records) {
   }
 
   /// Returns the texts of the active alerts, by key. The key is `rule/NAME` for a problem with the
-  /// rule itself, `rule/NAME/HASH` for a failed file, and `rule/NAME/more` for any further failed
-  /// files. A file's error message is omitted, because it may quote the file's content.
-  public Map<String, String> alerts() {
+  /// rule itself, and `rule/NAME/failed` for its failed files.
+  ///
+  /// Alerts go to a chat service or a mailbox, so they have only a count and a link. File names,
+  /// and errors that may contain them, are included only if the rule sends the details of its
+  /// findings. A file's error message is always omitted, because it may quote the file's content.
+  ///
+  /// @param consoleUrl the console's address, if it is known
+  public Map<String, String> alerts(Supplier<Optional<String>> consoleUrl) {
     Map<String, String> alerts = new TreeMap<>();
     rules()
         .forEach(rule ->
             records
                 .get(RuleProgress.KIND, rule.id())
-                .ifPresent(row -> addAlerts(rule, row.value(), alerts)));
+                .ifPresent(row -> addAlerts(rule, row.value(), consoleUrl, alerts)));
     return alerts;
   }
 
-  private void addAlerts(StoredRule rule, RuleProgress progress, Map<String, String> alerts) {
-    String key = "rule/" + rule.name();
-    String hint = ": see 'millrace rules show " + rule.name() + "'";
-    // The rule's own alert says why it is blocked, or else why its summary (an output that covers
-    // all its files) couldn't be written. `summaryName` is present if the summary is the result of
-    // a query. The alert then only says that it is out of date, without the error message.
-    Optional<String> problem =
-        progress
-            .problem()
-            .or(() ->
-                records
-                    .get(SummaryWriter.KIND, rule.id())
-                    .flatMap(row -> row.value().failure())
-                    .map(why ->
-                        rule.summaryName()
-                            .map(name -> name + " is out of date" + hint)
-                            .orElse(why)));
-    if (problem.isPresent() && !rule.paused()) {
-      alerts.put(
-          key, "rule " + rule.name() + ": " + Text.printable(problem.get(), Limits.KEY_BYTES));
+  private void addAlerts(
+      StoredRule rule,
+      RuleProgress progress,
+      Supplier<Optional<String>> consoleUrl,
+      Map<String, String> alerts) {
+    BiConsumer<String, String> add =
+        (suffix, text) ->
+            alerts.put(
+                "rule/" + rule.name() + suffix,
+                "rule %s %s: see %s"
+                    .formatted(
+                        rule.name(),
+                        text,
+                        consoleUrl
+                            .get()
+                            .map(url -> url + "/rules/" + rule.name())
+                            .orElse("'millrace rules show " + rule.name() + "'")));
+    boolean withNames =
+        rule.options().findings().equals(Optional.of(RuleOperations.FindingDetail.DETAILS));
+    if (!rule.paused()) {
+      progress
+          .problem()
+          .map(
+              why -> "is blocked" + (withNames ? ": " + Text.printable(why, Limits.KEY_BYTES) : ""))
+          .or(() ->
+              records
+                  .get(SummaryWriter.KIND, rule.id())
+                  .flatMap(row -> row.value().failure())
+                  .map(_ -> "has a summary that is out of date"))
+          .ifPresent(text -> add.accept("", text));
     }
-    // If the rule is set to send only a link for its findings, leave file names out of its failure
-    // alerts too.
-    boolean includeFileNames =
-        !rule.options().findings().equals(Optional.of(RuleOperations.FindingDetail.LINK));
-    String prefix = TrackedFileStore.statePrefix(rule.id(), TrackedFile.State.FAILED);
-    for (Row<TrackedFile> row :
-        records
-            .list(TrackedFileStore.BY_STATE, prefix, Optional.empty(), MAX_FILE_ALERTS)
-            .entries()) {
-      ObjectKey file = row.value().input();
-      alerts.put(
-          key + "/" + Sha256.of(file.utf8()),
-          "rule %s has failed for %s%s"
+    long failed = progress.count(TrackedFile.State.FAILED);
+    if (failed > 0) {
+      add.accept(
+          "/failed",
+          "has failed for %s %s%s"
               .formatted(
-                  rule.name(),
-                  includeFileNames
-                      ? Text.printable(rule.definition().bucket() + "/" + file, Limits.KEY_BYTES)
-                      : "a file",
-                  hint));
+                  failed,
+                  failed == 1 ? "file" : "files",
+                  withNames
+                      ? " ("
+                          + firstFailedFiles(rule)
+                          + (failed > MAX_NAMED_FILES ? " and more)" : ")")
+                      : ""));
     }
-    if (progress.count(TrackedFile.State.FAILED) > MAX_FILE_ALERTS) {
-      alerts.put(
-          key + "/more",
-          "rule " + rule.name() + " has failed for more than " + MAX_FILE_ALERTS + " files" + hint);
-    }
+  }
+
+  private String firstFailedFiles(StoredRule rule) {
+    String prefix = TrackedFileStore.statePrefix(rule.id(), TrackedFile.State.FAILED);
+    return records
+        .list(TrackedFileStore.BY_STATE, prefix, Optional.empty(), MAX_NAMED_FILES)
+        .entries()
+        .stream()
+        .map(row ->
+            Text.printable(
+                rule.definition().bucket() + "/" + row.value().input(), Limits.KEY_BYTES))
+        .collect(Collectors.joining(", "));
   }
 
   /// Returns the versions of the extra files that rules' commands need, such as shipped scripts.

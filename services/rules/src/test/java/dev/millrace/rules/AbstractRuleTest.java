@@ -333,7 +333,7 @@ abstract class AbstractRuleTest {
   }
 
   final Collection<String> alerts() {
-    return new RuleRecords(store.records).alerts().values();
+    return new RuleRecords(store.records).alerts(() -> Optional.of("https://lab.example")).values();
   }
 
   /// The records of all rules and change feeds.

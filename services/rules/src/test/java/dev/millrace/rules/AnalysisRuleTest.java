@@ -348,7 +348,7 @@ final class AnalysisRuleTest extends AbstractRuleTest {
     assertThat(settle("beds").rule().problem().orElseThrow())
         .contains("another file named cohort.csv");
     assertThat(get("out/cohort.csv")).isEqualTo("mine");
-    assertThat(alerts()).singleElement().asString().contains("cohort.csv is out of date");
+    assertThat(alerts()).singleElement().asString().contains("summary that is out of date");
   }
 
   @Test

@@ -39,12 +39,13 @@ final class RuleRecordsTest extends AbstractRuleTest {
         .singleElement()
         .asString()
         .contains("rule copy is blocked: owner anna");
-    assertThat(rules.alerts()).containsOnlyKeys("rule/copy");
+    assertThat(alerts())
+        .containsExactly("rule copy is blocked: see https://lab.example/rules/copy");
 
     call(RuleOperations.PAUSE_RULE, "copy");
     step("copy");
     assertThat(rules.blocked()).isEmpty();
-    assertThat(rules.alerts()).isEmpty();
+    assertThat(alerts()).isEmpty();
   }
 
   @Test
@@ -56,19 +57,20 @@ final class RuleRecordsTest extends AbstractRuleTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"5, 5", "7, 6"})
-  void fiveFailedFilesGetAnAlertEachAndTheOthersShareOne(int failed, int alerts) {
+  @CsvSource({"1, 1 file", "7, 7 files"})
+  void failedFilesGetOneAlertWithACountAndNoNames(int failed, String count) {
     IntStream.range(0, failed).forEach(i -> putAll("in/" + i, "out/" + i));
     add("copy", "in/", "out/", COPY);
     settle("copy");
 
-    assertThat(rules.alerts()).hasSize(alerts);
-    assertThat(rules.alerts().containsKey("rule/copy/more")).isEqualTo(failed > 5);
+    assertThat(rules.alerts(Optional::empty))
+        .containsOnlyKeys("rule/copy/failed")
+        .containsValue("rule copy has failed for " + count + ": see 'millrace rules show copy'");
   }
 
   @ParameterizedTest
-  @CsvSource({"LINK, a file", "DETAILS, lab/in/miller.csv"})
-  void aRuleThatSendsOnlyLinksKeepsFileNamesOutOfItsAlerts(
+  @CsvSource({"LINK, 1 file", "DETAILS, 1 file (lab/in/miller.csv)"})
+  void onlyARuleThatSendsDetailsNamesFilesInItsAlerts(
       RuleOperations.FindingDetail detail, String file) {
     put("in/miller.csv", TABLE);
     putAll("out/miller/report.json");
@@ -82,7 +84,8 @@ final class RuleRecordsTest extends AbstractRuleTest {
     settle("beds");
 
     assertThat(alerts())
-        .containsExactly("rule beds has failed for " + file + ": see 'millrace rules show beds'");
+        .containsExactly(
+            "rule beds has failed for " + file + ": see https://lab.example/rules/beds");
     assertThat(rules.findings("beds")).contains(detail);
     assertThat(rules.findings("other")).isEmpty();
   }

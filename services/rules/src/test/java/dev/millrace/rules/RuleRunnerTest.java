@@ -69,7 +69,7 @@ final class RuleRunnerTest extends AbstractRuleTest {
     assertThat(settle("unpack").failures())
         .extracting(it -> it.key().value())
         .containsExactly("in/b.zst");
-    assertThat(alerts()).singleElement().asString().contains("in/b.zst");
+    assertThat(alerts()).singleElement().asString().contains("failed for 1 file");
     delete("in/b.zst");
     put("raw/b", "b");
     settle("pack");

@@ -28,6 +28,7 @@ import dev.millrace.net.duty.Duties;
 import dev.millrace.records.Handlers;
 import dev.millrace.records.Records;
 import dev.millrace.records.audit.Audit;
+import dev.millrace.rights.accounts.DestroyCheck;
 import dev.millrace.rights.guard.Guard;
 import dev.millrace.testkit.TestValues;
 import dev.millrace.testkit.engine.MemoryEngine;
@@ -102,7 +103,7 @@ final class RuleStore extends MemoryEngine {
 
     Duties duties = new Duties(clock).withCatalog(catalog);
     audit = new Audit(records, duties, ids);
-    guard = new Guard(this, catalog, audit, ids, (_, _, _) -> false, _ -> true);
+    guard = new Guard(this, catalog, audit, ids, (_, _, _) -> false, DestroyCheck.NONE);
     var analyses = new AnalysisRecords(records, new FileAnalyses(catalog), guard, this);
     analyses.addTo(handlers);
     parts =

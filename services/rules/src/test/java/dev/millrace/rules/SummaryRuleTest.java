@@ -86,7 +86,7 @@ final class SummaryRuleTest extends AbstractRuleTest {
     assertThat(alerts())
         .singleElement()
         .asString()
-        .contains("total.csv is out of date: see")
+        .contains("summary that is out of date: see")
         .doesNotContain("begins");
     step("total");
     assertThat(jobCount()).isOne();

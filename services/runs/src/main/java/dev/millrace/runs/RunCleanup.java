@@ -21,6 +21,7 @@ import dev.millrace.runs.CleanupPlanner.Removal;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Gatherers;
+import java.util.stream.Stream;
 
 /// Permanently deletes the intermediate files of runs, as a [CleanupPlanner] has listed them. Each
 /// call plans anew, and refuses unless the plan is the one that the caller has seen. Thread-safe.
@@ -42,7 +43,15 @@ record RunCleanup(RunService.Parts parts, RunDirectory directory) {
     StoredRun run = directory.require(caller, request.id());
     KeyScope folder = run.folder();
     parts.guard().require(caller, Right.READ, folder.bucket(), folder.path());
-    parts.guard().requireDestroy(caller, folder.bucket(), folder.path());
+    Stream<StoredRun> cleaned =
+        request.allRuns()
+            ? directory.runs().all().filter(it -> it.folder().equals(folder))
+            : Stream.of(run);
+    if (cleaned.allMatch(it -> it.account().equals(caller.id()))) {
+      parts.guard().requireDestroyNotWithheld(caller, folder.bucket(), folder.path());
+    } else {
+      parts.guard().requireDestroy(caller, folder.bucket(), folder.path());
+    }
     CleanupPlanner planner = planner(run, request.allRuns(), /* estimate= */ false);
     String name = Text.printable(folder.toString());
     usedBy(caller, folder)

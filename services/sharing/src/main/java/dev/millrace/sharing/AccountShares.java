@@ -74,8 +74,8 @@ public final class AccountShares {
   /// Returns the permissions that an account has through folders shared with it.
   public List<Grant> grants(String accountId) {
     return received(accountId).stream()
+        .filter(row -> row.value().target().folder() && isUsable(row))
         .map(Row::value)
-        .filter(link -> link.target().folder() && isUsable(link))
         .map(link -> new Grant(link.target().bucket().value(), link.target().path(), link.rights()))
         .toList();
   }
@@ -96,7 +96,7 @@ public final class AccountShares {
       if (!file.folder()
           && !caller.may(Right.READ, file.bucket(), file.path())
           && !denials.mayDeny(caller, S3Action.GET_OBJECT, file)
-          && isUsable(row.value())) {
+          && isUsable(row)) {
         Optional<Listed> current = records.versions().currentVersions(file).findFirst();
         files.add(
             new FindOperations.Match(
@@ -157,8 +157,8 @@ public final class AccountShares {
             .toList());
   }
 
-  private boolean isUsable(StoredLink link) {
-    return links.isStillPermitted(link) && !links.isDeleted(link);
+  private boolean isUsable(Row<StoredLink> row) {
+    return links.isStillPermitted(row.value()) && !links.isDeleted(row);
   }
 
   private List<Row<StoredLink>> received(String accountId) {

@@ -13,6 +13,7 @@ import dev.millrace.model.Sha256;
 import dev.millrace.model.VersionId;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.RecordChange;
+import dev.millrace.model.catalog.VacatedLink;
 import dev.millrace.net.Catalog;
 import dev.millrace.records.FileIndex;
 import dev.millrace.records.Records;
@@ -24,6 +25,7 @@ import dev.millrace.sharing.StoredLink.Target;
 import dev.millrace.wire.FeatureFormat;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,11 +39,14 @@ import java.util.stream.Stream;
 /// deleted, restored or erased. It doesn't check permissions. Thread-safe.
 ///
 /// A link points either to one fixed (*pinned*) version of a file, or to a *name*, which is the
-/// path of a file or folder (a [KeyScope]). A link to a name serves whatever is stored there. It is
-/// *suspended* when its files are deleted in the console, so that it doesn't serve other files that
-/// are later stored under that name. Its `suspendedOver` field then holds a digest of the deleted
-/// files, so that the link can be resumed if the same files are restored. Some moves suspend links
-/// too (see [LinkMoves]), but deleting with `rm`, a mount or S3 doesn't.
+/// path of a file or folder (a [KeyScope]). A link to a name serves updates, but must not serve
+/// other files that are later stored under that name. It is therefore *suspended* in two ways:
+///
+/// - The catalog writes a [VacatedLink] when the name's last file goes, through any frontend.
+/// - The console's delete and some moves (see [LinkMoves]) set the link's `suspendedOver` to a
+///   digest of its files. This also covers shares and upload links that work on an empty folder.
+///
+/// [#resume] lifts both kinds of suspension once the files have been restored.
 ///
 /// A bundle is a link to several files or folders, stored as a head record and one member record
 /// for each. All of these records share one token, so `secret().id()` is the id of the head.
@@ -177,7 +182,10 @@ public final class FileLinks {
               target.scope(),
               target.version(),
               link.createdMillis(),
-              target.suspendedOver().isPresent());
+              target.suspendedOver().isPresent()
+                  || (target.version().isEmpty()
+                      && !link.worksWhenEmpty()
+                      && vacated(row.key()).isPresent()));
         })
         .toList();
   }
@@ -188,16 +196,24 @@ public final class FileLinks {
 
   /// Returns whether a link has nothing to serve because its file or folder is deleted.
   public boolean isDeleted(FileLink link) {
-    return records.get(StoredLink.KIND, link.id()).map(row -> isDeleted(row.value())).orElse(true);
+    return records.get(StoredLink.KIND, link.id()).map(this::isDeleted).orElse(true);
   }
 
-  boolean isDeleted(StoredLink link) {
+  boolean isDeleted(Row<StoredLink> row) {
+    StoredLink link = row.value();
     Target target = link.target();
 
     // A link has nothing to serve if its name has no current file, or if it is suspended.
     Optional<Listed> current = versions.currentVersions(target.scope()).findFirst();
     if (current.isEmpty() || target.suspendedOver().isPresent()) {
       return true;
+    }
+    if (target.version().isEmpty()) {
+      Optional<VacatedLink> vacated = vacated(row.key());
+      return target.folder()
+          ? vacated.isPresent()
+          : vacated.filter(it -> !isSameFile(it, current.get())).isPresent()
+              || wasDeletedSince(target.scope(), link.createdMillis());
     }
     // If the link is pinned to an older version, the file may have been deleted since then, and a
     // different file stored under its name.
@@ -208,6 +224,39 @@ public final class FileLinks {
             wasDeleted(
                 versions.history(target.bucket(), current.get().key()), id, link.createdMillis()))
         .orElse(false);
+  }
+
+  private Optional<VacatedLink> vacated(String id) {
+    return records.get(StoredLink.VACATED, vacatedKey(id)).map(Row::value);
+  }
+
+  private static String vacatedKey(String id) {
+    return Sha256.of(id.getBytes(UTF_8)).toString();
+  }
+
+  private static boolean isSameFile(VacatedLink vacated, Listed file) {
+    return vacated.content().equals(VacatedLink.fingerprint(ContentTag.of(file)));
+  }
+
+  /// Returns whether a file's history shows that it was deleted after it was shared, and not
+  /// restored. This finds the deletions from before data format 15, which left no [VacatedLink].
+  private boolean wasDeletedSince(KeyScope file, long sharedMillis) {
+    List<Listed> sinceShared = new ArrayList<>();
+    Iterator<Listed> history =
+        versions.list(file, /* allVersions= */ true, Optional.empty()).iterator();
+    while (history.hasNext()) {
+      Listed entry = history.next();
+      // A move puts its versions, with their earlier times, on top of the file that it replaces.
+      if (!sinceShared.isEmpty() && entry.storedMillis() > sinceShared.getLast().storedMillis()) {
+        break;
+      }
+      sinceShared.add(entry);
+      if (!entry.deleteMarker() && entry.storedMillis() <= sharedMillis) {
+        break;
+      }
+    }
+    return sinceShared.isEmpty()
+        || wasDeleted(sinceShared, sinceShared.getLast().version(), sharedMillis);
   }
 
   /// Returns whether a pinned version's file was deleted after it was shared. Any newer version
@@ -228,14 +277,14 @@ public final class FileLinks {
     for (Listed entry : history) {
       if (entry.deleteMarker()) {
         deleted |= entry.storedMillis() >= sharedMillis;
-        continue;
+      } else {
+        deleted &= !newerContents.contains(ContentTag.of(entry));
+        if (!deleted) {
+          newerContents.add(ContentTag.of(entry));
+        }
       }
-      deleted &= !newerContents.contains(ContentTag.of(entry));
       if (entry.version().equals(id)) {
         return deleted;
-      }
-      if (!deleted) {
-        newerContents.add(ContentTag.of(entry));
       }
     }
     return true;
@@ -251,14 +300,48 @@ public final class FileLinks {
     }
   }
 
-  /// Resumes a suspended link, provided that it would serve exactly the same files as before.
+  /// Resumes a suspended link, provided that it would serve no other files than before.
   public void resume(FileLink link) {
     if (link.suspended()) {
       String digest = digest(link.scope());
-      retarget(
-          link,
-          target -> target.withSuspension(target.suspendedOver().filter(it -> !it.equals(digest))));
+      Optional<String> expected =
+          records
+              .get(StoredLink.KIND, link.id())
+              .flatMap(row -> row.value().target().suspendedOver());
+      boolean restored =
+          expected
+              .map(digest::equals)
+              .orElseGet(
+                  () -> vacated(link.id()).filter(it -> isRestored(link.scope(), it)).isPresent());
+      if (restored) {
+        records.change(StoredLink.VACATED.delete(vacatedKey(link.id())));
+        retarget(
+            link,
+            target ->
+                target.withSuspension(target.suspendedOver().filter(it -> !it.equals(digest))));
+      }
     }
+  }
+
+  /// Returns whether a vacated name has files again, and only ones that it had before.
+  private boolean isRestored(KeyScope name, VacatedLink vacated) {
+    return versions
+        .currentVersions(name)
+        .findFirst()
+        .filter(first ->
+            name.folder()
+                ? versions
+                    .currentVersions(name)
+                    .allMatch(it -> it.folderMarker() || existedBy(name.bucket(), it, vacated))
+                : isSameFile(vacated, first))
+        .isPresent();
+  }
+
+  private boolean existedBy(BucketName bucket, Listed file, VacatedLink vacated) {
+    return versions.history(bucket, file.key()).stream()
+        .filter(it -> ContentTag.of(it).equals(ContentTag.of(file)))
+        .flatMap(it -> versions.find(it.in(bucket)).stream())
+        .anyMatch(it -> it.sequence() <= vacated.sequence());
   }
 
   /// Returns a digest of the names and contents of the current files. Suspended links store this
@@ -393,6 +476,7 @@ public final class FileLinks {
     String id = row.key();
     List<RecordChange> changes = new ArrayList<>(index.deleteEntries(row));
     changes.add(StoredLink.KIND.delete(id));
+    changes.add(StoredLink.VACATED.delete(vacatedKey(id)));
     row.value()
         .recipient()
         .ifPresent(to -> changes.add(StoredLink.BY_RECIPIENT.delete(to.id() + "/" + id)));

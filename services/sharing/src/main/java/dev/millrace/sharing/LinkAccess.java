@@ -58,7 +58,10 @@ final class LinkAccess implements PublicLinks.OpenLink {
   /// administrator, because the visitor has no permissions.
   private final Handlers handlers;
 
+  /// The id of the record in which downloads are counted. For a bundle's member, it is the head's.
   private final String id;
+
+  private final Row<StoredLink> stored;
 
   /// The link as it was when this request began.
   private final StoredLink link;
@@ -89,7 +92,8 @@ final class LinkAccess implements PublicLinks.OpenLink {
     this.reads = reads;
     this.links = links;
     this.files = links.parts().files();
-    this.id = row.key();
+    this.id = row.value().secret().id();
+    this.stored = row;
     this.link = row.value();
     this.target = link.target();
     this.visitor = visitor;
@@ -297,7 +301,7 @@ final class LinkAccess implements PublicLinks.OpenLink {
                 .filter(row ->
                     row.value().terms().equals(link.terms())
                         && links.isStillPermitted(row.value())
-                        && !links.isDeleted(row.value()))
+                        && !links.isDeleted(row))
                 .isPresent());
   }
 
@@ -339,7 +343,7 @@ final class LinkAccess implements PublicLinks.OpenLink {
 
   /// Returns whether the link's creator may still share its file, and the file isn't deleted.
   boolean isUsable() {
-    return LinkErrors.hidingNames(() -> links.isStillPermitted(link) && !links.isDeleted(link));
+    return LinkErrors.hidingNames(() -> links.isStillPermitted(link) && !links.isDeleted(stored));
   }
 
   private static Admission countUnresumableDownload(LinkUsage usage) {

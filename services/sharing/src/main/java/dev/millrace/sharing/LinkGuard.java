@@ -64,7 +64,7 @@ public final class LinkGuard implements PublicLinks {
             .orElseThrow(LinkErrors::unknownLink);
     StoredLink link = row.value();
     long now = links.parts().clock().currentMillis();
-    Optional<MillraceException> refusal = LinkErrors.hidingNames(() -> refusal(link, visitor, now));
+    Optional<MillraceException> refusal = LinkErrors.hidingNames(() -> refusal(row, visitor, now));
     if (refusal.isPresent()) {
       links
           .parts()
@@ -87,15 +87,14 @@ public final class LinkGuard implements PublicLinks {
     String pass = passwordHash.map(it -> token.pass(it, now)).orElse("");
     // A link to several files (a *bundle*) is stored as a head record, which the token finds, plus
     // a member record for each file. For any other link, `members` returns just the link itself.
-    // Each member is given the head's key, so that its downloads are counted in the head's record.
     List<LinkAccess> members =
         LinkErrors.hidingNames(() ->
             links
-                .members(link)
+                .members(row)
                 .map(it ->
                     new LinkAccess(
                         links,
-                        new Row<>(row.key(), row.revision(), it),
+                        it,
                         Caller.anonymous(visitor.address()),
                         pass,
                         partialDownloadCounter,
@@ -116,7 +115,7 @@ public final class LinkGuard implements PublicLinks {
             .filter(it ->
                 it.value().isSharedWith(caller)
                     && links.isStillPermitted(it.value())
-                    && !links.isDeleted(it.value()))
+                    && !links.isDeleted(it))
             .orElseThrow(LinkErrors::unknownLink);
     denials.require(caller, S3Action.GET_OBJECT, row.value().target().scope(), "shared file");
     return new LinkAccess(
@@ -125,7 +124,8 @@ public final class LinkGuard implements PublicLinks {
 
   /// Returns the reason why a link can't be used at present, if there is one. A link that has
   /// reached its download limit stays open to a visitor who may be resuming a download.
-  private Optional<MillraceException> refusal(StoredLink link, Visitor visitor, long now) {
+  private Optional<MillraceException> refusal(Row<StoredLink> row, Visitor visitor, long now) {
+    StoredLink link = row.value();
     // If its creator would no longer be allowed to create it, treat the link as nonexistent.
     if (!links.isStillPermitted(link)) {
       return Optional.of(LinkErrors.unknownLink());
@@ -139,7 +139,7 @@ public final class LinkGuard implements PublicLinks {
               ? LinkErrors.uploadLimitReached()
               : LinkErrors.downloadLimitReached());
     }
-    return links.isDeleted(link) ? Optional.of(LinkErrors.noFile()) : Optional.empty();
+    return links.isDeleted(row) ? Optional.of(LinkErrors.noFile()) : Optional.empty();
   }
 
   private void checkPassword(Row<StoredLink> row, Visitor visitor) {

@@ -61,9 +61,9 @@ public final class LinkMoves implements MoveParticipant {
       Optional<KeyScope> to = move.newNameOf(link.scope());
       if (to.isPresent()
           && !staysWithSkippedFile(move, to.get())
-          && !move.changedSincePreview(versions, link.scope(), to.get())) {
+          && !move.changedSincePreview(versions, link.scope(), to.get())
+          && links.find(link.id()).filter(links::isDeleted).isEmpty()) {
         usable(link)
-            .filter(it -> !links.isDeleted(it))
             .ifPresent(it ->
                 changes
                     .computeIfAbsent(change(move, it, to.get()), _ -> new ArrayList<>())

@@ -110,7 +110,11 @@ public final class Links {
 
   public static List<Kind<?>> kinds() {
     return List.of(
-        StoredLink.KIND, StoredLink.BY_USER, StoredLink.BY_FILE, StoredLink.BY_RECIPIENT);
+        StoredLink.KIND,
+        StoredLink.BY_USER,
+        StoredLink.BY_FILE,
+        StoredLink.BY_RECIPIENT,
+        StoredLink.VACATED);
   }
 
   public void addTo(Handlers handlers, Exports exports) {
@@ -151,10 +155,13 @@ public final class Links {
   }
 
   /// Returns a link for each member of a bundle, or the link itself if it isn't a bundle.
-  Stream<StoredLink> members(StoredLink link) {
+  Stream<Row<StoredLink>> members(Row<StoredLink> row) {
+    StoredLink link = row.value();
     return link.hasRole(BundleRole.HEAD)
-        ? fileLinks.members(link).map(row -> row.value().withTermsAndUsageOf(link))
-        : Stream.of(link);
+        ? fileLinks
+            .members(link)
+            .map(it -> new Row<>(it.key(), it.revision(), it.value().withTermsAndUsageOf(link)))
+        : Stream.of(row);
   }
 
   /// Runs a read-modify-write update of a link. `step` reads the record and passes the new value to
@@ -184,7 +191,7 @@ public final class Links {
   /// again. For a bundle, one permitted member is enough.
   boolean isStillPermitted(StoredLink link) {
     if (link.hasRole(BundleRole.HEAD)) {
-      return members(link).anyMatch(this::isStillPermitted);
+      return fileLinks.members(link).map(Row::value).anyMatch(this::isStillPermitted);
     }
     Target target = link.target();
     try {
@@ -212,13 +219,14 @@ public final class Links {
   /// An upload link, or a share with an account, also works on an empty folder, so a lack of files
   /// proves nothing. Such a link counts as deleted only if a deletion has marked it as suspended
   /// (`suspendedOver`).
-  boolean isDeleted(StoredLink link) {
+  boolean isDeleted(Row<StoredLink> row) {
+    StoredLink link = row.value();
     if (link.hasRole(BundleRole.HEAD)) {
-      return members(link).allMatch(this::isDeleted);
+      return members(row).allMatch(this::isDeleted);
     }
     return link.worksWhenEmpty()
         ? link.target().suspendedOver().isPresent()
-        : fileLinks.isDeleted(link);
+        : fileLinks.isDeleted(row);
   }
 
   /// Returns the active links among those given, as the caller sees them. It doesn't check
@@ -290,9 +298,7 @@ public final class Links {
         .stream()
         .flatMap(row -> find(row.value().id()).stream())
         .filter(row ->
-            row.value().uploads().isPresent()
-                && isStillPermitted(row.value())
-                && !isDeleted(row.value()));
+            row.value().uploads().isPresent() && isStillPermitted(row.value()) && !isDeleted(row));
   }
 
   /// Checks the caller's permissions on the requested file or folder, and returns it as a link
@@ -447,13 +453,16 @@ public final class Links {
   }
 
   private Link change(Caller caller, ChangeLink request) {
-    StoredLink current = requireVisible(caller, request.id()).value();
+    Row<StoredLink> visible = requireVisible(caller, request.id());
+    StoredLink current = visible.value();
     if (!current.userId().equals(caller.id())) {
       throw new MillraceException(
           ErrorCode.ACCESS_DENIED,
           "link " + request.id() + ": only its creator can change it: revoke it instead");
     }
-    members(current).forEach(it -> requireRights(caller, it.target().scope(), it.rights()));
+    members(visible)
+        .map(Row::value)
+        .forEach(it -> requireRights(caller, it.target().scope(), it.rights()));
     // A share with an account has no terms, a bundle's member takes them from the head, and an
     // upload link can't have a download limit.
     if (current.recipient().isPresent()
@@ -519,7 +528,7 @@ public final class Links {
     StoredLink link = row.value();
     Target target = link.target();
     State state = state(link);
-    boolean deleted = state == State.ACTIVE && isDeleted(link);
+    boolean deleted = state == State.ACTIVE && isDeleted(row);
     // A bundle's members, or an empty list for any other link.
     List<Row<StoredLink>> items =
         link.hasRole(BundleRole.HEAD) ? fileLinks.members(link).toList() : List.of();

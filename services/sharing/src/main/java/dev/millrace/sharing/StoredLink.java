@@ -8,6 +8,7 @@ import dev.millrace.model.BucketName;
 import dev.millrace.model.KeyPaths;
 import dev.millrace.model.KeyScope;
 import dev.millrace.model.VersionId;
+import dev.millrace.model.catalog.VacatedLink;
 import dev.millrace.records.FileIndex;
 import dev.millrace.records.Kind;
 import java.util.Collections;
@@ -50,7 +51,11 @@ record StoredLink(
 
   /// The index of links by the file or folder that they point to.
   static final Kind<FileIndex.Entry> BY_FILE =
-      new Kind<>("link-of-file", FileIndex.Entry.class, Kind.Access.GRANTS);
+      new Kind<>(VacatedLink.LINK_INDEX, FileIndex.Entry.class, Kind.Access.GRANTS);
+
+  /// The links whose file or folder has been deleted or moved away. The catalog writes these.
+  static final Kind<VacatedLink> VACATED =
+      new Kind<>(VacatedLink.KIND, VacatedLink.class, Kind.Access.GRANTS);
 
   /// The index of shares by the id of their recipient.
   static final Kind<OfUser> BY_RECIPIENT =

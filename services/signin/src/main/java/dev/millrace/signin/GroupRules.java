@@ -10,11 +10,16 @@ import java.util.stream.Stream;
 /// Maps the groups of a directory or provider to sign-in permission, roles and Millrace groups.
 /// Pure.
 ///
-/// @param users the groups that may sign in, in addition to `administrators`; empty to allow
-///   everyone
+/// @param users the groups that may sign in, in addition to `administrators`. If it is empty,
+///   people who have an account keep it whatever their groups
+/// @param everyone whether anyone may get an account. `users` is then empty
 /// @param administrators the groups whose members are administrators; empty if groups don't decide
 ///   the role
-public record GroupRules(List<String> users, List<String> administrators, List<Mapping> mappings) {
+public record GroupRules(
+    List<String> users, boolean everyone, List<String> administrators, List<Mapping> mappings) {
+  /// The value of `ldap.users` or `oidc.users` that lets everyone in.
+  private static final String EVERYONE = "everyone";
+
   /// The members of the group `external` join Millrace's group `local`.
   public record Mapping(String external, String local) {
     private static final String ARROW = "->";
@@ -37,8 +42,10 @@ public record GroupRules(List<String> users, List<String> administrators, List<M
   }
 
   static GroupRules of(List<String> users, List<String> administrators, List<String> mappings) {
+    boolean everyone = users.contains(EVERYONE);
     return new GroupRules(
-        users,
+        everyone ? List.of() : users,
+        everyone,
         administrators,
         mappings.stream().map(line -> Mapping.parse(line).orElseThrow()).toList());
   }
@@ -51,6 +58,13 @@ public record GroupRules(List<String> users, List<String> administrators, List<M
         .toList();
   }
 
+  /// Whether a person may get an account, which someone must have chosen to allow.
+  public boolean admitsNew(ExternalPerson person) {
+    return admits(person)
+        && (everyone || !users.isEmpty() || isAdministrator(person).orElse(false));
+  }
+
+  /// Whether a person who has an account may use it.
   public boolean admits(ExternalPerson person) {
     return person.enabled()
         && (users.isEmpty()

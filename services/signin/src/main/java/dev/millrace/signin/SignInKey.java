@@ -52,7 +52,7 @@ public enum SignInKey {
       Type.LIST,
       "",
       "Groups that may sign in",
-      "Directory groups, by name or DN. Leave empty to allow everyone. Members of the administrator groups can always sign in."),
+      "Directory groups, by name or DN. Enter 'everyone' to allow the whole directory. If empty, only people who already have an account can sign in. Members of the administrator groups can always sign in."),
   LDAP_ADMINISTRATORS(
       "ldap.administrators",
       Type.LIST,
@@ -124,7 +124,7 @@ public enum SignInKey {
       Type.LIST,
       "",
       "Groups that may sign in",
-      "Values of the groups claim. Leave empty to allow everyone that the provider authenticates. Members of the administrator groups can always sign in."),
+      "Values of the groups claim. Enter 'everyone' to allow all whom the provider authenticates. If empty, only people who already have an account can sign in. Members of the administrator groups can always sign in."),
   OIDC_ADMINISTRATORS(
       "oidc.administrators",
       Type.LIST,

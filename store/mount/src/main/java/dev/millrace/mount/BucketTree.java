@@ -27,6 +27,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -108,6 +109,23 @@ public final class BucketTree implements FileTree, AutoCloseable {
         .map(open -> store.displayName(open.getKey()))
         .sorted()
         .toList();
+  }
+
+  /// Stores the changes of the files that are still open, each under a new name next to its file.
+  /// Call it after unmounting. A file that fails remains in [#unsavedFileNames].
+  ///
+  /// @param onKept receives the name of each file, and the name under which its changes are stored
+  public void rescueUnsavedFiles(
+      BiConsumer<String, String> onKept, Consumer<MillraceException> onFailure) {
+    local
+        .filesUnder("")
+        .forEach((path, file) -> {
+          try {
+            file.rescue().ifPresent(copy -> onKept.accept(store.displayName(path), copy));
+          } catch (MillraceException e) {
+            onFailure.accept(e);
+          }
+        });
   }
 
   @Override

@@ -518,19 +518,42 @@ final class OpenFile {
       Found newest = store.find(currentPath);
       String remedy = "look at that version";
       if (currentAttributes.sizeBytes() > 0) {
-        String conflictCopyPath = store.conflictPath(currentPath);
-        store.store(
-            conflictCopyPath,
-            Optional.empty(),
-            currentAttributes.sizeBytes(),
-            currentAttributes.attributes(),
-            bytes::stream);
-        remedy = "merge it with yours, which is kept as " + store.displayName(conflictCopyPath);
+        remedy =
+            "merge it with yours, which is kept as " + storeBeside(currentPath, "conflict", bytes);
       }
       startNewGeneration(newest);
       throw new MillraceException(
           ErrorCode.INPUT_CHANGED, "someone else has changed it in the meantime: " + remedy, e);
     }
+  }
+
+  /// Stores the spool under a new name next to the file, and returns that name for display.
+  @GuardedBy("this")
+  private String storeBeside(String currentPath, String reason, Spool bytes) {
+    String sidePath = parts.store().sidePath(currentPath, reason);
+    parts
+        .store()
+        .store(
+            sidePath,
+            Optional.empty(),
+            currentAttributes.sizeBytes(),
+            currentAttributes.attributes(),
+            bytes::stream);
+    return parts.store().displayName(sidePath);
+  }
+
+  /// Stores the unsaved changes under another name, because their writer hasn't finished and they
+  /// may be incomplete. Its further writes fail with ESTALE.
+  ///
+  /// @return the name of the new file, or empty if there were no bytes to keep
+  synchronized Optional<String> rescue() {
+    String currentPath = path;
+    if (state == State.STORED || currentPath == null || currentAttributes.sizeBytes() == 0) {
+      return Optional.empty();
+    }
+    String name = storeBeside(currentPath, "unsaved", spool(currentAttributes.sizeBytes()));
+    startNewGeneration(base.<Found>map(file -> file).orElseGet(Found.Nothing::new));
+    return Optional.of(name);
   }
 
   void close() {

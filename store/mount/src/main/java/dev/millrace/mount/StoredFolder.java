@@ -333,10 +333,12 @@ final class StoredFolder {
     }
   }
 
-  /// Returns a new path next to a file, for saving changes that conflict with another version. Long
-  /// names are truncated.
-  String conflictPath(String path) {
-    String suffix = ".conflict-" + HexFormat.of().toHexDigits((int) ids.random64());
+  /// Returns a new path next to a file, for saving changes that must not replace it. Long names are
+  /// truncated.
+  ///
+  /// @param reason becomes part of the name, such as `conflict`
+  String sidePath(String path, String reason) {
+    String suffix = "." + reason + "-" + HexFormat.of().toHexDigits((int) ids.random64());
     String stem = path;
     while (isTooLong(stem + suffix) && !stem.isEmpty()) {
       stem = stem.substring(0, stem.offsetByCodePoints(stem.length(), -1));

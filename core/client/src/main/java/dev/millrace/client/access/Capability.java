@@ -4,9 +4,10 @@ import java.util.EnumSet;
 import java.util.Locale;
 import java.util.Set;
 
-/// A kind of action that a user may perform unless it is turned off for that account or for all
-/// accounts. It is needed in addition to the permissions on the files themselves. Administrators
-/// are affected only if `PUBLIC` is turned off for all accounts.
+/// A kind of action that an administrator can allow or withhold. By default, an account lacks
+/// `PUBLIC`, and has `DESTROY` only in its own buckets. A capability is needed in addition to the
+/// permissions on the files themselves. Administrators are affected only if `PUBLIC` is turned off
+/// for all accounts.
 public enum Capability {
   /// Creating buckets.
   BUCKETS,

@@ -113,7 +113,7 @@ public final class JobJson {
     if (!request.orphans().localFolders().isEmpty()) {
       options.withObjects("localFolders", request.orphans().localFolders(), JobJson::of);
     }
-    return json.with("program", ProgramJson.of(request.program()))
+    return json.with("program", ProgramJson.ofRequested(request.program()))
         .withObjects("inputs", request.inputs(), VersionJson::ref)
         .withTexts("labels", request.labels())
         .withOptional("outputBucket", request.outputBucket())

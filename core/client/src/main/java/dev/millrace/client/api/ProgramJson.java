@@ -40,6 +40,15 @@ import java.util.Optional;
 final class ProgramJson {
   private ProgramJson() {}
 
+  /// Encodes the program of a request. A gateway that doesn't know the flag `exact` then runs the
+  /// command once, instead of splitting it.
+  static JsonObject ofRequested(Program program) {
+    JsonObject json = of(program);
+    return program instanceof Program.Executable command && command.isExactCommand()
+        ? json.with("cut", of(command.cut()).with("unsplit", true))
+        : json;
+  }
+
   static JsonObject of(Program program) {
     JsonObject json = withoutSettings(program);
     ProgramSettings settings = program.settings();
@@ -161,7 +170,7 @@ final class ProgramJson {
     if (json.has("command")) {
       return new Program.Executable(
           json.text("command"),
-          json.has("cut") ? cut(json.object("cut")) : Cut.AUTO,
+          json.has("cut") ? cut(json.object("cut")) : Cut.EXACT,
           json.optionalText("reduce"),
           json.has("files") && json.flag("files"),
           json.has("shipped") ? json.objects("shipped", ProgramJson::shipped) : List.of());
@@ -177,12 +186,13 @@ final class ProgramJson {
   /// Encodes how a job's input is cut into pieces for its tasks. Clients of release 0.1 can't list
   /// a job with an unknown unit, so newer units are sent in the `format` field, with the closest
   /// old one in `unit`. Clients before release 0.8 reject an unknown `format` too, so `NONE` is
-  /// sent as the flag `unsplit`.
+  /// sent as the flag `unsplit`. `EXACT` and `AUTO` are both the format `auto`, and the flag
+  /// `exact` tells them apart.
   private static JsonObject of(Cut cut) {
     Cut.Unit unit =
         switch (cut.unit()) {
           case BYTES, LINES, RECORDS, WHOLE -> cut.unit();
-          case AUTO -> Cut.Unit.LINES;
+          case AUTO, EXACT -> Cut.Unit.LINES;
           case CSV, FASTA, FASTQ -> Cut.Unit.RECORDS;
           case NONE -> Cut.Unit.WHOLE;
         };
@@ -193,6 +203,8 @@ final class ProgramJson {
             .with("recordEnd", cut.recordEnd());
     if (cut.unit() == Cut.Unit.NONE) {
       json.with("unsplit", true);
+    } else if (cut.unit() == Cut.Unit.AUTO || cut.unit() == Cut.Unit.EXACT) {
+      json.with("format", "auto").with("exact", cut.unit() == Cut.Unit.EXACT);
     } else if (unit != cut.unit()) {
       json.with("format", cut.unit().name().toLowerCase(Locale.ROOT));
     }
@@ -205,13 +217,25 @@ final class ProgramJson {
     return json;
   }
 
-  /// Decodes how an input is cut. If `format` is present, it holds the real unit.
+  private static Cut.Unit unit(JsonObject json) {
+    if (json.has("exact") && json.flag("exact")) {
+      return Cut.Unit.EXACT;
+    }
+    if (json.has("unsplit") && json.flag("unsplit")) {
+      return Cut.Unit.NONE;
+    }
+    Cut.Unit unit =
+        json.parsed(
+            json.has("format") ? "format" : "unit",
+            text -> parseEnum(Cut.Unit.values(), "way to cut", text));
+    // Up to release 0.8, clients sent and rules stored the default as `auto` with the field `unit`.
+    boolean isDefault = json.has("unit") && !json.has("exact");
+    return unit == Cut.Unit.AUTO && isDefault ? Cut.Unit.EXACT : unit;
+  }
+
   private static Cut cut(JsonObject json) {
-    String field = json.has("format") ? "format" : "unit";
     return new Cut(
-        json.has("unsplit") && json.flag("unsplit")
-            ? Cut.Unit.NONE
-            : json.parsed(field, text -> parseEnum(Cut.Unit.values(), "way to cut", text)),
+        unit(json),
         json.has("headerLines") ? json.integer("headerLines") : 0,
         json.optionalText("recordEnd").orElse(""),
         json.optionalText("recordStart").orElse(""),

@@ -121,12 +121,31 @@ public final class AccessOperations {
   ///
   /// @param fromAll the capabilities that are denied to all accounts
   /// @param fromUser the capabilities that are additionally denied to the account in the request
-  public record Withheld(Set<Capability> fromAll, Set<Capability> fromUser) {}
+  /// @param ownBucketsOnly whether that account may destroy versions only in its own buckets
+  public record Withheld(
+      Set<Capability> fromAll, Set<Capability> fromUser, Optional<Boolean> ownBucketsOnly) {
+    public Withheld(Set<Capability> fromAll, Set<Capability> fromUser) {
+      this(fromAll, fromUser, Optional.empty());
+    }
+  }
 
   /// Changes the capabilities that are withheld from an account, or from all accounts if `user` is
   /// absent. Those in `withhold` are denied, and those in `allow` are no longer denied. If a
   /// capability is in both sets, it is denied.
-  public record Withhold(Optional<String> user, Set<Capability> withhold, Set<Capability> allow) {}
+  ///
+  /// Allowing `PUBLIC` or `DESTROY` for all accounts only lifts a ban. It doesn't grant an account
+  /// more than its default, which takes a request for that account.
+  ///
+  /// @param ownBucketsOnly whether `DESTROY` in `allow` applies only to the account's own buckets
+  public record Withhold(
+      Optional<String> user,
+      Set<Capability> withhold,
+      Set<Capability> allow,
+      Optional<Boolean> ownBucketsOnly) {
+    public Withhold(Optional<String> user, Set<Capability> withhold, Set<Capability> allow) {
+      this(user, withhold, allow, Optional.empty());
+    }
+  }
 
   /// The result of [#END_CREDENTIALS], which is used when credentials may have been stolen.
   ///

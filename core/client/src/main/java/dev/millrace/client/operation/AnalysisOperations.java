@@ -31,7 +31,8 @@ public final class AnalysisOperations {
   /// @param volunteers how the job may use volunteers, which are PCs outside the cluster that
   ///   contribute CPU time. Absent to use none
   /// @param cutoff the moment at which the caller saw the earlier result, as a sequence number (see
-  ///   [PreviewOperations.Cutoff]). Files that were saved later are kept. The default is now
+  ///   [PreviewOperations.Cutoff]). Files that were saved later are kept. Without a cutoff, the
+  ///   analysis may replace only a result of the same recording
   public record Start(
       BucketName bucket,
       ObjectKey path,

@@ -137,6 +137,11 @@ public final class BackupOperations {
   ///   snapshots. If a request omits it, the current rule stays
   public record BackupSchedule(BackupInterval interval, Optional<String> keep) {}
 
+  /// An administrator's declaration that the store needs no backup.
+  ///
+  /// @param optedOut false withdraws the declaration
+  public record BackupOptOut(boolean optedOut) {}
+
   public enum BackupAction {
     RUN,
     VERIFY,
@@ -394,6 +399,15 @@ public final class BackupOperations {
           BackupSchedule.class,
           "Sets the backup schedule and snapshot retention");
 
+  public static final Operation<BackupOptOut, None> OPT_OUT =
+      Operation.of(
+          "opt-out-of-backups",
+          "PUT /backup/opt-out",
+          ADMINISTRATOR,
+          BackupOptOut.class,
+          None.class,
+          "Declares whether the store may go without a backup although it keeps only one copy");
+
   public static final Operation<StartBackupTask, BackupTask> START =
       Operation.of(
           "start-backup-task",
@@ -440,6 +454,7 @@ public final class BackupOperations {
           SEALED_TARGET,
           SNAPSHOTS,
           SCHEDULE,
+          OPT_OUT,
           START,
           TASK,
           CANCEL,

@@ -37,15 +37,38 @@ public final class HealthOperations {
           Health.class,
           "Reports whether the files are safe and how many nodes are responding");
 
+  /// Whether the files would survive the failure of a disk.
+  public enum Protection {
+    /// Every file has several copies, or there is a backup on another disk.
+    PROTECTED,
+    /// Some files have only one copy, and no backup is known to be on another disk.
+    NOT_PROTECTED,
+    /// The same, but an administrator has declared that no backup is wanted.
+    OPTED_OUT
+  }
+
   /// The time of the newest good backup, if there is one.
   ///
   /// @param separateMillis the time of the newest backup that is known not to share a disk with the
   ///   store
   /// @param onStoreDisk whether there are good backups, and all of them share a disk with the store
+  /// @param protection absent up to release 0.8
   public record LastBackup(
-      Optional<Long> timeMillis, Optional<Long> separateMillis, boolean onStoreDisk) {
+      Optional<Long> timeMillis,
+      Optional<Long> separateMillis,
+      boolean onStoreDisk,
+      Optional<Protection> protection) {
+    public LastBackup(
+        Optional<Long> timeMillis, Optional<Long> separateMillis, boolean onStoreDisk) {
+      this(timeMillis, separateMillis, onStoreDisk, Optional.empty());
+    }
+
     public LastBackup(Optional<Long> timeMillis) {
       this(timeMillis, Optional.empty(), false);
+    }
+
+    public boolean has(Protection state) {
+      return protection.equals(Optional.of(state));
     }
   }
 
@@ -56,7 +79,7 @@ public final class HealthOperations {
           Permission.SIGNED_IN,
           None.class,
           LastBackup.class,
-          "Reports when the store was last backed up");
+          "Reports when the store was last backed up, and whether its files are protected");
 
   static final List<Operation<?, ?>> ALL = List.of(HEALTH, LAST_BACKUP);
 

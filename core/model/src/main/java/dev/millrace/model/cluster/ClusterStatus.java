@@ -45,11 +45,7 @@ public record ClusterStatus(
   /// The number of failure domains (machines, racks or zones) with a storage node that isn't being
   /// drained. Nodes that have stopped responding are included.
   public long domains() {
-    return members().stream()
-        .filter(member -> member.has(Role.STORAGE) && member.standing() == Standing.SERVING)
-        .map(Member::domain)
-        .distinct()
-        .count();
+    return Member.storageDomains(members());
   }
 
   /// Finds the member that a user refers to by machine name, id, short id, or a unique prefix of

@@ -2,6 +2,7 @@ package dev.millrace.model.cluster;
 
 import dev.millrace.base.Bytes;
 import dev.millrace.model.NodeId;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
@@ -81,5 +82,14 @@ public record Member(
   public String state() {
     boolean showsDrain = liveness == Liveness.OPEN && standing != Standing.SERVING;
     return (showsDrain ? standing.name() : liveness.name()).toLowerCase(Locale.ROOT);
+  }
+
+  /// Counts the failure domains with a storage node that isn't being drained.
+  public static long storageDomains(List<Member> members) {
+    return members.stream()
+        .filter(member -> member.has(Role.STORAGE) && member.standing() == Standing.SERVING)
+        .map(Member::domain)
+        .distinct()
+        .count();
   }
 }

@@ -153,8 +153,9 @@ public final class ProgramCodec {
                   case CSV -> CutUnitRow.CUT_UNIT_CSV;
                   case FASTA -> CutUnitRow.CUT_UNIT_FASTA;
                   case FASTQ -> CutUnitRow.CUT_UNIT_FASTQ;
-                  case NONE -> CutUnitRow.CUT_UNIT_NONE;
+                  case NONE, EXACT -> CutUnitRow.CUT_UNIT_NONE;
                 })
+            .setExact(executable.cut().unit() == Cut.Unit.EXACT)
             .setHeaderLines(executable.cut().headerLines())
             .setRecordEnd(executable.cut().recordEnd())
             .setRecordStart(executable.cut().recordStart())
@@ -204,7 +205,7 @@ public final class ProgramCodec {
           case CUT_UNIT_CSV -> Cut.Unit.CSV;
           case CUT_UNIT_FASTA -> Cut.Unit.FASTA;
           case CUT_UNIT_FASTQ -> Cut.Unit.FASTQ;
-          case CUT_UNIT_NONE -> Cut.Unit.NONE;
+          case CUT_UNIT_NONE -> row.getExact() ? Cut.Unit.EXACT : Cut.Unit.NONE;
           case CUT_UNIT_UNSPECIFIED, UNRECOGNIZED ->
               throw ValueCodec.newerReleaseError("how a job's input is cut");
         };

@@ -62,6 +62,10 @@ public final class ResultKey {
   /// separate so that the results of commands with an explicit `--split` stay valid.
   private static final int AUTO_CUT_SEMANTICS = 1;
 
+  /// Increase this whenever the plan of a pipeline changes, because pieces of one plan are of no
+  /// use to another, or when a plan turns out to have given wrong results.
+  private static final int PLAN_SEMANTICS = 1;
+
   private ResultKey() {}
 
   /// Returns the digest of a program, without its arguments.
@@ -246,6 +250,9 @@ public final class ResultKey {
         number(command.cut().recordLines());
         if (command.cut().unit() == Program.Cut.Unit.AUTO) {
           number(AUTO_CUT_SEMANTICS);
+        } else if (command.isExactCommand()) {
+          number(AUTO_CUT_SEMANTICS);
+          number(PLAN_SEMANTICS);
         }
       }
     }

@@ -39,7 +39,13 @@ public final class AccessCommand implements Command {
             "WHAT",
             "Deny these abilities to all accounts, or only to --user: one or more of buckets,owning,public,destroy",
             "--withhold")
-        .value("WHAT", "Restore abilities that were denied with --withhold", "--allow")
+        .value(
+            "WHAT",
+            "Restore abilities that were denied with --withhold. With --user, also grant 'public', and 'destroy' in other people's buckets",
+            "--allow")
+        .flag(
+            "With --allow destroy and --user: only in the account's own buckets, as by default",
+            "--own-buckets")
         .words("[BUCKET[/KEY]]", 0, 1, "The bucket, folder or file to check (default: all buckets)")
         .example("millrace access ward/bed-1/ecg.csv")
         .example("millrace access --user anna")
@@ -51,6 +57,12 @@ public final class AccessCommand implements Command {
     Optional<String> location = arguments.optionalWord(0);
     Optional<String> user = arguments.value("--user");
     Optional<String> idToRevoke = arguments.value("--end");
+    boolean ownBuckets = arguments.flag("--own-buckets");
+    if (ownBuckets
+        && (user.isEmpty() || !capabilities(arguments, "--allow").contains(Capability.DESTROY))) {
+      throw new UsageException(
+          "--own-buckets limits where an account may destroy versions: use it with '--allow destroy --user NAME'");
+    }
     if (arguments.flag("--withhold") || arguments.flag("--allow")) {
       if (location.isPresent() || idToRevoke.isPresent()) {
         throw new UsageException(
@@ -58,12 +70,21 @@ public final class AccessCommand implements Command {
       }
       var request =
           new Withhold(
-              user, capabilities(arguments, "--withhold"), capabilities(arguments, "--allow"));
+              user,
+              capabilities(arguments, "--withhold"),
+              capabilities(arguments, "--allow"),
+              ownBuckets ? Optional.of(true) : Optional.empty());
       var withheld = session.call(AccessOperations.WITHHOLD, request);
       session.printResult(withheld, text(withheld, user));
       if (user.isPresent() && !Collections.disjoint(request.allow(), withheld.fromAll())) {
         session.printNotice(
             "--user can't allow what is withheld from all accounts: allow it for all, and withhold it from individual accounts");
+      }
+      if (user.isEmpty()
+          && !Collections.disjoint(
+              request.allow(), Set.of(Capability.PUBLIC, Capability.DESTROY))) {
+        session.printNotice(
+            "'public', and 'destroy' in other people's buckets, must also be allowed for each account, with --user");
       }
     } else if (idToRevoke.isPresent()) {
       if (location.isEmpty() || user.isPresent()) {
@@ -131,7 +152,11 @@ public final class AccessCommand implements Command {
   private static String text(AccessOperations.Withheld withheld, Optional<String> user) {
     return "withheld from all: "
         + words(withheld.fromAll())
-        + user.map(name -> "; from " + name + ": " + words(withheld.fromUser())).orElse("");
+        + user.map(name -> "; from " + name + ": " + words(withheld.fromUser())).orElse("")
+        + (withheld.ownBucketsOnly().orElse(false)
+                && !withheld.fromUser().contains(Capability.DESTROY)
+            ? "; destroy only in own buckets"
+            : "");
   }
 
   private static String words(Set<Capability> set) {

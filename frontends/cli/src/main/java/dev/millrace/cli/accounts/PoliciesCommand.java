@@ -1,7 +1,5 @@
 package dev.millrace.cli.accounts;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.cli.command.Arguments;
@@ -21,6 +19,7 @@ import dev.millrace.client.operation.PolicyOperations.OfBucket;
 import dev.millrace.client.operation.PolicyOperations.SetPolicy;
 import dev.millrace.local.LocalErrors;
 import dev.millrace.model.BucketName;
+import dev.millrace.tables.TextFile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -95,7 +94,7 @@ public final class PoliciesCommand implements Command {
   private static void set(String name, Path file, Session session) {
     String document;
     try (InputStream in = Files.newInputStream(file)) {
-      document = new String(in.readNBytes(MAX_FILE_BYTES), UTF_8).replaceFirst("^\\uFEFF", "");
+      document = TextFile.decode(file.toString(), in.readNBytes(MAX_FILE_BYTES));
     } catch (IOException e) {
       throw LocalErrors.reading(file, e);
     }

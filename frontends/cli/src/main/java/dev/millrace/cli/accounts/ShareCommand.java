@@ -22,6 +22,7 @@ import dev.millrace.client.operation.RetentionOperations;
 import dev.millrace.http.Hosts;
 import dev.millrace.model.KeyScope;
 import dev.millrace.model.ListRequest;
+import dev.millrace.model.VersionId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -40,14 +41,17 @@ public final class ShareCommand implements Command {
             "--expires")
         .value("N", "The maximum number of downloads", "--limit")
         .flag("Protect the link with a password, read from standard input", "--password-stdin")
-        .value("VERSION", "Share this version instead of the newest one", "--version")
+        .value("VERSION", "Share this version instead of the current one", "--version")
+        .flag(
+            "Also share later versions of the file, until it is deleted or moved. A folder link always includes updates",
+            "--follow")
         .flag("ls: list every account's links, without their URLs (administrators only)", "--all")
         .value(
             "ID",
             "ls: list the files in this link, with IDs that you can pass to 'revoke'",
             "--files")
         .actions(
-            "BUCKET/KEY --expires --limit --password-stdin --version",
+            "BUCKET/KEY --expires --limit --password-stdin --version --follow",
             "ls --all --files",
             "revoke ID")
         .words(
@@ -78,19 +82,26 @@ public final class ShareCommand implements Command {
   }
 
   private static void create(ObjectName name, Arguments arguments, Session session) {
-    var request =
-        new CreateLink(
-            name.bucket(),
-            name.path(),
-            arguments.version(),
-            arguments.lifetimeMillis("--expires", "never"),
-            arguments
-                .matching("--limit", "[1-9]\\d{0,17}", "invalid download limit: use 1 or more")
-                .map(Long::valueOf),
-            Passwords.readIfFromStdin(arguments, session));
+    if (arguments.flag("--follow")) {
+      arguments.rejectIfPresent(
+          List.of("--version"), "%s shares one version, and --follow the newest: choose one");
+    }
+    Optional<VersionId> version = arguments.version();
+    Optional<Long> lifetimeMillis = arguments.lifetimeMillis("--expires", "never");
+    Optional<Long> limit =
+        arguments
+            .matching("--limit", "[1-9]\\d{0,17}", "invalid download limit: use 1 or more")
+            .map(Long::valueOf);
+    Optional<String> password = Passwords.readIfFromStdin(arguments, session);
     Link link;
     try {
-      link = session.call(LinkOperations.CREATE_LINK, request);
+      if (version.isEmpty() && !name.folder() && !arguments.flag("--follow")) {
+        version = Optional.of(session.files().stat(name.ref(Optional.empty())).id());
+      }
+      link =
+          session.call(
+              LinkOperations.CREATE_LINK,
+              new CreateLink(name.bucket(), name.path(), version, lifetimeMillis, limit, password));
     } catch (MillraceException e) {
       // If the user named a folder but left out its trailing slash, give a more helpful error.
       throw e.code() == ErrorCode.NO_SUCH_KEY && isFolder(name, session)

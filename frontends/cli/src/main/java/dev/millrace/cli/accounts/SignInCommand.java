@@ -1,7 +1,5 @@
 package dev.millrace.cli.accounts;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
@@ -25,6 +23,7 @@ import dev.millrace.client.operation.SignInAdminOperations.SignInFinding;
 import dev.millrace.client.operation.SignInAdminOperations.SignInReport;
 import dev.millrace.client.operation.SignInAdminOperations.SignInState;
 import dev.millrace.client.operation.SignInAdminOperations.TestSignIn;
+import dev.millrace.tables.TextFile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -178,8 +177,9 @@ public final class SignInCommand implements Command {
   private static String readValueFile(String key, String file, Session session) {
     try (InputStream in =
         file.equals("-") ? session.terminal().in() : Files.newInputStream(session.path(file))) {
-      // Remove a leading byte order mark and a trailing line break.
-      return new String(in.readNBytes(MAX_FILE_BYTES), UTF_8).replaceAll("^\uFEFF|\\R\\z", "");
+      // Remove a trailing line break.
+      return TextFile.decode(key + ": the file after @", in.readNBytes(MAX_FILE_BYTES))
+          .replaceAll("\\R\\z", "");
     } catch (IOException e) {
       // The file name is left out of the message, because it may really be a password that begins
       // with @.

@@ -127,14 +127,14 @@ public final class UsersCommand implements Command {
         User user = session.call(SignInOperations.RESET_SECOND_FACTOR, new Named(name));
         session.printResult(user, "turned off the second factor of " + name);
       }
-      case "disable", "enable" -> {
-        change(
-            new ChangeUser(
-                name, Optional.empty(), Optional.of(action.equals("enable")), Optional.empty()),
-            session);
-        if (action.equals("disable")) {
-          warnAboutStoppedRules(name, session);
-        }
+      case "enable" ->
+          change(
+              new ChangeUser(name, Optional.empty(), Optional.of(true), Optional.empty()), session);
+      case "disable" -> {
+        var request = new ChangeUser(name, Optional.empty(), Optional.of(false), Optional.empty());
+        User user = session.call(AccountOperations.CHANGE_USER, request);
+        RemainingAccess.afterRemoval(session).printResult(RecordJson.fields(user), describe(user));
+        warnAboutStoppedRules(name, session);
       }
       case "password" -> {
         var request = new SetPassword(name, Passwords.read(arguments, session));
@@ -264,14 +264,16 @@ public final class UsersCommand implements Command {
   /// Changes an account, and prints the result. Fields that are empty in `request` stay unchanged.
   private static void change(ChangeUser request, Session session) {
     User user = session.call(AccountOperations.CHANGE_USER, request);
-    session.printResult(
-        user,
-        "%s: %s, %s, %s run shell commands"
-            .formatted(
-                user.name(),
-                user.role().word(),
-                stateLabel(user),
-                user.mayRunCommands() ? "may" : "may not"));
+    session.printResult(user, describe(user));
+  }
+
+  private static String describe(User user) {
+    return "%s: %s, %s, %s run shell commands"
+        .formatted(
+            user.name(),
+            user.role().word(),
+            stateLabel(user),
+            user.mayRunCommands() ? "may" : "may not");
   }
 
   private static void list(Session session) {

@@ -1,9 +1,6 @@
 package dev.millrace.cli.analysis;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.millrace.analysis.cohort.ScriptFindings;
-import dev.millrace.analysis.io.Json;
 import dev.millrace.analysis.job.Redaction;
 import dev.millrace.analysis.report.Report;
 import dev.millrace.analysis.report.Totals;
@@ -21,6 +18,7 @@ import dev.millrace.cli.command.ObjectName;
 import dev.millrace.cli.command.Session;
 import dev.millrace.cli.command.Syntax;
 import dev.millrace.cli.command.UsageException;
+import dev.millrace.cli.jobs.InputLinks;
 import dev.millrace.cli.jobs.JobText;
 import dev.millrace.cli.jobs.RunInputs;
 import dev.millrace.cli.jobs.VolunteerOptions;
@@ -29,6 +27,7 @@ import dev.millrace.cli.show.Table;
 import dev.millrace.client.Jobs;
 import dev.millrace.client.operation.AnalysisOperations.Input;
 import dev.millrace.client.operation.RecordJson;
+import dev.millrace.local.SymlinkMode;
 import dev.millrace.model.JobId;
 import dev.millrace.model.JobProgress;
 import dev.millrace.model.JobState;
@@ -62,10 +61,10 @@ public final class AnalyseCommand implements Command {
 
   private final Deque<Started> running = new ArrayDeque<>();
 
-  /// Adds up the recordings' reports for `report.json`.
+  /// Adds up the reports of this command's recordings, for its output.
   private final Totals.Sum sum = new Totals.Sum();
 
-  /// Collects the recordings' summaries for `cohort.csv`, a table that covers them all.
+  /// Collects the recordings' reports for the files that summarise the output folder.
   private final CohortOutput cohort = new CohortOutput();
 
   private final Set<String> printedNotes = new HashSet<>();
@@ -76,11 +75,12 @@ public final class AnalyseCommand implements Command {
   /// The total work done by volunteers (PCs that contribute spare CPU time), if any was reported.
   private Optional<VolunteerWork> volunteerWork = Optional.empty();
 
-  /// A recording's name, and the job that analyses it.
-  private record Started(String name, JobId job) {}
+  /// A recording, and the job that analyses it.
+  private record Started(Recordings.Found recording, JobId job) {}
 
   @Override
   public void define(Syntax syntax) {
+    InputLinks.define(syntax);
     VolunteerOptions.define(AnalysisArguments.defineTemplate(syntax))
         .value(
             "DIR",
@@ -88,6 +88,9 @@ public final class AnalyseCommand implements Command {
             "-o",
             "--output")
         .flag("Don't write cleaned.csv, the largest output file", "--no-cleaned")
+        .flag(
+            "Also replace results of other recordings with the same name, and files that were edited",
+            "--replace")
         .words(
             "INPUT…",
             1,
@@ -107,17 +110,19 @@ public final class AnalyseCommand implements Command {
             .orElseThrow(() -> new UsageException("no output folder was specified: add -o DIR"));
     VolunteerUse volunteers = VolunteerOptions.of(arguments);
     Template template = template(arguments, session, BuiltIn.STANDARD);
-    Recordings files = AnalysisArguments.recordings(arguments.words(), session);
+    Recordings files =
+        AnalysisArguments.recordings(arguments.words(), InputLinks.of(arguments), session);
     List<Recordings.Found> recordings = files.list();
     AnalysisArguments.checkAnswers(arguments, recordings);
     // The report also lists the files that belong to no recording.
     sum.addLeftOut(files.leftOut());
+    cohort.addLeftOut(files.leftOut());
     if (volunteers.wanted()
         && !arguments.words().stream().allMatch(word -> word.startsWith(ObjectName.SCHEME))) {
       throw new UsageException(
           "--volunteers: local files can't be sent to volunteers: store them in a bucket that allows volunteers");
     }
-    AnalysisFolder folder = AnalysisFolder.of(output, session);
+    AnalysisFolder folder = AnalysisFolder.of(output, arguments.flag("--replace"), session);
     reportOpenQuestions(recordings, template, session);
     // The exit status is nonzero if a question or an error has been reported.
     if (session.status() != 0) {
@@ -132,7 +137,7 @@ public final class AnalyseCommand implements Command {
                   one.name()
                       + ": it may identify a person, so it won't be sent to volunteers: the cluster's own workers will analyse it"));
     }
-    try {
+    try (folder) {
       for (Recordings.Found recording : recordings) {
         if (running.size() == MAX_JOBS) {
           finishOldest(folder, session);
@@ -141,13 +146,8 @@ public final class AnalyseCommand implements Command {
         // this recording goes to `fail`, and any other error stops the command.
         session.forEachItem(
             List.of(recording),
-            one ->
-                running.add(
-                    new Started(
-                        one.name(),
-                        folder.start(
-                            one.name(), inputs(one, session), one.template(template), volunteers))),
-            e -> fail(recording.name(), e, session));
+            one -> start(one, one.template(template), volunteers, folder, session),
+            e -> fail(recording, e, session));
       }
       while (!running.isEmpty()) {
         finishOldest(folder, session);
@@ -157,11 +157,27 @@ public final class AnalyseCommand implements Command {
         running.forEach(started -> session.jobs().cancel(started.job()));
       }
     }
-    Totals totals = sum.totals();
-    folder.put(Report.FILE, Json.indented(totals).getBytes(UTF_8));
-    cohort.write(recordings, folder, session);
-    print(totals, session);
+    cohort.write(folder, session);
+    print(sum.totals(), session);
     volunteerWork.ifPresent(work -> session.printNotice(work.describe()));
+  }
+
+  private void start(
+      Recordings.Found recording,
+      Template template,
+      VolunteerUse volunteers,
+      AnalysisFolder folder,
+      Session session) {
+    List<Input> inputs = inputs(recording, session);
+    try {
+      running.add(
+          new Started(recording, folder.start(recording.name(), inputs, template, volunteers)));
+    } catch (MillraceException e) {
+      if (e.code() != ErrorCode.PRECONDITION_FAILED) {
+        throw e;
+      }
+      fail(recording, e, session);
+    }
   }
 
   /// Returns the template described by `--template`, `--answer` and `--no-cleaned`, in the form
@@ -214,7 +230,8 @@ public final class AnalyseCommand implements Command {
     for (Source file : recording.files()) {
       ObjectRef ref =
           file instanceof LocalSource local
-              ? new RunInputs(session, KeyFilter.ALL, /* useRelativeLabels= */ false)
+              ? new RunInputs(
+                      session, KeyFilter.ALL, SymlinkMode.INSIDE, /* useRelativeLabels= */ false)
                   .store(local.path().toString())
               : ((StoredSource) file).ref();
       inputs.add(new Input(ref.bucket(), ref.key(), ref.version(), Optional.of(file.name())));
@@ -225,6 +242,7 @@ public final class AnalyseCommand implements Command {
   /// Waits for the oldest running job, collects its results and reports any failure.
   private void finishOldest(AnalysisFolder folder, Session session) {
     Started oldest = running.getFirst();
+    Recordings.Found recording = oldest.recording();
     Jobs jobs = session.jobs();
     // Fetch the progress without waiting. `await` is used because it survives a leader election,
     // during which `jobs.progress` would fail.
@@ -236,7 +254,7 @@ public final class AnalyseCommand implements Command {
     running.removeFirst();
     progress.notes().stream().filter(printedNotes::add).forEach(session::printNotice);
     if (progress.job().state() != JobState.SUCCEEDED) {
-      fail(oldest.name(), JobText.failure(progress.job()), session);
+      fail(recording, JobText.failure(progress.job()), session);
       return;
     }
     reusedCount += progress.job().reusedFrom().isPresent() ? 1 : 0;
@@ -247,17 +265,19 @@ public final class AnalyseCommand implements Command {
     JobId computingJob = progress.job().reusedFrom().orElse(oldest.job());
     Report report;
     try {
-      report = folder.collectResults(oldest.name(), oldest.job());
+      report = folder.collectResults(recording, oldest.job());
     } catch (MillraceException e) {
-      // These two errors fail only this recording. Any other error stops the command.
-      if (e.code() != ErrorCode.INVALID_KEY && e.code() != ErrorCode.ACCESS_DENIED) {
+      // These errors fail only this recording. Any other error stops the command.
+      if (e.code() != ErrorCode.INVALID_KEY
+          && e.code() != ErrorCode.ACCESS_DENIED
+          && e.code() != ErrorCode.PRECONDITION_FAILED) {
         throw e;
       }
-      fail(oldest.name(), e, session);
+      fail(recording, e, session);
       return;
     }
-    sum.add(oldest.name(), report);
-    cohort.add(oldest.name(), report);
+    sum.add(recording.name(), report);
+    cohort.add(recording, report);
     report.failure().ifPresent(why -> session.report(ErrorCode.BAD_INPUT, why));
     // If the analysis ran a user's script, report its first failed run.
     report.script().stream()
@@ -269,11 +289,17 @@ public final class AnalyseCommand implements Command {
                 ErrorCode.PROGRAM_FAILED,
                 "%s: %s: see 'millrace logs %s', and store the script again"
                     .formatted(
-                        Text.printable(oldest.name()), ScriptFindings.failure(why), computingJob)));
+                        Text.printable(recording.name()),
+                        ScriptFindings.failure(why),
+                        computingJob)));
   }
 
-  private void fail(String name, MillraceException why, Session session) {
-    cohort.addFailure(name, String.valueOf(why.getMessage()));
+  private void fail(Recordings.Found recording, MillraceException why, Session session) {
+    String name = recording.name();
+    // If the folder kept what it had under this name, the cohort goes on listing that.
+    if (why.code() != ErrorCode.PRECONDITION_FAILED) {
+      cohort.addFailure(recording, String.valueOf(why.getMessage()));
+    }
     sum.addFailure(name, String.valueOf(why.getMessage()));
     session.report(new MillraceException(why.code(), name + ": " + why.getMessage(), why));
   }
@@ -298,9 +324,12 @@ public final class AnalyseCommand implements Command {
     }
     table.print(session.out());
     for (Totals.Entry one : totals.recordings()) {
-      cohort
-          .attentionMessage(one.name())
-          .ifPresent(why -> session.line(Text.printable(one.name() + " " + why, 1000)));
+      // After a refusal, the cohort has another recording's result under this name.
+      if (one.failure().isEmpty()) {
+        cohort
+            .attentionMessage(one.name())
+            .ifPresent(why -> session.line(Text.printable(one.name() + " " + why, 1000)));
+      }
     }
     // Print any suggestions to use another template.
     cohort.proposals().forEach(session::line);

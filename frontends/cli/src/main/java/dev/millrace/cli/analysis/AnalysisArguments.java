@@ -1,7 +1,5 @@
 package dev.millrace.cli.analysis;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.millrace.analysis.io.Recording;
 import dev.millrace.analysis.run.Recordings;
 import dev.millrace.analysis.run.StoredSource;
@@ -19,11 +17,14 @@ import dev.millrace.cli.command.Syntax;
 import dev.millrace.cli.command.ValueParser;
 import dev.millrace.cli.environments.EnvironmentNames;
 import dev.millrace.local.LocalErrors;
+import dev.millrace.local.OutsideLinks;
 import dev.millrace.local.PathNames;
 import dev.millrace.local.SpecialFiles;
+import dev.millrace.local.SymlinkMode;
 import dev.millrace.model.ListRequest;
 import dev.millrace.tables.FormatQuestion;
 import dev.millrace.tables.Source;
+import dev.millrace.tables.TextFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -46,10 +47,10 @@ final class AnalysisArguments {
 
   /// Matches `[FILE:]SETTING=VALUE`, as in `bed-1.csv:clock.format=day-first`. Group 1 is the file
   /// (null if absent), group 2 the setting and group 3 the value. Column names may contain colons,
-  /// so a `columns.NAME` setting is never split into a file and a setting.
+  /// so a `columns.NAME` or `units.NAME` setting is never split into a file and a setting.
   private static final Pattern ANSWER =
       Pattern.compile(
-          "(?s)(?:(?!columns\\.)(.+?):)??((?:[a-zA-Z]+)(?:\\.\\w+)?|columns\\.[^=]+)=(.*)");
+          "(?s)(?:(?!columns\\.|units\\.)(.+?):)??((?:[a-zA-Z]+)(?:\\.\\w+)?|(?:columns|units)\\.[^=]+)=(.*)");
 
   private AnalysisArguments() {}
 
@@ -120,14 +121,15 @@ final class AnalysisArguments {
 
   /// Reads a template from a local or stored file, or for `-` from standard input.
   static Template read(String word, Session session) {
-    // Read one byte more than the limit, so that `parse` notices a template that is too large.
+    // Read one byte more than the limit, to notice a template that is too large.
     int maxBytes = TemplateJson.MAX_BYTES + 1;
     try {
       byte[] json =
           word.equals("-")
               ? session.terminal().in().readNBytes(maxBytes)
               : source(word, session).bytes(0, maxBytes);
-      return TemplateJson.parse(new String(json, UTF_8));
+      TemplateJson.checkSize(json);
+      return TemplateJson.parse(TextFile.decode(word, json));
     } catch (IOException e) {
       throw LocalErrors.reading(Path.of("-"), e);
     }
@@ -141,13 +143,13 @@ final class AnalysisArguments {
 
   /// Finds the recordings in the given files and folders, and prints the files that are skipped.
   /// Fails if there is no recording.
-  static Recordings recordings(List<String> words, Session session) {
+  static Recordings recordings(List<String> words, SymlinkMode links, Session session) {
     var recordings = new Recordings();
     for (String word : session.terminal().paths().expand(words)) {
       if (word.startsWith(ObjectName.SCHEME)) {
         addStored(recordings, ObjectName.parse(word), session);
       } else {
-        addLocal(recordings, session.path(word).toAbsolutePath().normalize());
+        addLocal(recordings, session.path(word).toAbsolutePath().normalize(), links);
       }
     }
     Map<String, String> leftOut = recordings.leftOut();
@@ -180,7 +182,7 @@ final class AnalysisArguments {
     }
   }
 
-  private static void addLocal(Recordings recordings, Path path) {
+  private static void addLocal(Recordings recordings, Path path, SymlinkMode links) {
     if (!Files.isDirectory(path)) {
       recordings.add(PathNames.slashed(path), String.valueOf(path.getFileName()), recording(path));
       return;
@@ -188,10 +190,12 @@ final class AnalysisArguments {
     try {
       Path folder = path.toRealPath();
       try (Stream<Path> all = Files.walk(folder)) {
+        List<Path> files = all.filter(SpecialFiles::isFile).toList();
+        if (links == SymlinkMode.INSIDE) {
+          OutsideLinks.requireNoneInInput(folder, files);
+        }
         List<String> paths =
-            all.filter(SpecialFiles::isFile)
-                .map(file -> PathNames.slashed(folder.relativize(file)))
-                .toList();
+            files.stream().map(file -> PathNames.slashed(folder.relativize(file))).toList();
         recordings.addFolder(
             PathNames.slashed(folder) + "/", paths, file -> recording(folder.resolve(file)));
       }

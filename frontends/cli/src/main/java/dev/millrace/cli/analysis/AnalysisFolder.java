@@ -2,8 +2,10 @@ package dev.millrace.cli.analysis;
 
 import dev.millrace.analysis.report.Findings;
 import dev.millrace.analysis.report.Report;
+import dev.millrace.analysis.report.ResultFiles;
 import dev.millrace.analysis.report.ScriptReport;
 import dev.millrace.analysis.run.Analyses;
+import dev.millrace.analysis.run.Recordings;
 import dev.millrace.analysis.run.StoredSource;
 import dev.millrace.analysis.template.Template;
 import dev.millrace.base.Bytes;
@@ -13,43 +15,68 @@ import dev.millrace.base.Text;
 import dev.millrace.cli.command.ObjectName;
 import dev.millrace.cli.command.Session;
 import dev.millrace.cli.command.ValueParser;
+import dev.millrace.cli.jobs.WrittenFiles;
+import dev.millrace.cli.jobs.WrittenFiles.Written;
 import dev.millrace.client.Millrace;
 import dev.millrace.client.operation.AnalysisOperations.Input;
+import dev.millrace.client.operation.PreviewOperations;
 import dev.millrace.local.AtomicFile;
 import dev.millrace.local.DataFolderGuard;
 import dev.millrace.local.LocalErrors;
+import dev.millrace.local.LocalFile;
 import dev.millrace.local.LocalNames;
 import dev.millrace.local.SpecialFiles;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.ByteRange;
 import dev.millrace.model.JobId;
+import dev.millrace.model.Listed;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.VolunteerUse;
+import dev.millrace.sync.LocalFileComparison;
+import dev.millrace.sync.StoredListing;
 import dev.millrace.tables.Source;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.HashSet;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// The output folder of `millrace analyse`, either local or in the store. Each recording's results
 /// go into a subfolder named after the recording.
-sealed interface AnalysisFolder {
+sealed interface AnalysisFolder extends AutoCloseable {
   /// Starts the job that analyses a recording.
   ///
   /// @param name the recording's name, which is also the name of its subfolder
   /// @param inputs the recording's files
   /// @param volunteers whether the job may run on PCs that contribute spare CPU time
+  /// @throws MillraceException PRECONDITION_FAILED if the subfolder holds something else
   JobId start(String name, List<Input> inputs, Template template, VolunteerUse volunteers);
 
   /// Collects the results of a successful job into the recording's folder, and returns its report.
-  Report collectResults(String name, JobId job);
+  ///
+  /// @throws MillraceException PRECONDITION_FAILED if the subfolder holds something else
+  Report collectResults(Recordings.Found recording, JobId job);
+
+  /// Returns the subfolders that have a `report.json`, at any depth. Each is mapped to the full
+  /// path of the recording's main file, or to an empty string if that isn't known.
+  SortedMap<String, String> subfoldersWithReports();
+
+  /// Saves what the folder needs to recognize these results later.
+  @Override
+  default void close() {}
 
   /// Writes a file beside the folders of the recordings.
   void put(String name, byte[] content);
@@ -59,7 +86,9 @@ sealed interface AnalysisFolder {
 
   /// Parses the value of the `-o` option: a folder in the store if it starts with `mr://`, and a
   /// local folder otherwise.
-  static AnalysisFolder of(String typed, Session session) {
+  ///
+  /// @param replace whether a result may replace anything, not only a result of the same recording
+  static AnalysisFolder of(String typed, boolean replace, Session session) {
     if (!typed.startsWith(ObjectName.SCHEME)) {
       Path folder = session.path(typed).toAbsolutePath().normalize();
       DataFolderGuard.requireOutside(folder);
@@ -67,25 +96,50 @@ sealed interface AnalysisFolder {
         throw ValueParser.invalidValue(
             "-o", typed, "a file with this name already exists: specify a folder");
       }
-      return new Local(session, folder);
+      return new Local(session, folder, WrittenFiles.ofAnalyses(folder, session), replace);
     }
     ObjectName name = ObjectName.parse(typed);
-    return new Stored(session.millrace(), name.bucket(), name.asFolder().path());
+    return new Stored(
+        session.millrace(),
+        name.bucket(),
+        name.asFolder().path(),
+        replace ? session.call(PreviewOperations.CUTOFF).sequence() : Optional.empty());
   }
 
   /// A folder in the store. The jobs publish their results directly to it.
-  record Stored(Millrace millrace, BucketName bucket, String prefix) implements AnalysisFolder {
+  ///
+  /// @param cutoff present if the results may replace any file that was saved before this moment
+  record Stored(Millrace millrace, BucketName bucket, String prefix, Optional<Long> cutoff)
+      implements AnalysisFolder {
     @Override
     public JobId start(
         String name, List<Input> inputs, Template template, VolunteerUse volunteers) {
       return new Analyses(millrace, volunteers)
-          .start(bucket, prefix + name, inputs, template)
+          .start(bucket, prefix + name, inputs, template, cutoff)
           .job();
     }
 
     @Override
-    public Report collectResults(String name, JobId job) {
-      return Analyses.report(millrace.files(), bucket, prefix + name);
+    public Report collectResults(Recordings.Found recording, JobId job) {
+      return Analyses.report(millrace.files(), bucket, prefix + recording.name());
+    }
+
+    @Override
+    public SortedMap<String, String> subfoldersWithReports() {
+      Map<String, String> sources = new HashMap<>();
+      for (var analysis : new Analyses(millrace, VolunteerUse.NONE).list(bucket + "/" + prefix)) {
+        Input main = analysis.inputs().getFirst();
+        sources.put(analysis.path().value(), main.bucket() + "/" + main.key());
+      }
+      SortedMap<String, String> found = new TreeMap<>();
+      for (StoredSource file : StoredSource.listWithPrefix(millrace.files(), bucket, prefix)) {
+        String key = file.ref().key().value();
+        if (key.substring(prefix.length()).endsWith("/" + Report.FILE)) {
+          String path = key.substring(0, key.lastIndexOf('/'));
+          found.put(path.substring(prefix.length()), sources.getOrDefault(path, ""));
+        }
+      }
+      return found;
     }
 
     @Override
@@ -114,21 +168,8 @@ sealed interface AnalysisFolder {
   }
 
   /// A local folder, to which the jobs' results are downloaded.
-  record Local(Session session, Path folder) implements AnalysisFolder {
-    /// Output files that not every result has. Leftovers from an earlier result are removed.
-    private static final List<String> OPTIONAL_FILES =
-        List.of(
-            "cleaned.csv",
-            "changes.csv",
-            "windows.csv",
-            "gaps.csv",
-            "grid.csv",
-            "episodes.csv",
-            "news2.csv",
-            "beats.csv",
-            "variability.csv",
-            "annotations.csv");
-
+  record Local(Session session, Path folder, WrittenFiles written, boolean replace)
+      implements AnalysisFolder {
     /// The kinds of output file of which a result can have any number: charts and pictures. Each
     /// function returns the name of the file with a given index, starting at 0.
     private static final List<IntFunction<String>> NUMBERED_FILES =
@@ -160,36 +201,92 @@ sealed interface AnalysisFolder {
     }
 
     @Override
-    public Report collectResults(String name, JobId job) {
+    public Report collectResults(Recordings.Found recording, JobId job) {
       var files = session.files();
+      String name = recording.name();
       requireNoNameConflict(name);
       Path target = folder.resolve(name);
-      Set<String> received = new HashSet<>();
-      boolean hadEarlierResult = Files.exists(target.resolve(Report.FILE));
-      Optional<Bytes> earlierReport = read(target.resolve(Report.FILE));
-      for (StoredSource file : StoredSource.listWithPrefix(files, BucketName.RESULTS, job + "/")) {
-        String path = file.ref().key().value().substring((job + "/").length());
+      Map<String, Listed> received = new LinkedHashMap<>();
+      StoredListing listing = StoredListing.all(files, BucketName.RESULTS, job + "/");
+      while (listing.hasNext()) {
+        Listed file = listing.next().listed().orElseThrow();
+        String path = file.key().value().substring((job + "/").length());
         failIfPresent(path, LocalNames.forbiddenReason(target, path));
-        received.add(path);
-        write(target.resolve(path), out -> files.get(file.ref(), ByteRange.whole(), out));
+        received.put(path, file);
       }
-      // Remove the earlier result's files that the new result didn't overwrite.
-      if (hadEarlierResult) {
-        if (!earlierReport.equals(read(target.resolve(Report.FILE)))) {
-          session.printNotice(Text.printable(target.toString()) + ": replaced an existing result");
-        }
-        OPTIONAL_FILES.stream()
-            .filter(path -> !received.contains(path))
-            .forEach(path -> remove(target.resolve(path)));
-        for (IntFunction<String> file : NUMBERED_FILES) {
-          for (int i = 0; Files.exists(target.resolve(file.apply(i))); i++) {
-            if (!received.contains(file.apply(i))) {
-              remove(target.resolve(file.apply(i)));
-            }
+      Optional<Bytes> earlierReport = read(target.resolve(Report.FILE));
+      List<String> leftovers =
+          earlierReport.isEmpty()
+              ? List.of()
+              : optionalFiles(target).filter(path -> !received.containsKey(path)).toList();
+      if (!replace) {
+        for (String path : Stream.concat(received.keySet().stream(), leftovers.stream()).toList()) {
+          if (written.isTaken(name + "/" + path, recording.place())
+              && !isCopyOf(target.resolve(path), received.get(path))) {
+            throw WrittenFiles.keptError(target.resolve(path));
           }
         }
       }
+      received.forEach((path, file) -> {
+        write(
+            target.resolve(path),
+            out -> files.get(file.in(BucketName.RESULTS), ByteRange.whole(), out));
+        written.add(new Written(name + "/" + path, file.etag(), name, recording.place()));
+      });
+      leftovers.forEach(path -> remove(target.resolve(path)));
+      if (earlierReport.isPresent() && !earlierReport.equals(read(target.resolve(Report.FILE)))) {
+        session.printNotice(Text.printable(target.toString()) + ": replaced an existing result");
+      }
       return Analyses.report(files, BucketName.RESULTS, job.toString());
+    }
+
+    /// The files that an earlier result in `target` may have although the new one doesn't.
+    private static Stream<String> optionalFiles(Path target) {
+      return Stream.concat(
+          ResultFiles.OPTIONAL.stream(),
+          NUMBERED_FILES.stream()
+              .flatMap(names ->
+                  IntStream.iterate(
+                          0, i -> Files.exists(target.resolve(names.apply(i))), i -> i + 1)
+                      .mapToObj(names)));
+    }
+
+    private boolean isCopyOf(Path file, @Nullable Listed result) {
+      return result != null
+          && SpecialFiles.isFile(file)
+          && LocalFileComparison.sameBytes(
+              LocalFile.at(file), result, /* byTime= */ false, session.stop());
+    }
+
+    @Override
+    public SortedMap<String, String> subfoldersWithReports() {
+      SortedMap<String, String> found = new TreeMap<>();
+      addSubfoldersWithReports(folder, "", found);
+      return found;
+    }
+
+    private void addSubfoldersWithReports(Path parent, String prefix, Map<String, String> found) {
+      session.stop().check();
+      if (!Files.isReadable(parent)) {
+        return; // The folder doesn't exist yet, or is someone else's, such as lost+found.
+      }
+      try (Stream<Path> children = Files.list(parent)) {
+        for (Path child :
+            children.filter(it -> Files.isDirectory(it, LinkOption.NOFOLLOW_LINKS)).toList()) {
+          String name = prefix + child.getFileName();
+          if (SpecialFiles.isFile(child.resolve(Report.FILE))) {
+            found.put(name, written.inputOf(name + "/" + Report.FILE).orElse(""));
+          }
+          addSubfoldersWithReports(child, name + "/", found);
+        }
+      } catch (IOException e) {
+        throw LocalErrors.reading(parent, e);
+      }
+    }
+
+    @Override
+    public void close() {
+      written.save();
     }
 
     @Override

@@ -15,6 +15,7 @@ import dev.millrace.cli.command.Session;
 import dev.millrace.cli.command.Syntax;
 import dev.millrace.cli.show.Printable;
 import dev.millrace.cli.show.Table;
+import dev.millrace.local.SymlinkMode;
 import dev.millrace.tables.UnreadableTableException;
 import java.util.List;
 import java.util.Map;
@@ -68,7 +69,9 @@ public final class TemplatesCommand implements Command {
   private static void propose(Arguments arguments, Session session) {
     Template given = AnalysisArguments.template(arguments, session, BuiltIn.STANDARD);
     Recordings.Found recording =
-        AnalysisArguments.recordings(List.of(arguments.word(1)), session).list().getFirst();
+        AnalysisArguments.recordings(List.of(arguments.word(1)), SymlinkMode.FOLLOW, session)
+            .list()
+            .getFirst();
     try {
       TemplateProposal proposal = recording.propose(given, Layout.Depth.COMPLETE);
       print(

@@ -344,6 +344,16 @@ final class BackupActions {
     }
   }
 
+  void optOut(boolean optedOut) {
+    var declaration = new BackupOperations.BackupOptOut(optedOut);
+    var _ = store().call(BackupOperations.OPT_OUT, declaration);
+    session.printResult(
+        declaration,
+        optedOut
+            ? "opted out of backups: files with only one copy will be lost if their disk fails; undo this with 'millrace backup opt-in'"
+            : "opted in: 'millrace health' reports files that have only one copy and no backup");
+  }
+
   private Optional<Integer> readPercent() {
     return arguments
         .matching(

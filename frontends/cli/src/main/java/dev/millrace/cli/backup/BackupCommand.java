@@ -23,6 +23,8 @@ public final class BackupCommand implements Command {
         "run [TARGET] --progress",
         "ls [TARGET] [BUCKET/PREFIX/] --snapshot --at --recovery-key-stdin --as-of",
         "schedule daily|hourly|off --keep",
+        "opt-out",
+        "opt-in",
         "verify [TARGET] --read --recovery-key-stdin --as-of --progress",
         "prune [TARGET] --keep --dry-run --progress",
         "forget TARGET SNAPSHOT|missing --force",
@@ -98,7 +100,7 @@ public final class BackupCommand implements Command {
             0,
             3,
             syntax.usages()
-                + ". TARGET is a folder or an S3 location, http[s]://HOST[:PORT]/BUCKET[/PREFIX]. For S3, set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. If you omit TARGET, the action applies to all targets")
+                + ". TARGET is a folder or an S3 location, http[s]://HOST[:PORT]/BUCKET[/PREFIX]. For S3, set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. If you omit TARGET, the action applies to all targets. opt-out declares that no backup is wanted, so that 'millrace health' accepts files with only one copy, and opt-in withdraws that")
         .example("millrace backup init /mnt/usb/millrace")
         .example("millrace backup schedule daily --keep 7d,4w,12m")
         .example(
@@ -118,6 +120,8 @@ public final class BackupCommand implements Command {
       case "run" -> actions.onEachTarget(BackupAction.RUN);
       case "ls" -> actions.list();
       case "schedule" -> actions.schedule();
+      case "opt-out" -> actions.optOut(true);
+      case "opt-in" -> actions.optOut(false);
       case "verify" -> actions.verify();
       case "prune" -> actions.onEachTarget(BackupAction.PRUNE);
       case "forget" -> actions.forget();

@@ -37,7 +37,12 @@ public final class ImportCommand implements Command {
         .flag(
             "Verify each object by reading it twice. Use this if the server's ETags are not MD5 checksums",
             "--ignore-etags")
-        .actions("s3 URL --to --dry-run --ignore-etags --check --mirror", "minio-users FILE")
+        .flag(
+            "Succeed even if the access key may not read the files' older versions, tags or locks",
+            "--skip-unreadable")
+        .actions(
+            "s3 URL --to --dry-run --skip-unreadable --ignore-etags --check --mirror",
+            "minio-users FILE")
         .words(
             "s3 URL | minio-users FILE",
             2,
@@ -65,7 +70,8 @@ public final class ImportCommand implements Command {
     var server = new S3Client(address.server(), access, Clock.system(), session.stop()::pause);
     List<String> buckets =
         address.bucket().map(List::of).orElseGet(() -> listSourceBuckets(server, address));
-    try (ImportReport report = new ImportReport(session, mode)) {
+    try (ImportReport report =
+        new ImportReport(session, mode, arguments.flag("--skip-unreadable"))) {
       var run =
           new ImportRun(
               session.millrace(),

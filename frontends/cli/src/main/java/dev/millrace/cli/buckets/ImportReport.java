@@ -93,7 +93,14 @@ final class ImportReport implements ImportListener, AutoCloseable {
   @GuardedBy("this")
   private final Set<String> omitted = new TreeSet<>();
 
-  ImportReport(Session session, ImportRun.Mode mode) {
+  /// The items of `omitted` that make the import fail.
+  @GuardedBy("this")
+  private final Set<String> unreadable = new TreeSet<>();
+
+  private final boolean skipUnreadable;
+
+  ImportReport(Session session, ImportRun.Mode mode, boolean skipUnreadable) {
+    this.skipUnreadable = skipUnreadable;
     this.session = session;
     this.mode = mode;
     this.progress = session.progress("import", /* forceShow= */ false);
@@ -134,6 +141,18 @@ final class ImportReport implements ImportListener, AutoCloseable {
   @Override
   public synchronized void omitted(String bucket, String what) {
     omitted.add(Printable.of(bucket + ": " + what));
+  }
+
+  @Override
+  public synchronized void unreadable(String bucket, String what) {
+    omitted(bucket, what);
+    if (!skipUnreadable && unreadable.add(bucket + ": " + what)) {
+      failed++;
+      session.report(
+          ErrorCode.ACCESS_DENIED,
+          "%s: the import lacks %s: use an access key that may read them, or add --skip-unreadable"
+              .formatted(bucket, what));
+    }
   }
 
   @Override

@@ -14,6 +14,8 @@ import dev.millrace.cli.show.Printable;
 import dev.millrace.cli.show.StandardOutput;
 import dev.millrace.client.operation.BackupOperations;
 import dev.millrace.client.operation.BackupOperations.BackupStatus;
+import dev.millrace.client.operation.HealthOperations;
+import dev.millrace.client.operation.HealthOperations.Protection;
 import dev.millrace.model.Bucket;
 import dev.millrace.model.PolicyAdvice;
 import dev.millrace.model.StoragePolicy;
@@ -23,13 +25,15 @@ import dev.millrace.model.cluster.MachineNames;
 import dev.millrace.model.cluster.Problem;
 import dev.millrace.model.cluster.Redundancy;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// `millrace health` shows the problems that need attention, and the redundancy *ledger*: how many
 /// file versions are below their target number of copies, at risk or lost. The command fails unless
-/// the store is healthy.
+/// the store is healthy. Files with one copy and no backup are reported as *not protected*, which
+/// makes the command fail once they have been so for a day.
 public final class HealthCommand implements Command {
   @Override
   public void define(Syntax syntax) {
@@ -50,25 +54,48 @@ public final class HealthCommand implements Command {
     }
     Redundancy ledger = report.redundancy();
     Optional<BackupStatus> backup = backup(session);
+    Optional<Protection> protection = protection(session);
+    boolean unprotected = protection.equals(Optional.of(Protection.NOT_PROTECTED));
     if (session.json()) {
       Map<String, @Nullable Object> fields =
           ClusterJsonViews.health(report.healthy(), ledger, report.problems());
+      protection.ifPresent(it -> fields.put("protection", it.name().toLowerCase(Locale.ROOT)));
       backup.ifPresent(status -> fields.put("backup", BackupText.summaryFields(status)));
       session.printJson(fields);
       return;
     }
     StandardOutput out = session.out();
-    out.line(ClusterText.redundancy(ledger));
+    out.line(ClusterText.redundancy(ledger, unprotected));
     if (ledger.countedMillis() > 0) {
       out.line("counted: " + session.time(ledger.countedMillis()));
     }
     cluster.ifPresent(status -> printPolicies(session, (int) status.domains()));
     backup.ifPresent(status -> out.line(BackupText.summary(status, session)));
+    if (protection.equals(Optional.of(Protection.OPTED_OUT))) {
+      out.line("protection: none, because an administrator has opted out of backups");
+    }
     print(
         report.problems(),
         MachineNames.of(cluster.map(ClusterStatus::members).orElse(List.of())),
         out);
-    out.line(report.healthy() ? "healthy" : "not healthy");
+    out.line(verdict(report.healthy(), unprotected));
+  }
+
+  /// Sums up the store's state in the words with which `health` ends.
+  public static String verdict(boolean healthy, boolean unprotected) {
+    if (unprotected) {
+      return healthy ? "not protected" : "not protected, and not healthy";
+    }
+    return healthy ? "healthy" : "not healthy";
+  }
+
+  /// Returns whether the files are protected, or empty if the node can't tell.
+  public static Optional<Protection> protection(Session session) {
+    try {
+      return session.call(HealthOperations.LAST_BACKUP).protection();
+    } catch (MillraceException _) {
+      return Optional.empty(); // The health report lists what the node couldn't read.
+    }
   }
 
   /// Returns the backup status, or empty if the call fails, for example because the node's release

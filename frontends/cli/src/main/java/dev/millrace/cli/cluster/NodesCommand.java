@@ -4,8 +4,8 @@ import dev.millrace.base.ByteUnits;
 import dev.millrace.base.SandboxLevel;
 import dev.millrace.cli.command.Arguments;
 import dev.millrace.cli.command.Command;
+import dev.millrace.cli.command.ProductVersion;
 import dev.millrace.cli.command.Session;
-import dev.millrace.cli.process.VersionCommand;
 import dev.millrace.cli.show.ClusterJsonViews;
 import dev.millrace.cli.show.ClusterText;
 import dev.millrace.cli.show.JsonOut;
@@ -48,7 +48,7 @@ public final class NodesCommand implements Command {
     session.list(
         session.millrace().admin().nodes().stream(),
         node -> {
-          var fields = ClusterJsonViews.standaloneNode(node, VersionCommand.version());
+          var fields = ClusterJsonViews.standaloneNode(node, ProductVersion.current());
           fields.put("sandbox_level", level.orElse(null));
           return fields;
         },

@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
+import dev.millrace.base.ShellWords;
+import dev.millrace.cli.setup.NodeService;
 import dev.millrace.cli.show.JsonOut;
 import dev.millrace.cli.show.Printable;
 import dev.millrace.cli.show.Progress;
@@ -193,9 +195,28 @@ public final class Session implements AutoCloseable {
             "the command line ignores MILLRACE_URL, and is using the local store in %s: to use that server, run 'millrace login URL'"
                 .formatted(home()));
       }
+      requireNoHiddenService();
       millrace = access.open(home(), lockTimeout());
     }
     return millrace;
+  }
+
+  /// Fails if this machine has the service, but the command would use a private store only because
+  /// that is the default. Files uploaded there would be missing from the service and its backups.
+  private void requireNoHiddenService() {
+    if (arguments.value("--home").isPresent() || variable("MILLRACE_HOME").isPresent()) {
+      return;
+    }
+    Path root = Path.of(variable(NodeService.ROOT_VARIABLE).orElse("/"));
+    Path home = home();
+    if (root.resolve(NodeService.DROP_IN).toFile().exists()
+        && NodeService.installedHome(root).filter(it -> !it.equals(home)).isPresent()
+        && !access.hasServer(home)) {
+      throw new MillraceException(
+          ErrorCode.PRECONDITION_FAILED,
+          "this machine runs the Millrace service, but %s isn't connected to it: run 'millrace login URL', or add --home %s to use a private store there"
+              .formatted(home, ShellWords.quoted(home.toString())));
+    }
   }
 
   public Files files() {

@@ -72,7 +72,7 @@ final class AffectedLinksAndAnalyses {
       // The caller can't see other users' links, and gets only the number of active ones.
       if (earlier.otherLinks() > after.otherLinks()) {
         session.printNotice(
-            "%s: other users have created %s to it, which may share whatever is stored there next: ask an administrator to check 'millrace share ls --all'"
+            "%s: other users have created %s to it, which won't share new files of that name: an administrator can list them with 'millrace share ls --all'"
                 .formatted(
                     scope, Printable.count(earlier.otherLinks() - after.otherLinks(), "link")));
       }
@@ -111,8 +111,8 @@ final class AffectedLinksAndAnalyses {
   }
 
   /// Returns the warning for one link. A link that has a `version` shares only that version, and
-  /// one that has `uploads` accepts uploads. Any other link shares whatever is stored under its
-  /// name.
+  /// one that has `uploads` accepts uploads. A folder's share with a colleague also works while the
+  /// folder is empty. Any other link is suspended.
   private static String describe(Link link) {
     String recipient = link.recipient().map(name -> " for " + name).orElse("");
     String effect =
@@ -120,7 +120,9 @@ final class AffectedLinksAndAnalyses {
             ? "it won't work while that name is deleted"
             : link.uploads().isPresent()
                 ? "it still points to that name and accepts uploads"
-                : "it still points to that name, and will share whatever is stored there next";
+                : link.folder() && link.recipient().isPresent()
+                    ? "it still points to that name, and will share whatever is stored there next"
+                    : "it is suspended until what it shared is restored";
     return "link %s to %s/%s%s: %s: revoke it with 'millrace share revoke %s'"
         .formatted(link.id(), link.bucket(), link.path(), recipient, effect, link.id());
   }
@@ -142,7 +144,7 @@ final class AffectedLinksAndAnalyses {
     }
   }
 
-  /// Reactivates the links that were suspended when their files were deleted in the console.
+  /// Reactivates the links that were suspended when their files were deleted.
   void resumeLinks() {
     for (KeyScope scope : before.keySet()) {
       long resumed =

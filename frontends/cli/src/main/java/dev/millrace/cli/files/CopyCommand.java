@@ -72,6 +72,9 @@ public final class CopyCommand implements Command {
     }
     if (move) {
       WholeMove.rejectOptionsThatNeedWhole(arguments);
+      if (!arguments.flag(WholeMove.YES)) {
+        new PermanentLoss(session).confirmMove(sources, options, target);
+      }
     }
     ObjectName first = sources.getFirst();
     Files files = session.files();

@@ -1,11 +1,9 @@
 package dev.millrace.cli.files;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.millrace.base.ErrorCode;
-import dev.millrace.base.MillraceException;
 import dev.millrace.cli.command.Arguments;
 import dev.millrace.cli.command.Command;
+import dev.millrace.cli.command.Confirmation;
 import dev.millrace.cli.command.ObjectName;
 import dev.millrace.cli.command.Session;
 import dev.millrace.cli.command.Syntax;
@@ -18,9 +16,6 @@ import dev.millrace.client.operation.EraseOperations.Item;
 import dev.millrace.client.operation.EraseOperations.Remain;
 import dev.millrace.client.operation.RecordJson;
 import dev.millrace.model.KeyScope;
-import java.io.BufferedReader;
-import java.io.IOException;
-import java.io.InputStreamReader;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Optional;
@@ -62,7 +57,7 @@ public final class EraseCommand implements Command {
             : arguments.flag("--mixed") ? Group.MIXED : Group.OWN;
     boolean dryRun = arguments.flag("--dry-run");
     boolean needsConfirmation = !dryRun && !arguments.flag("--yes");
-    if (needsConfirmation && (session.json() || !session.interactive())) {
+    if (needsConfirmation && !Confirmation.isPossible(session)) {
       throw new UsageException(
           "erasing can't be undone, and there is no terminal to confirm it: preview it with --dry-run, then add --yes");
     }
@@ -78,7 +73,11 @@ public final class EraseCommand implements Command {
                 /* storedUntilMillis= */ Optional.empty(),
                 /* ticket= */ Optional.empty()));
     if (needsConfirmation) {
-      confirm(session);
+      Confirmation.ask(
+          session,
+          "this can't be undone: type yes to destroy it",
+          "erase: it was not confirmed",
+          "destroyed");
       // Pass the dry run's cutoff time, so that files stored at the target since then are kept.
       erasure =
           eraseAndPrint(
@@ -118,25 +117,6 @@ public final class EraseCommand implements Command {
       print(session, erasure);
     }
     return erasure;
-  }
-
-  private static void confirm(Session session) {
-    try {
-      session.out().flush();
-      session.printNotice("this can't be undone: type yes to destroy it");
-      if (!"yes"
-          .equals(
-              new BufferedReader(new InputStreamReader(session.terminal().in(), UTF_8))
-                  .readLine())) {
-        throw new MillraceException(
-            ErrorCode.CANCELLED, "erase: it was not confirmed: nothing was destroyed");
-      }
-    } catch (IOException e) {
-      throw new MillraceException(
-          ErrorCode.IO_ERROR,
-          "terminal: " + e.getMessage() + ": nothing was destroyed; add --yes",
-          e);
-    }
   }
 
   /// Prints what was destroyed, what was kept and why, and what remains because the erasure can't

@@ -7,19 +7,23 @@ import dev.millrace.cli.command.Session;
 import dev.millrace.client.OpenObject;
 import dev.millrace.local.AtomicFile;
 import dev.millrace.local.KeyFolder;
+import dev.millrace.local.LocalFile;
 import dev.millrace.local.SymbolicLink;
 import dev.millrace.local.WatchedOutput;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.ByteRange;
-import dev.millrace.model.FileAttributes;
 import dev.millrace.model.Listed;
 import dev.millrace.model.ObjectRef;
+import dev.millrace.sync.FileComparator;
 import dev.millrace.sync.Parallel;
 import java.io.ByteArrayOutputStream;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /// Downloads everything under a prefix into a folder, transferring small files in parallel. Each
@@ -39,7 +43,16 @@ public final class FolderDownload {
   /// The deferred symbolic links: each link's local path, and the object that stores its target.
   private final Map<Path, ObjectRef> links = new LinkedHashMap<>();
 
+  /// Protects newer local files. It is absent if the caller decides what may be replaced.
+  private final Optional<FileComparator> comparator;
+
+  /// A download that replaces any local file.
   public FolderDownload(Session session, KeyFolder folder) {
+    this(session, folder, Optional.empty());
+  }
+
+  FolderDownload(Session session, KeyFolder folder, Optional<FileComparator> comparator) {
+    this.comparator = comparator;
     this.session = session;
     this.folder = folder;
   }
@@ -84,12 +97,14 @@ public final class FolderDownload {
                 + ": a file and a folder share this name, which isn't possible on a local disk: download the file separately");
       }
       Path target = folder.prepareFilePath(relativePath);
-      ObjectRef ref = listed.in(bucket);
       if (!listed.file().link()) {
-        parallel.start(listed.sizeBytes(), () -> transfer(ref, listed.file(), target, report));
+        parallel.start(listed.sizeBytes(), () -> transfer(bucket, listed, target, report));
         return;
       }
-      links.put(target, ref);
+      if (keepsNewer(bucket, listed, target, report)) {
+        return;
+      }
+      links.put(target, listed.in(bucket));
       if (links.size() == MAX_LINKS) {
         makeLinks(report);
         // The new links could lead out of the folder, so the parent folders of later files must be
@@ -130,13 +145,32 @@ public final class FolderDownload {
     SymbolicLink.create(target, linkTarget, object.info().file());
   }
 
-  private void transfer(
-      ObjectRef ref, FileAttributes attributes, Path target, TransferReport report) {
-    try (AtomicFile file = AtomicFile.replace(target, attributes);
-        OpenObject object = session.files().open(ref, ByteRange.whole())) {
-      GetCommand.read(object, new WatchedOutput(target, file, session.stop(), _ -> {}));
-      file.commit(/* durable= */ false);
-      report.read(object.info(), object.info().sizeBytes(), target);
+  /// Whether a newer local file is in the way, which is then reported.
+  private boolean keepsNewer(BucketName bucket, Listed listed, Path target, TransferReport report) {
+    boolean newer =
+        comparator.isPresent()
+            && !comparator.get().overwrite()
+            && Files.exists(target, LinkOption.NOFOLLOW_LINKS)
+            && comparator.get().ofDownload(LocalFile.link(target), bucket, listed)
+                == FileComparator.Target.NEWER;
+    if (newer) {
+      report.keptNewer(target);
+    }
+    return newer;
+  }
+
+  private void transfer(BucketName bucket, Listed listed, Path target, TransferReport report) {
+    try {
+      if (keepsNewer(bucket, listed, target, report)) {
+        return;
+      }
+      try (AtomicFile file = AtomicFile.replace(target, listed.file());
+          OpenObject object = session.files().open(listed.in(bucket), ByteRange.whole())) {
+        GetCommand.read(object, new WatchedOutput(target, file, session.stop(), _ -> {}));
+        file.commit(/* durable= */ false);
+        report.read(object.info(), object.info().sizeBytes(), target);
+      }
+      comparator.ifPresent(it -> it.afterDownload(target, listed));
     } catch (MillraceException e) {
       reportOrThrow(e, report);
     }

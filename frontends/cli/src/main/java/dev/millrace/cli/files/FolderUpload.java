@@ -1,5 +1,6 @@
 package dev.millrace.cli.files;
 
+import dev.millrace.base.Clock;
 import dev.millrace.base.MillraceException;
 import dev.millrace.cli.command.Session;
 import dev.millrace.local.LocalFile;
@@ -10,6 +11,8 @@ import dev.millrace.model.KeyFilter;
 import dev.millrace.model.Listed;
 import dev.millrace.model.ObjectInfo;
 import dev.millrace.model.ObjectKey;
+import dev.millrace.sync.FileComparator;
+import dev.millrace.sync.FileComparator.Target;
 import dev.millrace.sync.FolderDiff;
 import dev.millrace.sync.LocalFileComparison;
 import dev.millrace.sync.Parallel;
@@ -21,27 +24,45 @@ import java.util.function.Consumer;
 
 /// Uploads a local folder, for `put` and `sync`. It compares the folder with the bucket's listing
 /// in key order, and sends every file that isn't stored with the same size and MD5, or whose stored
-/// data has been lost. Only files of equal size are hashed, and with `byTime` only if their
-/// modification times differ. If only the modification time or mode differs, it creates a new
-/// version that refers to the stored bytes.
+/// data has been lost. [FileComparator] makes that decision. If only the modification time or mode
+/// differs, it creates a new version that refers to the stored bytes.
 final class FolderUpload {
   /// Options for storing a folder.
   ///
   /// @param filter selects files by their paths in the folder
-  /// @param byTime whether a file with the same size and modification time as the stored one counts
-  ///   as unchanged, without being hashed
   /// @param dryRun whether to show only what would be done
-  record Settings(KeyFilter filter, boolean byTime, boolean dryRun) {
-    static final Settings PUT =
-        new Settings(KeyFilter.ALL, /* byTime= */ false, /* dryRun= */ false);
+  record Settings(KeyFilter filter, boolean dryRun) {
+    static final Settings PUT = new Settings(KeyFilter.ALL, /* dryRun= */ false);
   }
 
   private final Session session;
   private final Uploads uploads;
   private final TransferReport report;
   private final Settings settings;
+  private final FileComparator comparator;
 
+  /// An upload that replaces every stored file that differs, as `put` does.
   FolderUpload(Session session, Uploads uploads, TransferReport report, Settings settings) {
+    this(
+        session,
+        uploads,
+        report,
+        settings,
+        new FileComparator(
+            session.files(),
+            Optional.empty(),
+            /* overwrite= */ true,
+            session.stop(),
+            Clock.system()));
+  }
+
+  FolderUpload(
+      Session session,
+      Uploads uploads,
+      TransferReport report,
+      Settings settings,
+      FileComparator comparator) {
+    this.comparator = comparator;
     this.session = session;
     this.uploads = uploads;
     this.report = report;
@@ -119,10 +140,13 @@ final class FolderUpload {
   ///
   /// @param stored the current version at `key`, if there is a readable one
   private void transfer(LocalFile file, BucketName bucket, ObjectKey key, Optional<Listed> stored) {
+    Target target =
+        stored.map(listed -> comparator.ofUpload(file, bucket, listed)).orElse(Target.TO_REPLACE);
     Optional<Listed> storedWithSameBytes =
-        stored.filter(listed ->
-            LocalFileComparison.sameBytes(file, listed, settings.byTime(), session.stop()));
-    if (storedWithSameBytes.isPresent()
+        target == Target.SAME_CONTENT ? stored : Optional.empty();
+    if (target == Target.NEWER) {
+      report.keptNewer(bucket, key);
+    } else if (storedWithSameBytes.isPresent()
         && LocalFileComparison.attributesFor(file, storedWithSameBytes.get())
             .equals(storedWithSameBytes.get().file())) {
       report.unchanged(file, bucket, key);
@@ -152,8 +176,10 @@ final class FolderUpload {
       report.updated(file, version);
       return new Uploads.Sent.Stored(version);
     }
+    Consumer<String> remember = comparator.beforeUpload(file);
     Uploads.Sent result = uploads.uploadFile(file, bucket, key, _ -> {});
     if (result instanceof Uploads.Sent.Stored sent) {
+      remember.accept(sent.version().etag());
       report.stored(PathNames.shown(file.path()), sent.version());
     }
     return result;

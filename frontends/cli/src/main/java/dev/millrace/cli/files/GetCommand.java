@@ -1,6 +1,7 @@
 package dev.millrace.cli.files;
 
 import dev.millrace.base.ByteUnits;
+import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
@@ -30,6 +31,7 @@ import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.ReadStats;
 import dev.millrace.model.VersionId;
+import dev.millrace.sync.FileComparator;
 import dev.millrace.sync.Parallel;
 import java.io.OutputStream;
 import java.nio.file.Path;
@@ -56,6 +58,9 @@ public final class GetCommand implements Command {
             "Download only this byte range, such as 0-99, 100- or -100 (the last 100 bytes)",
             "--range")
         .value("VERSION", "Use this version instead of the current one", "--version")
+        .flag(
+            "When downloading several files, also replace local files that are newer",
+            "--overwrite")
         .flag("Report on standard error which nodes served the data", "--stats")
         .words(
             "BUCKET/KEY…",
@@ -113,7 +118,7 @@ public final class GetCommand implements Command {
               + "' may match several: specify one file");
     } else {
       refuseStats(arguments);
-      downloadSelection(selected, output, session);
+      downloadSelection(selected, arguments, session);
     }
   }
 
@@ -263,7 +268,7 @@ public final class GetCommand implements Command {
     SelectionOptions options = SelectionOptions.of(arguments);
     Files files = session.files();
     Map<String, String> sourceByLocalPath = new HashMap<>();
-    FolderDownload download = new FolderDownload(session, new KeyFolder(target));
+    FolderDownload download = folderDownload(target, arguments, session);
     try (TransferReport report = TransferReport.ofGet(session);
         Parallel parallel = new Parallel(session.stop())) {
       session.forEachItem(
@@ -303,6 +308,17 @@ public final class GetCommand implements Command {
     }
   }
 
+  private static FolderDownload folderDownload(Path target, Arguments arguments, Session session) {
+    var comparator =
+        new FileComparator(
+            session.files(),
+            Optional.empty(),
+            arguments.flag("--overwrite"),
+            session.stop(),
+            Clock.system());
+    return new FolderDownload(session, new KeyFolder(target), Optional.of(comparator));
+  }
+
   // Whether a target is a folder into which objects go.
   private static boolean isFolderTarget(String typed, Path target) {
     return new PathArguments(target).endsWithSeparator(typed)
@@ -313,7 +329,8 @@ public final class GetCommand implements Command {
   /// `a/x` goes to `out/a/x` if the output `out` is an existing folder or is typed as `out/`.
   /// Otherwise `out` is the new name for `a`, and the object goes to `out/x`.
   private static void downloadSelection(
-      SelectedObjects selected, Optional<String> output, Session session) {
+      SelectedObjects selected, Arguments arguments, Session session) {
+    Optional<String> output = arguments.value("-o");
     if (output.isEmpty() || output.get().equals(STANDARD_OUTPUT)) {
       throw new UsageException(
           "'"
@@ -325,8 +342,7 @@ public final class GetCommand implements Command {
     Path target = session.outputPath(output.get());
     KeySelection selection = selected.selection();
     if (isFolderTarget(output.get(), target)) {
-      new FolderDownload(session, new KeyFolder(target))
-          .run(selected.bucket(), listing, selection::path);
+      folderDownload(target, arguments, session).run(selected.bucket(), listing, selection::path);
       return;
     }
     if (!selected.asFolder().list(files).hasNext()) {
@@ -339,7 +355,6 @@ public final class GetCommand implements Command {
       return;
     }
     // The output is the folder's new name. Unlike `path`, `below` leaves out its old name.
-    new FolderDownload(session, new KeyFolder(target))
-        .run(selected.bucket(), listing, selection::below);
+    folderDownload(target, arguments, session).run(selected.bucket(), listing, selection::below);
   }
 }

@@ -17,26 +17,26 @@ final class LinkOptions {
 
   static void define(Syntax syntax) {
     syntax.value(
-        "follow|keep|skip",
-        "How to handle symbolic links: 'follow' uploads the file or folder they point to (default), 'keep' stores them as links, and 'skip' ignores them",
+        "inside|follow|keep|skip",
+        "How to handle symbolic links: 'inside' follows them, but refuses links that lead out of the folder (default), 'follow' follows all, 'keep' stores them as links, and 'skip' ignores them",
         NAME);
   }
 
   static SymlinkMode links(Arguments arguments) {
-    return arguments.constant(NAME, SymlinkMode.values()).orElse(SymlinkMode.FOLLOW);
+    return arguments.constant(NAME, SymlinkMode.values()).orElse(SymlinkMode.INSIDE);
   }
 
   /// Whether a path on the command line is to be treated as a folder, rather than as a symbolic
   /// link to keep or skip.
   static boolean isFolder(Path path, SymlinkMode links) {
-    return links == SymlinkMode.FOLLOW
+    return links.follows()
         ? Files.isDirectory(path)
         : Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS);
   }
 
   /// Resolves a file on the command line. Returns empty for a symbolic link that is to be skipped.
   static Optional<LocalFile> resolveFile(Path path, SymlinkMode links) {
-    if (links == SymlinkMode.FOLLOW || !Files.isSymbolicLink(path)) {
+    if (links.follows() || !Files.isSymbolicLink(path)) {
       return Optional.of(LocalFile.at(path));
     }
     return links == SymlinkMode.KEEP ? Optional.of(LocalFile.link(path)) : Optional.empty();

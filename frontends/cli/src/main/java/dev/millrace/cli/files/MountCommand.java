@@ -10,6 +10,7 @@ import dev.millrace.cli.command.Command;
 import dev.millrace.cli.command.ObjectName;
 import dev.millrace.cli.command.Session;
 import dev.millrace.cli.command.Syntax;
+import dev.millrace.cli.command.Terminal;
 import dev.millrace.cli.command.UsageException;
 import dev.millrace.cli.command.ValueParser;
 import dev.millrace.cli.show.Printable;
@@ -23,6 +24,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 
 /// Mounts a bucket as a local folder until the command is stopped or the folder is unmounted.
 public final class MountCommand implements Command {
@@ -75,17 +78,34 @@ public final class MountCommand implements Command {
               + ": there are no files in this folder: choose a folder listed by 'millrace ls', or add --write");
     }
     Mount.Use use = writable ? Mount.Use.WRITING : Mount.Use.READING;
-    try (Mount mount =
-            Mount.start(tree, point, use, e -> session.printNotice("" + e.getMessage()));
+    // The first signal ends a writable mount without the usual time limit, which would be too short
+    // for storing the open files. A second one stops the command at once.
+    var ending = new AtomicBoolean();
+    Terminal.Interrupts interrupts = session.terminal().interrupts();
+    try (var _ = writable ? interrupts.interceptNextCtrlC(() -> ending.set(true)) : null;
+        var _ = writable ? interrupts.interceptNextTermination(() -> ending.set(true)) : null;
         tree) {
-      point.widenReadAhead();
-      announce(new ObjectName(name.bucket(), prefix), point, writable, session);
-      awaitEnd(mount, session);
-      for (String lost : tree.unsavedFileNames()) {
-        session.report(
-            ErrorCode.CANCELLED,
-            lost + ": it was still open, so its changes were not saved: write it again");
+      try (Mount mount =
+          Mount.start(tree, point, use, e -> session.printNotice("" + e.getMessage()))) {
+        point.widenReadAhead();
+        announce(new ObjectName(name.bucket(), prefix), point, writable, session);
+        awaitEnd(mount, () -> ending.get() || session.stop().requested());
       }
+      rescueUnsavedFiles(tree, session);
+    }
+  }
+
+  private static void rescueUnsavedFiles(BucketTree tree, Session session) {
+    tree.rescueUnsavedFiles(
+        (file, copy) ->
+            session.report(
+                ErrorCode.CANCELLED,
+                "%s: it was still open, so its changes are stored as %s: if that file is complete, rename it with 'millrace mv'"
+                    .formatted(file, copy)),
+        session::report);
+    for (String lost : tree.unsavedFileNames()) {
+      session.report(
+          ErrorCode.CANCELLED, lost + ": it was still open, and was not stored: write it again");
     }
   }
 
@@ -129,9 +149,9 @@ public final class MountCommand implements Command {
 
   /// Waits until the folder is unmounted and its files are closed, or the command is stopped. Files
   /// stay open after a lazy unmount, and the kernel reports the last `close` slightly late.
-  private static void awaitEnd(Mount mount, Session session) {
+  private static void awaitEnd(Mount mount, BooleanSupplier stopped) {
     Duration pollInterval = Duration.ofMillis(200);
-    while (!session.stop().requested() && (mount.mounted() || mount.hasOpenFiles())) {
+    while (!stopped.getAsBoolean() && (mount.mounted() || mount.hasOpenFiles())) {
       Waits.pause("mount", pollInterval);
     }
     if (mount.hasOpenFiles()) {

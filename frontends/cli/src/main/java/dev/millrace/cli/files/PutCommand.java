@@ -11,6 +11,7 @@ import dev.millrace.cli.command.Syntax;
 import dev.millrace.cli.command.UsageException;
 import dev.millrace.local.LocalFile;
 import dev.millrace.local.LocalTree;
+import dev.millrace.local.OutsideLinks;
 import dev.millrace.local.PathNames;
 import dev.millrace.local.SymlinkMode;
 import dev.millrace.model.KeyFilter;
@@ -20,6 +21,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// `millrace put` uploads local files, folders or standard input. A source that can't be read is
 /// reported, and the others are still uploaded.
@@ -97,6 +99,11 @@ public final class PutCommand implements Command {
       }
       // Fail before uploading anything if two sources would be stored under the same key.
       PutSource.checkDistinct(sources, target, this::tree);
+      if (links == SymlinkMode.INSIDE) {
+        OutsideLinks.requireNone(
+            sources.stream().filter(PutSource::folder).flatMap(this::treeIfReadable),
+            session.stop());
+      }
       for (PutSource source : sources) {
         session.stop().check();
         store(source);
@@ -127,6 +134,15 @@ public final class PutCommand implements Command {
     private LocalTree tree(PutSource folder) {
       return new LocalTree(
           folder.path(), session.home(), links, filter, filtered() ? folder.filterPrefix() : "");
+    }
+
+    /// A folder that can't be read is reported later, when it is its turn to be stored.
+    private Stream<LocalTree> treeIfReadable(PutSource folder) {
+      try {
+        return Stream.of(tree(folder));
+      } catch (MillraceException _) {
+        return Stream.empty();
+      }
     }
 
     private Uploads uploads() {

@@ -1,7 +1,6 @@
 package dev.millrace.cli.files;
 
 import dev.millrace.base.ErrorCode;
-import dev.millrace.base.Failures;
 import dev.millrace.base.MillraceException;
 import dev.millrace.cli.command.Arguments;
 import dev.millrace.cli.command.Command;
@@ -23,7 +22,7 @@ import dev.millrace.sync.Parallel;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
+import java.util.function.Predicate;
 
 /// The `rm` command. To *delete* an object follows its bucket's versioning setting: with
 /// versioning, it adds a delete marker, and the object can be restored. To *destroy* a version
@@ -33,6 +32,10 @@ public final class RemoveCommand implements Command {
   public void define(Syntax syntax) {
     SelectionOptions.define(syntax, "Include everything in the folder or bucket")
         .flag("Show what would be deleted without deleting anything", "-n", "--dry-run")
+        .flag(
+            "Don't ask before permanently deleting a folder or pattern in an unversioned bucket",
+            "-y",
+            "--yes")
         .flag(
             "With --recursive, permanently delete all versions, including current ones",
             "--versions")
@@ -71,14 +74,20 @@ public final class RemoveCommand implements Command {
               ? "--versions destroys the current versions too: use either --versions or --old-versions"
               : "--old-versions works on everything under a prefix: add --recursive");
     }
+    List<ObjectName> names = ObjectName.parseAll(arguments.words());
+    boolean destroysVersions = oldVersionsOnly || versions || version.isPresent();
+    var loss = new PermanentLoss(session);
+    Predicate<ObjectRef> confirmed =
+        destroysVersions || arguments.flag("--yes") || arguments.flag("--dry-run")
+            ? _ -> true
+            : loss.confirmRemoval(
+                    names.stream().filter(name -> selectsSeveral(name, options)).toList(), options)
+                ::contains;
     try (RemoveReport report =
-        new RemoveReport(
-            session,
-            /* destroysVersions= */ oldVersionsOnly || versions || version.isPresent(),
-            arguments.flag("--dry-run"))) {
-      Removals removals = new Removals(session, options, versions, report);
+        new RemoveReport(session, destroysVersions, arguments.flag("--dry-run"))) {
+      Removals removals = new Removals(session, options, versions, report, loss, confirmed);
       session.forEachItem(
-          ObjectName.parseAll(arguments.words()),
+          names,
           name -> {
             // Find the share links to these files first, to warn about them after the removal.
             var affected = new AffectedLinksAndAnalyses(session, name, options.recursive());
@@ -99,17 +108,27 @@ public final class RemoveCommand implements Command {
     }
   }
 
+  private static boolean selectsSeveral(ObjectName name, SelectionOptions options) {
+    return options.recursive() || KeyPattern.isIn(name.path());
+  }
+
   /// Carries out the removals of one command.
   ///
   /// @param versions whether `--versions` was given, so that every selected version is destroyed
+  /// @param confirmed tests whether a selected file may be deleted if that is permanent
   private record Removals(
-      Session session, SelectionOptions options, boolean versions, RemoveReport report) {
+      Session session,
+      SelectionOptions options,
+      boolean versions,
+      RemoveReport report,
+      PermanentLoss loss,
+      Predicate<ObjectRef> confirmed) {
     private Files files() {
       return session.files();
     }
 
     void remove(ObjectName name) {
-      if (options.recursive() || KeyPattern.isIn(name.path())) {
+      if (selectsSeveral(name, options)) {
         removeSelected(name);
       } else {
         removeOne(name);
@@ -148,7 +167,13 @@ public final class RemoveCommand implements Command {
       try (Parallel parallel = new Parallel(session.stop())) {
         while (listing.hasNext()) {
           Listed listed = listing.next();
-          if (report.dryRun()) {
+          boolean permanent = loss.destroys(name.bucket(), listed);
+          if (permanent && !confirmed.test(listed.in(name.bucket()))) {
+            session.report(
+                ErrorCode.INPUT_CHANGED,
+                "%s/%s: kept, because it was stored after the command began: run it again"
+                    .formatted(name.bucket(), listed.key()));
+          } else if (report.dryRun()) {
             report.reportDryRun(listed.in(name.bucket())); // Keeps the listing's order.
           } else {
             parallel.start(/* sizeBytes= */ 0, () -> removeListed(name, listed));
@@ -184,8 +209,23 @@ public final class RemoveCommand implements Command {
     // it.
     private void removeListed(ObjectName name, Listed listed) {
       ObjectRef ref = listed.in(name.bucket());
-      Runnable removal = versions ? () -> destroy(ref) : () -> delete(ref);
-      Failures.tolerating(Set.of(ErrorCode.NO_SUCH_KEY, ErrorCode.NO_SUCH_VERSION), removal);
+      try {
+        if (versions) {
+          destroy(ref);
+        } else {
+          // A permanent deletion must not hit a version that has replaced the listed one.
+          boolean permanent = loss.destroys(ref.bucket(), listed);
+          report.removed(
+              files().delete(ref.bucket(), ref.key(), permanent ? ref.version() : Optional.empty()),
+              permanent);
+        }
+      } catch (MillraceException e) {
+        switch (e.code()) {
+          case NO_SUCH_KEY, NO_SUCH_VERSION -> {}
+          case INPUT_CHANGED -> session.report(e);
+          default -> throw e;
+        }
+      }
     }
 
     private void delete(ObjectRef ref) {
@@ -193,7 +233,7 @@ public final class RemoveCommand implements Command {
         // A name that the user typed has no version yet. Look it up, which fails if it is missing.
         report.reportDryRun(ref.version().isPresent() ? ref : files().stat(ref).ref());
       } else {
-        report.removed(files().delete(ref.bucket(), ref.key()));
+        report.removed(files().delete(ref.bucket(), ref.key()), loss.keepsNoVersions(ref.bucket()));
       }
     }
 

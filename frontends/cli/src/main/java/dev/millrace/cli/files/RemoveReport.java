@@ -26,6 +26,9 @@ final class RemoveReport implements AutoCloseable {
   private long count;
 
   @GuardedBy("this")
+  private long permanentCount;
+
+  @GuardedBy("this")
   private LongSummaryStatistics markerTimes = new LongSummaryStatistics();
 
   /// @param destroysVersions whether the command permanently deletes versions, rather than deleting
@@ -50,7 +53,8 @@ final class RemoveReport implements AutoCloseable {
         : Optional.of(new TrashOperations.Period(taken.getMin(), taken.getMax()));
   }
 
-  synchronized void removed(DeleteMarker marker) {
+  synchronized void removed(DeleteMarker marker, boolean permanent) {
+    permanentCount += permanent ? 1 : 0;
     markerTimes.accept(marker.createdMillis());
     count++;
     if (json != null) {
@@ -94,7 +98,12 @@ final class RemoveReport implements AutoCloseable {
       session.line(
           (dryRun ? "would " + verb() : destroysVersions ? "destroyed" : "removed")
               + " "
-              + Printable.count(count, destroysVersions ? "version" : "object"));
+              + Printable.count(count, destroysVersions ? "version" : "object")
+              + (permanentCount == 0
+                  ? ""
+                  : permanentCount == count
+                      ? " permanently"
+                      : ", " + permanentCount + " of them permanently"));
     }
   }
 

@@ -1,9 +1,12 @@
 package dev.millrace.cli.files;
 
+import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
+import dev.millrace.cli.command.Confirmation;
 import dev.millrace.cli.command.ObjectName;
 import dev.millrace.cli.command.Session;
+import dev.millrace.cli.show.Printable;
 import dev.millrace.local.KeyFolder;
 import dev.millrace.local.LocalErrors;
 import dev.millrace.local.LocalFile;
@@ -11,16 +14,20 @@ import dev.millrace.local.LocalNames;
 import dev.millrace.local.LocalTree;
 import dev.millrace.local.PathNames;
 import dev.millrace.local.SymlinkMode;
+import dev.millrace.model.KeyFilter;
 import dev.millrace.model.Listed;
 import dev.millrace.model.NotFoundErrors;
+import dev.millrace.sync.DeletionPreview;
 import dev.millrace.sync.Destination;
 import dev.millrace.sync.ExtraFiles;
+import dev.millrace.sync.FileComparator;
 import dev.millrace.sync.FolderDiff;
 import dev.millrace.sync.KnownDrives;
 import dev.millrace.sync.LocalFileComparison;
 import dev.millrace.sync.Parallel;
 import dev.millrace.sync.StoredListing;
 import dev.millrace.sync.Uploads;
+import dev.millrace.sync.VerifiedFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.DirectoryNotEmptyException;
@@ -33,12 +40,14 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /// One run of `millrace sync`, in either direction. The first pass copies everything that is
 /// missing or different. With `--delete`, a second pass over both sides removes what only the
 /// target has. That pass runs only if nothing failed, because an entry that couldn't be read may
-/// still exist.
+/// still exist. It removes only files that a [DeletionPreview] found before the first pass.
 ///
 /// A download can be blocked by a local folder that has the file's name, or by a local file that
 /// has the name of one of its parent folders. It is then postponed until the second pass has
@@ -47,17 +56,28 @@ final class Sync {
   private final Session session;
   private final dev.millrace.client.Files files;
   private final FolderUpload.Settings settings;
+  private final Options options;
   private final boolean delete;
 
   /// Whether the local file system may have stored a downloaded file under a different name than
   /// the one requested. For example, HFS+ decomposes accented letters, and FAT drops trailing dots.
   private boolean namesMayBeRewritten;
 
-  Sync(Session session, FolderUpload.Settings settings, boolean delete) {
+  private boolean previewFailed;
+
+  /// The command's flags.
+  ///
+  /// @param checksum whether to read even the files that an earlier run has verified
+  /// @param overwrite whether to replace newer files in the target
+  /// @param confirmed whether to delete without asking
+  record Options(boolean delete, boolean checksum, boolean overwrite, boolean confirmed) {}
+
+  Sync(Session session, FolderUpload.Settings settings, Options options) {
+    this.options = options;
     this.session = session;
     this.files = session.files();
     this.settings = settings;
-    this.delete = delete;
+    this.delete = options.delete();
   }
 
   /// Copies from the local folder to the store. With `--delete`, the stored files of a drive that
@@ -73,11 +93,15 @@ final class Sync {
       // Once the new drive's files are uploaded, the swap may no longer be detectable.
       drives.save();
     }
+    Set<String> deletable =
+        delete ? previewUpload(source, links, target, drives, allowMissingDrive) : Set.of();
+    var verified = new VerifiedFiles(session.home(), source, target);
+    boolean finished = false;
     try (TransferReport report =
         TransferReport.ofSync(session, TransferReport.Direction.UPLOAD, settings.dryRun())) {
       var uploads = new Uploads(files, session.stop(), /* requireAllCopies= */ false);
       var _ =
-          new FolderUpload(session, uploads, report, settings)
+          new FolderUpload(session, uploads, report, settings, comparator(verified))
               .run(first, target.bucket(), target.prefix(), drives::recordFile);
       if (mayDelete(report.failures())) {
         var extras = new ExtraFiles(files, target, session.stop(), session::printNotice);
@@ -87,7 +111,10 @@ final class Sync {
               settings.filter(),
               _ -> {},
               extra -> {
-                if (!drives.isOnAbsentDrive(target.path(extra)) || allowMissingDrive) {
+                String path = target.path(extra);
+                if ((!drives.isOnAbsentDrive(path) || allowMissingDrive)
+                    && (extra.folderMarker() || deletable.contains(path))) {
+                  drives.confirmMissing(path);
                   parallel.start(/* sizeBytes= */ 0, () -> remove(extras, extra, report));
                 }
               });
@@ -98,7 +125,9 @@ final class Sync {
         }
       }
       report.summarise();
+      finished = true;
     } finally {
+      save(verified, finished);
       if (!settings.dryRun()) {
         drives.save();
       }
@@ -106,11 +135,88 @@ final class Sync {
     drives.problems().forEach(problem -> session.report(ErrorCode.PRECONDITION_FAILED, problem));
   }
 
-  private boolean mayDelete(long failures) {
-    if (delete && failures > 0) {
-      session.printNotice("nothing was removed because some files could not be read or copied");
+  /// Returns the stored files that may be deleted, after asking the user if necessary.
+  private Set<String> previewUpload(
+      Path source,
+      SymlinkMode links,
+      Destination target,
+      KnownDrives drives,
+      boolean allowMissingDrive) {
+    var stored = new ObjectName(target.bucket(), target.prefix());
+    DeletionPreview preview;
+    try {
+      preview =
+          DeletionPreview.ofUpload(
+              new ExtraFiles(files, target, session.stop(), _ -> {}),
+              tree(source, links),
+              settings.filter(),
+              path -> allowMissingDrive || !drives.protects(path));
+    } catch (MillraceException _) {
+      // The upload runs into the same failure and reports it, after copying what it can.
+      previewFailed = true;
+      return Set.of();
     }
-    return delete && failures == 0;
+    // The files of an absent drive are either kept, or covered by `--allow-missing-drive`.
+    List<String> losses = preview.losses().stream().filter(it -> !drives.protects(it)).toList();
+    if (!losses.isEmpty() && preview.losesMostFiles()) {
+      confirm(preview, stored.toString(), "");
+    } else if (!allowMissingDrive && losses.stream().anyMatch(drives::isInDoubt)) {
+      confirm(preview, stored.toString(), ", and the drive may have been swapped for another");
+    }
+    return preview.paths();
+  }
+
+  /// Returns the local files that may be deleted, after asking the user if necessary.
+  private Set<String> previewDownload(ObjectName source, Path target) {
+    var preview = DeletionPreview.ofDownload(diff(localTreeWithoutFollowingLinks(target), source));
+    if (preview.losesMostFiles()) {
+      confirm(preview, PathNames.shown(target), "");
+    }
+    return preview.paths();
+  }
+
+  private void confirm(DeletionPreview preview, String target, String doubt) {
+    if (options.confirmed()) {
+      return;
+    }
+    String consequence =
+        "%s: --delete would remove %d of its %s, such as %s%s"
+            .formatted(
+                target,
+                preview.paths().size(),
+                Printable.count(preview.targetCount(), "file"),
+                preview.losses().getFirst(),
+                doubt);
+    if (settings.dryRun()) {
+      session.printNotice(consequence + ": this needs a confirmation, or --yes");
+    } else {
+      Confirmation.require(session, consequence);
+    }
+  }
+
+  private FileComparator comparator(VerifiedFiles verified) {
+    return new FileComparator(
+        files,
+        options.checksum() ? Optional.empty() : Optional.of(verified),
+        options.overwrite(),
+        session.stop(),
+        Clock.system());
+  }
+
+  private void save(VerifiedFiles verified, boolean finished) {
+    if (!settings.dryRun() && !options.checksum()) {
+      verified.save(/* sawAllFiles= */ finished && settings.filter().equals(KeyFilter.ALL));
+    }
+  }
+
+  private boolean mayDelete(long failures) {
+    String refusal = "nothing was removed because some files could not be read or copied";
+    if (delete && failures > 0) {
+      session.printNotice(refusal);
+    } else if (previewFailed) {
+      session.report(ErrorCode.IO_ERROR, refusal + ": run the command again");
+    }
+    return delete && failures == 0 && !previewFailed;
   }
 
   /// Deletes a stored object. If it has changed since it was listed, a failure is reported instead.
@@ -141,10 +247,15 @@ final class Sync {
           target + ": no such folder: all objects would be downloaded to it");
     }
     KeyFolder folder = new KeyFolder(target);
+    Set<String> deletable = delete ? previewDownload(source, target) : Set.of();
+    var verified =
+        new VerifiedFiles(session.home(), target, new Destination(source.bucket(), source.path()));
+    FileComparator comparator = comparator(verified);
+    boolean finished = false;
     try (TransferReport report =
             TransferReport.ofSync(session, TransferReport.Direction.DOWNLOAD, settings.dryRun());
         Parallel parallel = new Parallel(session.stop())) {
-      FolderDownload download = new FolderDownload(session, folder);
+      FolderDownload download = new FolderDownload(session, folder, Optional.of(comparator));
       List<FolderDiff.Step.Pair> blocked = new ArrayList<>();
       Map<String, Listed> folders = new LinkedHashMap<>();
       FolderDiff sides =
@@ -158,7 +269,7 @@ final class Sync {
           case FolderDiff.Step.Pair pair when isBlocked(pair, target) -> blocked.add(pair);
           case FolderDiff.Step.Pair pair -> {
             if (pair.stored().isPresent()) {
-              downloadIfDifferent(download, source, pair, parallel, report);
+              downloadIfDifferent(download, comparator, source, pair, parallel, report);
             }
           }
         }
@@ -170,20 +281,23 @@ final class Sync {
         reportRewrittenNames(source, target, report);
       }
       if (mayDelete(report.failures())) {
-        removeLocal(target, source, report);
+        removeLocal(target, source, deletable, report);
         // Empty folders may still be in the way of the postponed downloads.
         blocked.stream()
             .map(pair -> PathNames.parse(target, pair.path()))
             .filter(path -> hasNoLinkAbove(path, target))
             .forEach(Sync::removeEmptyFolders);
       }
-      download(blocked, source, target, report);
+      download(blocked, comparator, source, target, report);
       if (!settings.dryRun()) {
         // Create a local folder for each stored folder marker, so that empty folders appear too.
         folders.forEach(
             (path, marker) -> download.start(source.bucket(), marker, path, parallel, report));
       }
       report.summarise();
+      finished = true;
+    } finally {
+      save(verified, finished);
     }
   }
 
@@ -232,13 +346,19 @@ final class Sync {
 
   /// Runs the downloads that were postponed until after the `--delete` pass.
   private void download(
-      List<FolderDiff.Step.Pair> pairs, ObjectName source, Path target, TransferReport report) {
+      List<FolderDiff.Step.Pair> pairs,
+      FileComparator comparator,
+      ObjectName source,
+      Path target,
+      TransferReport report) {
     if (pairs.isEmpty()) {
       return;
     }
-    FolderDownload download = new FolderDownload(session, new KeyFolder(target));
+    FolderDownload download =
+        new FolderDownload(session, new KeyFolder(target), Optional.of(comparator));
     try (Parallel parallel = new Parallel(session.stop())) {
-      pairs.forEach(pair -> downloadIfDifferent(download, source, pair, parallel, report));
+      pairs.forEach(
+          pair -> downloadIfDifferent(download, comparator, source, pair, parallel, report));
       parallel.finish();
     }
     download.makeLinks(report);
@@ -283,6 +403,7 @@ final class Sync {
 
   private void downloadIfDifferent(
       FolderDownload download,
+      FileComparator comparator,
       ObjectName source,
       FolderDiff.Step.Pair pair,
       Parallel parallel,
@@ -300,8 +421,11 @@ final class Sync {
     LocalFile local = pair.local().get();
     // Compare the content first, which may read the whole local file. If only the attributes
     // differ, they are updated without a download.
-    boolean same = LocalFileComparison.sameBytes(local, stored, settings.byTime(), session.stop());
-    if (same && LocalFileComparison.sameAttributes(local, stored)) {
+    FileComparator.Target found = comparator.ofDownload(local, source.bucket(), stored);
+    boolean same = found == FileComparator.Target.SAME_CONTENT;
+    if (found == FileComparator.Target.NEWER) {
+      report.keptNewer(local.path());
+    } else if (same && LocalFileComparison.sameAttributes(local, stored)) {
       report.unchanged();
     } else if (settings.dryRun()) {
       report.wouldRead(source.bucket(), stored);
@@ -318,7 +442,8 @@ final class Sync {
   }
 
   /// The `--delete` pass of a download: removes the local files that have no stored object.
-  private void removeLocal(Path target, ObjectName source, TransferReport report) {
+  private void removeLocal(
+      Path target, ObjectName source, Set<String> deletable, TransferReport report) {
     FolderDiff sides = diff(localTreeWithoutFollowingLinks(target), source);
     while (sides.hasNext()) {
       session.stop().check();
@@ -326,7 +451,7 @@ final class Sync {
         case FolderDiff.Step.Skipped _, FolderDiff.Step.Reserved _ -> {}
         case FolderDiff.Step.Failed failed -> throw failed.error();
         case FolderDiff.Step.Pair pair -> {
-          if (pair.stored().isEmpty()) {
+          if (pair.stored().isEmpty() && deletable.contains(pair.path())) {
             Path path = pair.local().orElseThrow().path();
             try {
               if (!settings.dryRun()) {

@@ -11,6 +11,7 @@ import dev.millrace.cli.command.Session;
 import dev.millrace.cli.command.Syntax;
 import dev.millrace.cli.command.UsageException;
 import dev.millrace.cli.show.Printable;
+import dev.millrace.local.OutsideLinks;
 import dev.millrace.local.SymlinkMode;
 import dev.millrace.model.KeyFilter;
 import dev.millrace.sync.Destination;
@@ -24,6 +25,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// Makes a folder in the store equal to a local folder, or the other way round. It copies what is
 /// missing or different, and removes something only with `--delete`. The exception is `--watch`,
@@ -39,6 +41,8 @@ public final class SyncCommand implements Command {
   public void define(Syntax syntax) {
     syntax
         .flag("Delete files from the target that don't exist in the source", "--delete")
+        .flag("With --delete, don't ask before deleting most of the target", "-y", "--yes")
+        .flag("Also replace files that are newer in the target", "--overwrite")
         .flag(
             "With --delete, also delete the stored files of a drive that is no longer mounted, or was swapped for another",
             "--allow-missing-drive")
@@ -47,7 +51,7 @@ public final class SyncCommand implements Command {
             "--no-delete")
         .flag("Show what would happen without changing anything", "-n", "--dry-run")
         .flag(
-            "Compare each local file with the stored checksum, even if its size and modification time match. To verify the stored data itself, use 'millrace scrub'",
+            "Compare each local file with the stored checksum, even if it shows no sign of a change. To verify the stored data itself, use 'millrace scrub'",
             "-c",
             "--checksum")
         .flag(
@@ -92,16 +96,24 @@ public final class SyncCommand implements Command {
     String source = arguments.word(0);
     String target = arguments.word(1);
     FolderUpload.Settings settings =
-        new FolderUpload.Settings(
-            SelectionOptions.filter(arguments),
-            /* byTime= */ !arguments.flag("--checksum"),
-            arguments.flag("--dry-run"));
-    boolean delete = arguments.flag("--delete");
+        new FolderUpload.Settings(SelectionOptions.filter(arguments), arguments.flag("--dry-run"));
+
+    var flags =
+        new Sync.Options(
+            arguments.flag("--delete"),
+            arguments.flag("--checksum"),
+            arguments.flag("--overwrite"),
+            arguments.flag("--yes"));
     boolean watch = arguments.flag("--watch");
     if (watch) {
       arguments.rejectIfPresent(
           List.of("--dry-run"),
           "%s can't be used with --watch: leave out --watch to preview the changes");
+      arguments.rejectIfPresent(
+          List.of("--yes"),
+          "%s can't be used with --watch: use --confirm-missing when the watcher reports missing files");
+      arguments.rejectIfPresent(
+          List.of("--overwrite"), "%s can't be used with --watch: run it once without --watch");
     } else {
       arguments.rejectIfPresent(
           List.of("--settle", "--alert-after"),
@@ -125,7 +137,7 @@ public final class SyncCommand implements Command {
             new WatchOptions(
                 folder,
                 stored,
-                settings.byTime(),
+                !flags.checksum(),
                 settleTime(arguments),
                 markers(arguments),
                 deletion(arguments),
@@ -135,7 +147,10 @@ public final class SyncCommand implements Command {
       } else if (arguments.flag("--check")) {
         new CheckReport(session, folder, stored).run();
       } else {
-        new Sync(session, settings, delete)
+        if (links == SymlinkMode.INSIDE) {
+          OutsideLinks.requireNone(Stream.of(folder.walk()), session.stop());
+        }
+        new Sync(session, settings, flags)
             .upload(local, links, stored, arguments.flag("--allow-missing-drive"));
       }
     } else if (watch) {
@@ -148,7 +163,7 @@ public final class SyncCommand implements Command {
       arguments.rejectIfPresent(
           List.of("--links", "--allow-missing-drive"),
           "%s only applies to uploads: remove the option");
-      new Sync(session, settings, delete)
+      new Sync(session, settings, flags)
           .downloadAll(ObjectName.parse(source).asFolder(), session.outputPath(target));
     }
   }

@@ -3,6 +3,7 @@ package dev.millrace.cli.files;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.millrace.base.ByteUnits;
 import dev.millrace.base.Clock;
+import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.cli.command.Session;
 import dev.millrace.cli.show.JsonOut;
@@ -72,6 +73,9 @@ public final class TransferReport implements AutoCloseable {
 
   @GuardedBy("this")
   private long failedCount;
+
+  @GuardedBy("this")
+  private long keptCount;
 
   private TransferReport(
       Session session,
@@ -211,13 +215,39 @@ public final class TransferReport implements AutoCloseable {
     }
   }
 
+  /// Reports a stored file that isn't replaced, because it is newer than the local one.
+  synchronized void keptNewer(BucketName bucket, ObjectKey key) {
+    if (asJson) {
+      printAction("kept", "", bucket, key);
+    }
+    kept(bucket + "/" + key, "local");
+  }
+
+  /// Reports a local file that isn't replaced, because it is newer than the stored one.
+  synchronized void keptNewer(Path target) {
+    if (asJson) {
+      printAction("kept", "", PathNames.shown(target));
+    }
+    kept(PathNames.shown(target), "stored");
+  }
+
+  @GuardedBy("this")
+  private void kept(String name, String source) {
+    keptCount++;
+    session.report(
+        ErrorCode.PRECONDITION_FAILED,
+        "%s: kept, because it differs from the %s file and is newer: add --overwrite to replace it"
+            .formatted(name, source));
+  }
+
   synchronized void failed(MillraceException error) {
     failedCount++;
     session.report(error);
   }
 
+  /// The number of files that weren't transferred, because of an error or a newer target.
   synchronized long failures() {
-    return failedCount;
+    return failedCount + keptCount;
   }
 
   /// Prints the totals, unless the output is JSON or this was an upload in which every file failed.
@@ -236,6 +266,7 @@ public final class TransferReport implements AutoCloseable {
             + total(updatedCount, "with another time or mode")
             + total(unchangedCount, "unchanged")
             + total(removedCount, dryRun ? "to remove" : "removed")
+            + total(keptCount, "newer and kept")
             + total(failedCount, "failed"));
   }
 

@@ -43,7 +43,7 @@ final class WholeMove {
   private static final String MERGE = "--merge";
   private static final String CONFLICTS = "--conflicts";
   private static final String LEAVE_RIGHTS = "--leave-rights";
-  private static final String YES = "--yes";
+  static final String YES = "--yes";
   private static final String DRY_RUN = "--dry-run";
 
   private final Arguments arguments;
@@ -66,7 +66,8 @@ final class WholeMove {
             CONFLICTS)
         .flag("With --whole, leave permissions and policy statements at the old name", LEAVE_RIGHTS)
         .flag(
-            "With --whole, proceed even if the move changes who has access or leaves something behind",
+            "Don't ask before replacing a file in an unversioned bucket. With --whole, proceed even if the move changes who has access or leaves something behind",
+            "-y",
             YES)
         .flag("With --whole, show what would happen without moving anything", DRY_RUN);
   }
@@ -74,9 +75,9 @@ final class WholeMove {
   /// Rejects the options that require `--whole`. A plain move would ignore them and overwrite
   /// files.
   static void rejectOptionsThatNeedWhole(Arguments arguments) {
-    if (Stream.of(CONFLICTS, MERGE, LEAVE_RIGHTS, YES, DRY_RUN).anyMatch(arguments::flag)) {
+    if (Stream.of(CONFLICTS, MERGE, LEAVE_RIGHTS, DRY_RUN).anyMatch(arguments::flag)) {
       throw new UsageException(
-          "--merge, --conflicts, --leave-rights, --yes and --dry-run need --whole: add it");
+          "--merge, --conflicts, --leave-rights and --dry-run need --whole: add it");
     }
   }
 

@@ -28,7 +28,7 @@ final class CutOptions {
     return syntax
         .value(
             "auto|lines|csv|fasta|fastq|records|bytes|whole|none",
-            "How to split the input into pieces. 'whole' runs the command once per file, and 'none' once for all files (default: auto, which detects each file's format)",
+            "Run the command on each piece of the input, and join the outputs. 'auto' detects each file's format, 'whole' runs the command once per file, and 'none' once for all files (default: split only where that can't change the result)",
             SPLIT)
         .value("TEXT", "Start a new record at each line that begins with TEXT", START)
         .value("TEXT", "End a record at each line that begins with TEXT", END)
@@ -81,7 +81,10 @@ final class CutOptions {
     }
     List<String> recordOptions = Stream.of(START, END, LINES).filter(arguments::flag).toList();
     Cut.Unit unit =
-        unit(arguments.value(SPLIT).orElse(recordOptions.isEmpty() ? "auto" : "records"));
+        arguments
+            .value(SPLIT)
+            .map(CutOptions::unit)
+            .orElse(recordOptions.isEmpty() ? Cut.Unit.EXACT : Cut.Unit.RECORDS);
     if (unit == Cut.Unit.RECORDS && recordOptions.isEmpty()) {
       throw new UsageException(
           "--split records: add --record-end TEXT, --record-start TEXT or --record-lines N");

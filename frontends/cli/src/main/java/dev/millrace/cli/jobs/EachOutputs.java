@@ -6,6 +6,7 @@ import dev.millrace.base.Digests;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
+import dev.millrace.cli.command.Arguments;
 import dev.millrace.cli.command.ObjectName;
 import dev.millrace.cli.command.Session;
 import dev.millrace.cli.command.UsageException;
@@ -34,8 +35,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// The local output folder of `run --each`, which receives one output per input. An *output* is the
 /// result for one input, and is either a file or a folder of files.
@@ -44,7 +47,8 @@ import java.util.stream.Collectors;
 /// inputs. Their key prefix stays the same when the command is repeated, so the node can tell which
 /// outputs are up to date. This class then downloads the outputs that the local folder lacks, and
 /// removes outdated files from earlier runs, which a manifest ([WrittenFiles]) keeps track of.
-/// Outputs whose inputs no longer exist (*orphans*) are reported, or removed with `--prune`.
+/// Unless `--replace` is given, an output is left out if it would displace any other file. Outputs
+/// whose inputs no longer exist (*orphans*) are reported, or removed with `--prune`.
 final class EachOutputs implements RunOutput {
   private final Path folder;
   private final KeyFolder target;
@@ -56,6 +60,7 @@ final class EachOutputs implements RunOutput {
 
   private final boolean outputsAreFolders;
   private final boolean prune;
+  private final boolean replace;
   private boolean someFailed;
 
   private EachOutputs(
@@ -64,14 +69,15 @@ final class EachOutputs implements RunOutput {
       InputNames inputs,
       Map<String, String> outputs,
       boolean outputsAreFolders,
-      boolean prune) {
+      Arguments options) {
     this.folder = folder;
     this.target = new KeyFolder(folder);
     this.storedPrefix = storedPrefix;
     this.inputs = inputs;
     this.outputs = outputs;
     this.outputsAreFolders = outputsAreFolders;
-    this.prune = prune;
+    this.prune = options.flag(RunArguments.PRUNE);
+    this.replace = options.flag(RunArguments.REPLACE);
   }
 
   /// Returns the local folder given with `-o`, or empty if the output is in the store.
@@ -90,7 +96,7 @@ final class EachOutputs implements RunOutput {
       Path folder,
       Program program,
       boolean outputsAreFolders,
-      boolean prune,
+      Arguments options,
       RunInputs inputs,
       Session session) {
     InputNames names = inputs.names();
@@ -106,7 +112,7 @@ final class EachOutputs implements RunOutput {
         String.join("\0", program.toString(), absolute.toString(), session.home().toString());
     String id = "each-" + Text.hex(Digests.sha256().digest(job.getBytes(UTF_8)));
     ObjectName storedPrefix = new ObjectName(BucketName.INPUTS, id + "/");
-    return new EachOutputs(folder, storedPrefix, names, outputs, outputsAreFolders, prune);
+    return new EachOutputs(folder, storedPrefix, names, outputs, outputsAreFolders, options);
   }
 
   @Override
@@ -142,23 +148,63 @@ final class EachOutputs implements RunOutput {
   ///   prepends
   private void download(String prefix, Session session) {
     Map<Written, Listed> current = currentOutputFiles(prefix, session);
-    WrittenFiles written = new WrittenFiles(LocalInputs.realPath(folder), session);
-    current.keySet().forEach(written::add);
-    removeOutdated(written, current.keySet());
-    handleOrphans(written, session);
-    // Save the manifest before downloading, so that an interrupt leaves no file that it lacks.
-    written.save();
+    WrittenFiles written = WrittenFiles.ofEach(folder, session);
     var names = new LocalNames(folder);
+    Map<Written, Listed> missing = new LinkedHashMap<>(current);
+    missing
+        .entrySet()
+        .removeIf(it -> isUpToDate(names, it.getKey().path(), it.getValue(), session));
+    Map<String, Path> blocked =
+        replace ? Map.of() : blockedOutputs(names, written, current.keySet(), missing.keySet());
+    blocked.values().forEach(file -> session.report(WrittenFiles.keptError(file)));
+    current.keySet().removeIf(file -> blocked.containsKey(file.output()));
+    missing.keySet().retainAll(current.keySet());
+    // A file keeps its old entry until it has been replaced, so that it is still recognized after
+    // an
+    // interrupt. All other entries are saved first, so that the manifest lacks no downloaded file.
+    Set<Written> replacing =
+        missing.keySet().stream()
+            .filter(file -> written.inputOf(file.path()).isPresent())
+            .collect(Collectors.toSet());
+    current.keySet().stream().filter(file -> !replacing.contains(file)).forEach(written::add);
+    removeOutdated(written, current.keySet(), blocked.keySet());
+    handleOrphans(written, session);
+    written.save();
     FolderDownload download = new FolderDownload(session, target);
     try (TransferReport report = TransferReport.ofFailures(session);
         Parallel parallel = new Parallel(session.stop())) {
-      current.forEach((file, listed) -> {
-        if (!isUpToDate(names, file.path(), listed, session)) {
-          download.start(storedPrefix.bucket(), listed, file.path(), parallel, report);
-        }
-      });
+      missing.forEach((file, listed) ->
+          download.start(storedPrefix.bucket(), listed, file.path(), parallel, report));
       parallel.finish();
     }
+    missing.forEach((file, listed) -> {
+      if (replacing.contains(file) && isUpToDate(names, file.path(), listed, session)) {
+        written.add(file);
+      }
+    });
+    written.save();
+  }
+
+  /// Returns the outputs that would replace or remove something other than an unchanged result of
+  /// their own input, each with one file that is in its way.
+  ///
+  /// @param missing the files of `current` that have to be downloaded
+  private Map<String, Path> blockedOutputs(
+      LocalNames names, WrittenFiles written, Set<Written> current, Set<Written> missing) {
+    Set<String> paths = current.stream().map(Written::path).collect(Collectors.toSet());
+    Map<String, Path> blocked = new TreeMap<>();
+    Stream.concat(
+            missing.stream()
+                .filter(file -> names.conflict(file.path()).isEmpty())
+                .filter(file -> written.isTaken(file.path(), file.input())),
+            removable(
+                written,
+                file ->
+                    !paths.contains(file.path())
+                        && !file.input().equals(outputs.getOrDefault(file.output(), file.input())))
+                .stream())
+        .forEach(file -> blocked.putIfAbsent(file.output(), PathNames.parse(folder, file.path())));
+    return blocked;
   }
 
   /// Returns the stored output files of the current inputs, in key order. Each file's manifest
@@ -179,12 +225,18 @@ final class EachOutputs implements RunOutput {
 
   /// Removes the files from earlier runs that are no longer part of their input's output. After a
   /// failed job, this is limited to the outputs that have stored files (see [#jobFailed]).
-  private void removeOutdated(WrittenFiles written, Set<Written> current) {
+  private void removeOutdated(WrittenFiles written, Set<Written> current, Set<String> blocked) {
+    Set<String> paths = current.stream().map(Written::path).collect(Collectors.toSet());
     Set<String> finished =
         someFailed
             ? current.stream().map(Written::output).collect(Collectors.toSet())
             : outputs.keySet();
-    removable(written, file -> finished.contains(file.output()) && !current.contains(file))
+    removable(
+            written,
+            file ->
+                finished.contains(file.output())
+                    && !blocked.contains(file.output())
+                    && !paths.contains(file.path()))
         .forEach(written::remove);
   }
 

@@ -18,7 +18,9 @@ import dev.millrace.model.ProgramSettings;
 import dev.millrace.model.TaskLimits;
 import dev.millrace.model.WithFiles;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /// Defines and parses the options of `millrace run` for shell commands (`--exec`). Commands that
@@ -81,8 +83,9 @@ public final class ExecutableOptions {
   /// Declares the options with their help texts. A `flag` has no value, a `value` option has one,
   /// and a `values` option can be repeated. `group` sets the help heading for the options after it.
   static void define(Syntax syntax) {
+    InputLinks.define(syntax);
     syntax
-        .value("CMD", "Run this shell command on each piece of the input", EXEC)
+        .value("CMD", "Run this bash command with the inputs on its standard input", EXEC)
         .flag(
             "Decompress gzip and zstd inputs before passing them to the program. Inputs are not split",
             UNPACK)
@@ -108,7 +111,7 @@ public final class ExecutableOptions {
             COMPANION)
         .value(
             "CMD",
-            "Pipe the combined output of --exec, in input order, through this command",
+            "Run --exec on each piece of the input, and pipe the combined output, in input order, through this command",
             "--reduce")
         .flag(
             "Sort the output lines by key and run --reduce in parallel. All lines with the same key go to the same task. The key is the text before the first tab",
@@ -118,7 +121,7 @@ public final class ExecutableOptions {
             "With --by-key, the character that ends the key, such as ' ' or ',' (default: a tab)",
             KEY_SEPARATOR)
         .flag(
-            "Collect the files that the command writes to its working directory, and store them under -o mr://BUCKET/PREFIX/. File names must be unique across tasks, so include the piece number, $MILLRACE_PIECE, in them",
+            "Collect the files that the command writes to its working directory, and store them under -o mr://BUCKET/PREFIX/. With --split, file names must be unique across tasks, so include the piece number, $MILLRACE_PIECE, in them",
             "--files")
         .values(
             "FILE",
@@ -210,7 +213,38 @@ public final class ExecutableOptions {
         arguments.value(ENVIRONMENT).map(word -> EnvironmentNames.resolveExisting(word, session));
     return bare.with(bare.settings().withEnvironmentArchive(environment))
         .withShipped(
-            arguments.values("--ship").stream().map(new ShippedUploads(session)::ship).toList());
+            arguments.values("--ship").stream()
+                .map(new ShippedUploads(session, InputLinks.of(arguments))::ship)
+                .toList());
+  }
+
+  /// Builds the program, taking each option that isn't given from an earlier one.
+  Executable program(Session session, Executable earlier) {
+    Executable given = program(session);
+    ProgramSettings now = given.settings();
+    ProgramSettings before = earlier.settings();
+    Map<String, String> variables = new HashMap<>(before.environment());
+    variables.putAll(now.environment());
+    ProgramSettings settings =
+        now.withEnvironment(variables)
+            .withUnpack(now.unpack() || before.unpack())
+            .withAsFile(now.asFile() || before.asFile())
+            .withKeepBraces(now.keepBraces() || before.keepBraces())
+            .withByKey(now.byKey() || before.byKey())
+            .withKeySeparator((arguments.flag(KEY_SEPARATOR) ? now : before).keySeparator())
+            .withOutputExtension(
+                (arguments.flag(OUTPUT_EXTENSION) ? now : before).outputExtension())
+            .withOkStatuses((arguments.flag("--ok-status") ? now : before).okStatuses())
+            .withCompanions((arguments.flag(COMPANION) ? now : before).companions())
+            .withFiles((arguments.flag(WITH) ? now : before).with())
+            .withEnvironmentArchive(now.environmentArchive().or(before::environmentArchive));
+    return new Executable(
+        given.command(),
+        given.cut(),
+        given.reduce().or(earlier::reduce),
+        given.files() || earlier.files(),
+        (arguments.flag("--ship") ? given : earlier).shipped(),
+        settings);
   }
 
   /// The settings that apply to instructions as well as to commands.

@@ -6,6 +6,7 @@ import dev.millrace.base.Text;
 import dev.millrace.cli.command.Session;
 import dev.millrace.cli.command.UsageException;
 import dev.millrace.local.LocalTree;
+import dev.millrace.local.OutsideLinks;
 import dev.millrace.local.PathNames;
 import dev.millrace.local.SpecialFiles;
 import dev.millrace.local.SymlinkMode;
@@ -31,6 +32,8 @@ final class LocalInputs {
   /// The include and exclude patterns that select the files in a folder.
   private final KeyFilter filter;
 
+  private final SymlinkMode links;
+
   private final Map<String, List<LocalTree.Found.File>> filesByArgument = new LinkedHashMap<>();
 
   // The real paths of the files and folders on the command line, for `refuseAsOutput`.
@@ -42,9 +45,10 @@ final class LocalInputs {
   /// The number of files found so far in all folders.
   private int count;
 
-  LocalInputs(Session session, KeyFilter filter) {
+  LocalInputs(Session session, KeyFilter filter, SymlinkMode links) {
     this.session = session;
     this.filter = filter;
+    this.links = links;
   }
 
   /// Records a file that was given directly as an input.
@@ -52,15 +56,14 @@ final class LocalInputs {
     namedFiles.add(realPath(file));
   }
 
-  /// Scans a folder, following symbolic links as a program that opens the files would.
+  /// Scans a folder. Fails if it has symbolic links that may not be followed, and lists them.
   ///
   /// @param includeEmptyFolders whether empty subfolders are inputs too
   void addFolder(String argument, boolean includeEmptyFolders) {
     List<String> empty = new ArrayList<>();
     Path root = session.path(argument);
     List<LocalTree.Found.File> found = new ArrayList<>();
-    LocalTree tree =
-        new LocalTree(root, session.home(), SymlinkMode.FOLLOW, filter, /* filterPrefix= */ "");
+    LocalTree tree = new LocalTree(root, session.home(), links, filter, /* filterPrefix= */ "");
     while (tree.hasNext()) {
       switch (tree.next()) {
         case LocalTree.Found.File file -> add(file, found, argument);
@@ -73,7 +76,12 @@ final class LocalInputs {
         }
         // A reserved entry is never read. An example is Millrace's own data directory.
         case LocalTree.Found.Reserved(_, Path path, String why) -> skip(path, why);
-        case LocalTree.Found.Failed(MillraceException error) -> throw error;
+        case LocalTree.Found.Failed(MillraceException error) -> {
+          if (links == SymlinkMode.INSIDE) {
+            OutsideLinks.requireNoneInInput(tree, session.stop());
+          }
+          throw error;
+        }
       }
     }
     if (found.isEmpty()) {

@@ -6,6 +6,7 @@ import dev.millrace.base.Text;
 import dev.millrace.cli.command.Session;
 import dev.millrace.local.PathArguments;
 import dev.millrace.local.PathNames;
+import dev.millrace.local.SymlinkMode;
 import dev.millrace.model.DeltaNames;
 import dev.millrace.model.KeyFilter;
 import dev.millrace.model.KeyPaths;
@@ -49,6 +50,7 @@ final class QueryUploads {
   }
 
   private final Session session;
+  private final SymlinkMode links;
   private final LocalDeltaTables deltaTables = new LocalDeltaTables();
   private final List<Checked> checked;
 
@@ -56,7 +58,8 @@ final class QueryUploads {
   ///
   /// @param output the local file for the query's result, if any. It is refused if it would replace
   ///   an input or become one
-  QueryUploads(List<StoredName> names, Optional<Path> output, Session session) {
+  QueryUploads(List<StoredName> names, Optional<Path> output, SymlinkMode links, Session session) {
+    this.links = links;
     this.session = session;
     this.checked = names.stream().filter(StoredName::local).map(this::checkLocalFiles).toList();
     output.ifPresent(path -> checked.forEach(files -> files.inputs().refuseAsOutput(path)));
@@ -89,7 +92,8 @@ final class QueryUploads {
   /// `t/ward=A`, then `*.parquet` becomes `../ward=A/*.parquet`. The labels then show the partition
   /// folder `ward=A`, and the table's log can be uploaded with the matching label `../_delta_log/`.
   static String throughDeltaTables(String sql, Session session) {
-    var uploads = new QueryUploads(List.of(), Optional.empty(), session);
+    // Nothing is uploaded here, so links may lead anywhere.
+    var uploads = new QueryUploads(List.of(), Optional.empty(), SymlinkMode.FOLLOW, session);
     String result = sql;
     for (StoredName name : new QueryText(sql).fileNames()) {
       Optional<String> folder =
@@ -210,7 +214,7 @@ final class QueryUploads {
         new Checked(
             written,
             expandHome(written),
-            new RunInputs(session, filter, /* useRelativeLabels= */ false));
+            new RunInputs(session, filter, links, /* useRelativeLabels= */ false));
     files
         .inputs()
         .check(List.of(files.path()), /* choices= */ List.of(), /* buildsArchive= */ false);

@@ -16,10 +16,12 @@ import dev.millrace.model.JobId;
 import dev.millrace.model.ObjectInfo;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.ParameterRows;
+import dev.millrace.tables.AmbiguousFileException;
 import dev.millrace.tables.Dialect;
 import dev.millrace.tables.Rows;
 import dev.millrace.tables.Source;
 import dev.millrace.tables.TableFile;
+import dev.millrace.tables.UnreadableTableException;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -91,6 +93,10 @@ record RowsFile(
             bytes.length,
             Text.hex(Digests.md5().digest(bytes)));
       }
+    } catch (AmbiguousFileException e) {
+      throw invalid(source, e.questions().getFirst().question() + ": save it as CSV in UTF-8");
+    } catch (UnreadableTableException e) {
+      throw new MillraceException(ErrorCode.BAD_INPUT, String.valueOf(e.getMessage()), e);
     } catch (IOException e) {
       throw invalid(source, "it can't be read (" + e.getMessage() + "): save it again as CSV");
     }

@@ -17,6 +17,7 @@ import dev.millrace.client.operation.RuleOperations;
 import dev.millrace.client.operation.RuleOperations.RuleDefinition;
 import dev.millrace.client.operation.RuleOperations.RuleOptions;
 import dev.millrace.model.BucketName;
+import dev.millrace.model.JobOptions;
 import dev.millrace.model.Priority;
 import dev.millrace.model.Program;
 import dev.millrace.model.TaskLimits;
@@ -37,6 +38,7 @@ final class RuleArguments {
   private static final String FINDINGS = "--findings";
 
   private static final String ANSWER = "--answer";
+  static final String RESET_OPTIONS = "--reset-options";
 
   /// Without `--exec`, `refuseWithoutCommand` rejects the options that only a command can use.
   /// These are exempt if the arguments give an SQL query.
@@ -79,6 +81,9 @@ final class RuleArguments {
             "none|link|details",
             "For analyse, what to send to alert recipients when a recording needs review (default: none)",
             FINDINGS)
+        .flag(
+            "For edit with --exec, drop the command's options that you don't repeat. By default they are kept",
+            RESET_OPTIONS)
         .value("USER", "Run the rule as this account (administrators only)", "--owner");
     ExecutableOptions.define(syntax);
     // After the program's name, an unknown option is an argument for that program.
@@ -122,8 +127,7 @@ final class RuleArguments {
     }
     Optional<String> keptJob =
         keepsProgram ? existing.flatMap(RuleDefinition::job) : Optional.empty();
-    Optional<JobRequest> existingJob =
-        keptJob.map(json -> JobJson.request(JsonObject.parse(json.getBytes(UTF_8))));
+    Optional<JobRequest> existingJob = keptJob.map(RuleArguments::parseJob);
     boolean isQuery =
         existingJob
             .map(job -> job.program().isQuery())
@@ -160,7 +164,8 @@ final class RuleArguments {
     }
     Optional<String> nextJob = keptJob;
     if (!keepsProgram && !isAnalysis) {
-      nextJob = Optional.of(job(program, executable, arguments, session));
+      nextJob =
+          Optional.of(job(program, executable, arguments, session, editedJob(arguments, existing)));
     } else if (existingJob.isPresent() && arguments.flag(ANSWER)) {
       Program query = withAnswers((Program.Instruction) existingJob.get().program(), arguments);
       nextJob = Optional.of(JobJson.withoutFiles(query, existingJob.get().options()));
@@ -177,6 +182,18 @@ final class RuleArguments {
         nextJob,
         options(arguments, existing.flatMap(RuleDefinition::options).orElse(RuleOptions.USUAL))
             .unlessUsual());
+  }
+
+  /// Returns the job whose options an edit keeps.
+  private static Optional<JobRequest> editedJob(
+      Arguments arguments, Optional<RuleDefinition> existing) {
+    return arguments.flag(RESET_OPTIONS)
+        ? Optional.empty()
+        : existing.flatMap(RuleDefinition::job).map(RuleArguments::parseJob);
+  }
+
+  private static JobRequest parseJob(String json) {
+    return JobJson.request(JsonObject.parse(json.getBytes(UTF_8)));
   }
 
   private static String name(BucketName bucket, String path) {
@@ -241,9 +258,26 @@ final class RuleArguments {
   /// Returns the rule's job as JSON. It has no inputs or output yet, because the rule adds those.
   ///
   /// @param words the program's name and arguments, or an empty list with `--exec`
+  /// @param earlier the job that is being edited, from which a command keeps its options
   private static String job(
-      List<String> words, ExecutableOptions executable, Arguments arguments, Session session) {
+      List<String> words,
+      ExecutableOptions executable,
+      Arguments arguments,
+      Session session,
+      Optional<JobRequest> earlier) {
     Priority priority = arguments.value("--priority").map(Priority::parse).orElse(Priority.NORMAL);
+    if (executable.hasCommand()
+        && earlier.isPresent()
+        && earlier.get().program() instanceof Program.Executable command) {
+      JobOptions before = earlier.get().options();
+      JobOptions given = executable.options(before.limits());
+      return JobJson.withoutFiles(
+          executable.program(session, command),
+          new JobOptions(
+              given.limits(),
+              given.unsandboxed() || before.unsandboxed(),
+              arguments.flag("--priority") ? priority : before.priority()));
+    }
     if (executable.hasCommand()) {
       return JobJson.withoutFiles(
           executable.program(session), executable.options(TaskLimits.USUAL).with(priority));

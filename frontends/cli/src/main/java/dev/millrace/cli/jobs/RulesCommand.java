@@ -127,14 +127,16 @@ public final class RulesCommand implements Command {
         new RuleChange(
             name, Optional.of(next).filter(it -> !it.equals(present)), arguments.value("--owner"));
     RuleStatus status = session.call(RuleOperations.EDIT_RULE, change);
-    // Options belong to the program, so an edit that gives the program again replaces all of them.
-    RuleProgramOptions.of(present)
-        .missingFrom(RuleProgramOptions.of(next))
-        .text()
-        .map(dropped ->
-            "warning: rule %s no longer has these options, which may change its results: %s. If you still need them, repeat this command with those options added"
-                .formatted(name, dropped))
-        .ifPresent(session::printNotice);
+    // Options are lost if an edit chooses another kind of program, or replaces a list of files.
+    if (!arguments.flag(RuleArguments.RESET_OPTIONS)) {
+      RuleProgramOptions.of(present)
+          .missingFrom(RuleProgramOptions.of(next))
+          .text()
+          .map(dropped ->
+              "warning: rule %s no longer has these options, which may change its results: %s. If you still need them, repeat this command with those options added"
+                  .formatted(name, dropped))
+          .ifPresent(session::printNotice);
+    }
     reportChange(
         change.definition().isPresent() || change.owner().isPresent()
             ? "changed"

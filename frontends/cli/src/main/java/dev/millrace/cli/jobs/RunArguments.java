@@ -22,11 +22,13 @@ record RunArguments(
   static final String EACH = "--each";
   static final String PRUNE = "--prune";
   static final String NO_CLOBBER = "--no-clobber";
+  static final String REPLACE = "--replace";
   private static final String PRIORITY = "--priority";
   static final Set<String> SINGLE_VALUE_OPTIONS =
       Set.of(
           OUTPUT,
           PRIORITY,
+          InputLinks.NAME,
           VolunteerOptions.VERIFY,
           ExecutableOptions.MAX_OUTPUT,
           ExecutableOptions.OUTPUT_EXTENSION);
@@ -43,6 +45,7 @@ record RunArguments(
           EACH,
           PRUNE,
           NO_CLOBBER,
+          REPLACE,
           VolunteerOptions.VOLUNTEERS);
 
   RunArguments {

@@ -1,10 +1,7 @@
 package dev.millrace.cli.jobs;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.millrace.base.ByteUnits;
-import dev.millrace.base.ErrorCode;
-import dev.millrace.base.MillraceException;
+import dev.millrace.cli.command.Confirmation;
 import dev.millrace.cli.command.Session;
 import dev.millrace.cli.command.UsageException;
 import dev.millrace.cli.show.Printable;
@@ -14,9 +11,6 @@ import dev.millrace.client.operation.WorkflowOperations.Cleanup;
 import dev.millrace.client.operation.WorkflowOperations.CleanupPlan;
 import dev.millrace.client.operation.WorkflowOperations.CleanupScope;
 import dev.millrace.client.operation.WorkflowOperations.FileTotal;
-import java.io.BufferedReader;
-import java.io.IOException;
-import java.io.InputStreamReader;
 import java.util.Optional;
 
 /// Implements `millrace runs clean`: it shows what would be deleted, asks, and deletes exactly
@@ -89,21 +83,10 @@ record RunCleanupDialog(CleanupScope scope, Session session) {
   }
 
   private void confirm() {
-    session.flush();
-    session.printNotice("this can't be undone: type yes to delete them");
-    try {
-      if (!"yes"
-          .equals(
-              new BufferedReader(new InputStreamReader(session.terminal().in(), UTF_8))
-                  .readLine())) {
-        throw new MillraceException(
-            ErrorCode.CANCELLED, "cleanup: it was not confirmed: nothing was deleted");
-      }
-    } catch (IOException e) {
-      throw new MillraceException(
-          ErrorCode.IO_ERROR,
-          "terminal: " + e.getMessage() + ": nothing was deleted; add --yes",
-          e);
-    }
+    Confirmation.ask(
+        session,
+        "this can't be undone: type yes to delete them",
+        "cleanup: it was not confirmed",
+        "deleted");
   }
 }

@@ -23,6 +23,7 @@ import dev.millrace.model.KeyFilter;
 import dev.millrace.model.KeyPattern;
 import dev.millrace.model.KeySelection;
 import dev.millrace.model.KeySelection.Reach;
+import dev.millrace.model.Overwrite;
 import dev.millrace.model.ParameterRows;
 import dev.millrace.model.Priority;
 import dev.millrace.model.Program;
@@ -45,6 +46,8 @@ import java.util.stream.Stream;
 /// kinds then take the same steps: check the inputs, open the output, upload any local inputs, and
 /// submit the job.
 public final class RunCommand implements Command {
+  private static final String REUSE = "--reuse";
+
   private final Supplier<String> runHelpPage;
 
   /// Creates the command. It handles `--help` itself, because the user may be asking about a
@@ -73,8 +76,14 @@ public final class RunCommand implements Command {
             "Run the --exec command once per row of this CSV file, instead of on input files. Each value is passed in an environment variable named after its column",
             ExecutableOptions.ROWS)
         .flag("With --each, delete outputs whose inputs no longer exist", RunArguments.PRUNE)
+        .flag(
+            "In an output folder, also replace files that someone wrote or edited, and with --each, results of other inputs",
+            RunArguments.REPLACE)
         .flag(NoClobber.HELP, RunArguments.NO_CLOBBER)
         .flag("Recompute the result instead of reusing an earlier one", "--fresh")
+        .flag(
+            "With --exec, reuse an earlier result of any command. By default, that happens only for pipelines of standard tools",
+            REUSE)
         .flag(
             "Print what the tasks write to standard error while they run, each line prefixed with its input",
             "--logs")
@@ -261,7 +270,9 @@ public final class RunCommand implements Command {
     }
     check(runRequest, session);
     NoClobber.check(runRequest.options(), runRequest.output(), runRequest.each(), session);
-    RunInputs inputs = new RunInputs(session, runRequest.filter(), runRequest.each());
+    RunInputs inputs =
+        new RunInputs(
+            session, runRequest.filter(), InputLinks.of(runRequest.options()), runRequest.each());
     inputs.check(
         runRequest.inputs(), runRequest.choices(), runRequest.archives() && !runRequest.each());
     Optional<RowsFile> rows = runRequest.rows().map(word -> RowsFile.read(word, session));
@@ -276,7 +287,7 @@ public final class RunCommand implements Command {
                 localFolder.orElseThrow(),
                 earlyProgram.get(),
                 runRequest.files(),
-                runRequest.has(RunArguments.PRUNE),
+                runRequest.options(),
                 inputs,
                 session)
             : open(runRequest, inputs, session)) {
@@ -293,8 +304,10 @@ public final class RunCommand implements Command {
               inputs.labels(),
               sink.storeDestination().map(ObjectName::bucket),
               sink.storeDestination().map(ObjectName::key),
-              NoClobber.apply(runRequest.options(), options),
-              runRequest.has("--fresh") ? JobRequest.Reuse.FRESH : JobRequest.Reuse.ALLOWED,
+              runRequest.has(RunArguments.REPLACE)
+                  ? options.with(Overwrite.ALWAYS)
+                  : NoClobber.apply(runRequest.options(), options),
+              reuse(runRequest),
               inputs.prefixes(),
               /* owner= */ Optional.empty(),
               runRequest.each()
@@ -313,6 +326,13 @@ public final class RunCommand implements Command {
               rows)
           .run(request, sink);
     }
+  }
+
+  private static JobRequest.Reuse reuse(RunRequest request) {
+    if (request.has("--fresh")) {
+      return JobRequest.Reuse.FRESH;
+    }
+    return request.has(REUSE) ? JobRequest.Reuse.ALWAYS : JobRequest.Reuse.ALLOWED;
   }
 
   private static RunOutput open(RunRequest request, RunInputs inputs, Session session) {
@@ -361,9 +381,17 @@ public final class RunCommand implements Command {
     if (request.inputs().stream().filter("-"::equals).count() > 1) {
       throw new UsageException("standard input is given twice: use '-' only once");
     }
+    if (request.has(REUSE) && request.has("--fresh")) {
+      throw new UsageException("--reuse and --fresh can't be combined: use only one of them");
+    }
     if (request.has(RunArguments.PRUNE) && !request.each()) {
       throw new UsageException(
           "option '--prune' works only with --each: add --each or remove the option");
+    }
+    if (request.has(RunArguments.REPLACE)
+        && (!(request.each() || request.files()) || request.has(RunArguments.NO_CLOBBER))) {
+      throw new UsageException(
+          "option '--replace' works only with an output folder and without --no-clobber: remove the option");
     }
     if (request.each() && request.inputs().contains("-")) {
       throw new UsageException(

@@ -24,6 +24,7 @@ import dev.millrace.local.LocalFile;
 import dev.millrace.local.LocalTree;
 import dev.millrace.local.PathNames;
 import dev.millrace.local.SpecialFiles;
+import dev.millrace.local.SymlinkMode;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.CompanionRule;
 import dev.millrace.model.EachNames;
@@ -87,12 +88,14 @@ public final class RunInputs {
   private boolean labelsAreArchivePaths;
 
   /// @param filter selects among the objects under prefixes, and those that match wildcards
+  /// @param links which symbolic links in local folders are followed
   /// @param useRelativeLabels whether to label inputs with relative paths, such as `a.txt` for
   ///   `logs/a.txt`. This is for jobs that name their outputs after the labels. If false, the label
   ///   is the argument as typed, followed for a folder by the file's path within it
-  public RunInputs(Session session, KeyFilter filter, boolean useRelativeLabels) {
+  public RunInputs(
+      Session session, KeyFilter filter, SymlinkMode links, boolean useRelativeLabels) {
     this.useRelativeLabels = useRelativeLabels;
-    this.local = new LocalInputs(session, filter);
+    this.local = new LocalInputs(session, filter, links);
     this.session = session;
     this.files = session.files();
     this.options = new SelectionOptions(Reach.OBJECT, filter);

@@ -132,8 +132,8 @@ final class RunSubmission {
     session.stop().check();
     JobProgress submitted = jobs.submit(request);
     rows.ifPresent(table -> table.recordSource(submitted.job().id(), session));
-    RunNotices.printAtStart(request.program(), submitted.job(), session);
-    RunNotices.warnIfCompressJoinsInputs(request, submitted.job(), session);
+    RunNotices.printAtStart(submitted.job(), session);
+
     RunNotices.printNewNotes(submitted, List.of(), session);
     return submitted;
   }

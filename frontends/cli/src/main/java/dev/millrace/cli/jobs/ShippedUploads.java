@@ -14,6 +14,7 @@ import dev.millrace.local.LocalErrors;
 import dev.millrace.local.LocalFile;
 import dev.millrace.local.LocalTree;
 import dev.millrace.local.PathNames;
+import dev.millrace.local.SymlinkMode;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.KeyFilter;
 import dev.millrace.model.ObjectInfo;
@@ -44,8 +45,10 @@ final class ShippedUploads {
   private static final LocalDateTime FIXED_ENTRY_TIME = LocalDateTime.of(2000, 1, 1, 0, 0);
 
   private final Session session;
+  private final SymlinkMode links;
 
-  ShippedUploads(Session session) {
+  ShippedUploads(Session session, SymlinkMode links) {
+    this.links = links;
     this.session = session;
   }
 
@@ -76,7 +79,7 @@ final class ShippedUploads {
   /// Writes a folder as a ZIP archive. The same files always produce the same bytes, so that a
   /// repeated job is recognised as the same job.
   private void pack(String word, OutputStream archive) throws IOException {
-    LocalInputs folder = new LocalInputs(session, KeyFilter.ALL);
+    LocalInputs folder = new LocalInputs(session, KeyFilter.ALL, links);
     folder.addFolder(word, false);
     List<LocalTree.Found.File> files = folder.filesIn(word);
     if (files.size() > Shipped.FOLDER_FILES

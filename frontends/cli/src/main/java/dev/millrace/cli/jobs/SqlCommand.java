@@ -20,11 +20,11 @@ import dev.millrace.sql.QueryText;
 import dev.millrace.sql.ResultFormat;
 import dev.millrace.sql.ResultTable;
 import dev.millrace.sql.StoredName;
+import dev.millrace.tables.InvalidTextException;
+import dev.millrace.tables.TextFile;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -35,11 +35,12 @@ import java.util.Optional;
 public final class SqlCommand implements Command {
   @Override
   public void define(Syntax syntax) {
+    InputLinks.define(syntax);
     syntax
         .value("FILE", "Read the query from this file (- for standard input)", "--file")
         .flag("Print all rows as CSV (default: show the first rows as a table)", "--csv")
         .flag(
-            "In CSV and TSV output, add ' before any text that a spreadsheet would treat as a formula",
+            "In CSV and TSV output, add ' before any text that a spreadsheet would treat as a formula, and a byte order mark for Excel",
             "--spreadsheet")
         .value(
             "OUT",
@@ -102,6 +103,7 @@ public final class SqlCommand implements Command {
         new QueryUploads(
             query.text().fileNames(),
             output.filter(name -> !name.startsWith(StoredName.SCHEME)).map(session::path),
+            InputLinks.of(arguments),
             session);
     var table = new ByteArrayOutputStream();
     try (RunOutput sink =
@@ -189,12 +191,9 @@ public final class SqlCommand implements Command {
     try (InputStream in =
         file.get().equals("-") ? session.terminal().in() : Files.newInputStream(path)) {
       // A character has at most four bytes, so any longer input exceeds the query limit anyway.
-      return UTF_8
-          .newDecoder()
-          .decode(ByteBuffer.wrap(in.readNBytes(4 * QueryText.MAX_CHARS)))
-          .toString();
-    } catch (CharacterCodingException e) {
-      throw ValueParser.invalidValue("--file", file.get(), "not valid UTF-8: save it as UTF-8");
+      return TextFile.decode(in.readNBytes(4 * QueryText.MAX_CHARS));
+    } catch (InvalidTextException e) {
+      throw ValueParser.invalidValue("--file", file.get(), e.getMessage() + ": save it as UTF-8");
     } catch (IOException e) {
       throw LocalErrors.reading(path, e);
     }

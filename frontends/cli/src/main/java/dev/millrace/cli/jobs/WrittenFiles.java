@@ -3,6 +3,8 @@ package dev.millrace.cli.jobs;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.millrace.base.Digests;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import dev.millrace.cli.command.Session;
 import dev.millrace.cli.show.Printable;
@@ -23,18 +25,20 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
-/// The manifest of the files that `millrace run --each` has written into one local output folder.
-/// When outdated outputs are removed, only files in the manifest are ever deleted. Not thread-safe.
+/// The manifest of the files that `run --each` or `analyse` has written into one local output
+/// folder. It tells earlier results from files that a person wrote or changed, and says which input
+/// each result came from. Not thread-safe.
 ///
 /// The manifest isn't stored in the output folder, where it would become an input of the next
 /// command that reads that folder. It is a properties file in Millrace's data directory (the home),
 /// named after the SHA-256 of the output folder's path. Each key is a file's path, and its value is
 /// `md5`, `output` and `input`, separated by NUL characters.
-final class WrittenFiles {
+public final class WrittenFiles {
   private static final String MANIFEST_FOLDER = "outputs";
   private static final String SEPARATOR = "\0";
 
@@ -45,7 +49,7 @@ final class WrittenFiles {
   /// @param md5 the MD5 of the bytes that were written
   /// @param output the path of the input's output: this file itself, or the folder that contains it
   /// @param input the full name of the input file that it was produced from (see [InputNames])
-  record Written(String path, String md5, String output, String input) {}
+  public record Written(String path, String md5, String output, String input) {}
 
   private final Path folder;
   private final Path manifestFolder;
@@ -53,14 +57,23 @@ final class WrittenFiles {
   private final Session session;
   private final Map<String, Written> files = new TreeMap<>();
 
-  /// @param folder the output folder, with symbolic links resolved
-  WrittenFiles(Path folder, Session session) {
-    this.folder = folder;
+  /// Loads the manifest of `run --each` for an output folder.
+  static WrittenFiles ofEach(Path folder, Session session) {
+    return new WrittenFiles(folder, "", session);
+  }
+
+  /// Loads the manifest of `analyse` for an output folder.
+  public static WrittenFiles ofAnalyses(Path folder, Session session) {
+    return new WrittenFiles(folder, "-analyses", session);
+  }
+
+  private WrittenFiles(Path outputFolder, String suffix, Session session) {
+    this.folder = LocalInputs.realPath(outputFolder);
     this.session = session;
     this.manifestFolder = session.home().resolve(MANIFEST_FOLDER);
     this.manifestFile =
         manifestFolder.resolve(
-            Text.hex(Digests.sha256().digest(folder.toString().getBytes(UTF_8))));
+            Text.hex(Digests.sha256().digest(folder.toString().getBytes(UTF_8))) + suffix);
     if (Files.exists(manifestFile)) {
       load();
     }
@@ -81,7 +94,7 @@ final class WrittenFiles {
     }
   }
 
-  void save() {
+  public void save() {
     Properties saved = new Properties();
     for (Written file : files.values()) {
       saved.setProperty(
@@ -108,11 +121,44 @@ final class WrittenFiles {
 
   /// Adds or replaces an entry. A path that is invalid on this platform, or that could lead outside
   /// the output folder, is ignored, so that `remove` can never be given such a path.
-  void add(Written file) {
+  public void add(Written file) {
     if (KeyFolder.isValidRelativePath(file.path())
         && LocalNames.forbiddenReason(folder, file.path()).isEmpty()) {
       files.put(file.path(), file);
     }
+  }
+
+  /// Returns the full name of the input from which a file was produced.
+  public Optional<String> inputOf(String path) {
+    return Optional.ofNullable(files.get(path)).map(Written::input);
+  }
+
+  /// Whether a result of `input` must leave this path alone, because the file there was written or
+  /// changed by someone else, or is the result of another input.
+  public boolean isTaken(String path, String input) {
+    Path localPath = PathNames.parse(folder, path);
+    if (!Files.exists(localPath, LinkOption.NOFOLLOW_LINKS)
+        || Files.isDirectory(localPath, LinkOption.NOFOLLOW_LINKS)) {
+      return false;
+    }
+    Written file = files.get(path);
+    return file == null || !file.input().equals(input) || !isUnchanged(file);
+  }
+
+  /// Whether the file is still a regular file with the contents that were written.
+  private boolean isUnchanged(Written file) {
+    Path localPath = pathOf(file);
+    return SpecialFiles.isFile(localPath)
+        && !Files.isSymbolicLink(localPath)
+        && FileDigest.md5(LocalFile.at(localPath), session.stop()).equals(file.md5());
+  }
+
+  /// The error for a result that wasn't written because this file is in its way.
+  public static MillraceException keptError(Path file) {
+    return new MillraceException(
+        ErrorCode.PRECONDITION_FAILED,
+        Printable.of(PathNames.shown(file))
+            + ": it was kept, because it has been edited or is not a result of the same input: choose another output folder, move the file, or add --replace");
   }
 
   /// Returns the selected files that still exist, and drops the missing ones from the manifest.
@@ -135,11 +181,8 @@ final class WrittenFiles {
   boolean remove(Written file) {
     Path localPath = pathOf(file);
     files.remove(file.path());
-    // The file counts as changed if it isn't a regular file, is reached through a symbolic link, or
-    // has different contents.
-    if (!SpecialFiles.isFile(localPath)
-        || !LocalInputs.realPath(localPath).equals(localPath)
-        || !FileDigest.md5(LocalFile.at(localPath), session.stop()).equals(file.md5())) {
+    // A file that is reached through a symbolic link counts as changed too.
+    if (!LocalInputs.realPath(localPath).equals(localPath) || !isUnchanged(file)) {
       session.printNotice(
           Printable.of(PathNames.shown(localPath))
               + ": it is no longer an output, but was kept because it has been modified");

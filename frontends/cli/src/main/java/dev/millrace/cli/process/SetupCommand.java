@@ -35,8 +35,6 @@ import org.jspecify.annotations.Nullable;
 /// `clusterOptions.found()` is true if the user asked to found (create) a new cluster with
 /// `--cluster`. The service's `home()` is the node's data directory.
 public final class SetupCommand implements Command {
-  /// The environment variable that names a folder to use in place of `/`, for tests.
-  private static final String ROOT_VARIABLE = "MILLRACE_SETUP_ROOT";
 
   private static final String ALL_ROLES = "master,storage,gateway,balancer,worker";
   private static final Duration PAUSE = Duration.ofMillis(100);
@@ -141,7 +139,7 @@ public final class SetupCommand implements Command {
   }
 
   private static Path root(Session session) {
-    return Path.of(session.variable(ROOT_VARIABLE).orElse("/"));
+    return Path.of(session.variable(NodeService.ROOT_VARIABLE).orElse("/"));
   }
 
   private static SystemTools tools(Session session) {
@@ -223,7 +221,7 @@ public final class SetupCommand implements Command {
                   service.connectUserToNode(person, api.get())
                       ? "Commands run by the user '%s' now use this node, with administrator permissions."
                           .formatted(person)
-                      : "The user '%s' already has a different home, which was not changed. Use 'millrace login' to connect to this node."
+                      : "The user '%s' already has a different home, which was not changed. To use this node, rename ~/.millrace and run setup again."
                           .formatted(person)));
     }
     token.ifPresent(text ->

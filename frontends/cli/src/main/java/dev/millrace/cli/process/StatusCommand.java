@@ -1,6 +1,7 @@
 package dev.millrace.cli.process;
 
 import dev.millrace.base.MillraceException;
+import dev.millrace.cli.cluster.HealthCommand;
 import dev.millrace.cli.command.Arguments;
 import dev.millrace.cli.command.Command;
 import dev.millrace.cli.command.ExitStatus;
@@ -8,6 +9,7 @@ import dev.millrace.cli.command.Session;
 import dev.millrace.cli.command.Supervision.HomeProcess;
 import dev.millrace.cli.show.Printable;
 import dev.millrace.client.login.Login;
+import dev.millrace.client.operation.HealthOperations.Protection;
 import dev.millrace.model.cluster.ClusterStatus;
 import dev.millrace.model.cluster.Liveness;
 import java.net.URI;
@@ -17,6 +19,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// `millrace status` shows the processes that are running on a data directory (a *home*), and asks
@@ -42,7 +45,7 @@ public final class StatusCommand implements Command {
             session
                 .cluster()
                 .status()
-                .map(StatusCommand::describe)
+                .map(status -> describe(status, session))
                 .orElse("it is responding, and is not part of a cluster"));
         running = true;
       } catch (MillraceException e) {
@@ -103,13 +106,16 @@ public final class StatusCommand implements Command {
         "  log: " + Printable.of(process.log().toString()));
   }
 
-  private static String describe(ClusterStatus status) {
+  private static String describe(ClusterStatus status, Session session) {
     // A node is "open" if it has a session with the leader and is responding.
     long liveNodes =
         status.members().stream().filter(member -> member.liveness() == Liveness.OPEN).count();
+    boolean unprotected =
+        HealthCommand.protection(session).equals(Optional.of(Protection.NOT_PROTECTED));
     return "its cluster is %s, with %s of %s open"
         .formatted(
-            status.healthy() ? "healthy" : "not healthy (see 'millrace health')",
+            HealthCommand.verdict(status.healthy(), unprotected)
+                + (status.healthy() && !unprotected ? "" : " (see 'millrace health')"),
             liveNodes,
             Printable.count(status.nodes().size(), "node"));
   }

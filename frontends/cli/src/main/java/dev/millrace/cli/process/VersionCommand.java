@@ -2,16 +2,16 @@ package dev.millrace.cli.process;
 
 import dev.millrace.cli.command.Arguments;
 import dev.millrace.cli.command.Command;
+import dev.millrace.cli.command.ProductVersion;
 import dev.millrace.cli.command.Session;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Optional;
 
 /// Shows the program's version, and the commit that it was built from.
 public final class VersionCommand implements Command {
   @Override
   public void run(Arguments arguments, Session session) {
-    String version = version();
+    String version = ProductVersion.current();
     Map<String, Object> fields = new LinkedHashMap<>();
     fields.put("version", version);
     fields.put("java", Runtime.version().toString());
@@ -21,11 +21,5 @@ public final class VersionCommand implements Command {
     String origin = commit == null ? "" : ", commit " + commit;
     session.printResult(
         fields, "millrace " + version + " (Java " + Runtime.version() + origin + ")");
-  }
-
-  /// The version of this program.
-  public static String version() {
-    return Optional.ofNullable(VersionCommand.class.getPackage().getImplementationVersion())
-        .orElse("development");
   }
 }

@@ -21,6 +21,13 @@ import java.util.regex.Pattern;
 public final class NodeService {
   public static final String UNIT = "millrace-node";
   private static final String UNIT_FILE = UNIT + ".service";
+
+  /// The environment variable that names a folder to use in place of `/`, for tests.
+  public static final String ROOT_VARIABLE = "MILLRACE_SETUP_ROOT";
+
+  /// The file that `setup` writes, relative to the root.
+  public static final String DROP_IN = "etc/systemd/system/" + UNIT_FILE + ".d/setup.conf";
+
   private static final String DEFAULT_USER = "millrace";
   private static final Pattern HOME_LINE =
       Pattern.compile("(?m)^Environment=\"MILLRACE_HOME=(.*)\"$");
@@ -52,7 +59,7 @@ public final class NodeService {
     this.launcher = requireSafeInUnitFile(launcher);
     this.home =
         requireSafeInUnitFile(
-            chosenHome.or(this::homeOfLastSetup).orElse(root.resolve("var/lib/millrace")));
+            chosenHome.or(() -> installedHome(root)).orElse(root.resolve("var/lib/millrace")));
     // Choose the service's user:
     // - If the home has data, use the home's owner.
     // - In a source checkout, use the checkout's owner. A checkout builds itself when it is
@@ -79,10 +86,10 @@ public final class NodeService {
   }
 
   /// Reads the home from the drop-in file that an earlier setup wrote, if there is one.
-  private Optional<Path> homeOfLastSetup() {
+  public static Optional<Path> installedHome(Path root) {
     try {
       return HOME_LINE
-          .matcher(Files.readString(dropIn()))
+          .matcher(Files.readString(root.resolve(DROP_IN)))
           .results()
           .map(line -> Path.of(line.group(1)))
           .findFirst();
@@ -113,7 +120,7 @@ public final class NodeService {
   }
 
   private Path dropIn() {
-    return units().resolve(UNIT_FILE + ".d/setup.conf");
+    return root.resolve(DROP_IN);
   }
 
   private Path caches() {
@@ -247,7 +254,8 @@ public final class NodeService {
   ///
   /// Nothing is changed if that folder is already in use. That is the case if it holds a node
   /// (`home`), a login (`login`), a local test cluster (`local`), or a `gateways` file that wasn't
-  /// written by an earlier setup.
+  /// written by an earlier setup. A store without buckets, which any earlier command leaves behind,
+  /// is renamed to `.millrace.before-setup` instead.
   ///
   /// @param person the user's login name on this machine
   /// @return whether the user's commands now go to this node
@@ -263,11 +271,17 @@ public final class NodeService {
     }
     // The files are written as that user, so that a symbolic link in their folder can't redirect a
     // write by root. In the script, `$1` is the user's `.millrace` folder, `$2` is the node's
-    // address, and standard input is the token. The empty file `from-setup` marks the folder as
+    // address, `$3` is the launcher, and standard input is the token. The empty file `from-setup`
+    // marks the folder as
     // written by a setup. `gateways` is backdated because commands refresh that list of addresses
     // only when the file is old enough.
     String script =
         """
+        if [ -e "$1/home" ] && [ ! -e "$1.before-setup" ] &&
+          (cd "$1" && [ ! -e node ] && [ ! -e login ] && [ ! -e local ] && [ ! -e gateways ]) &&
+          [ "$(MILLRACE_TRAINING=off "$3" ls --json --wait 0 --home "$1" < /dev/null | tr -d ' \\n')" = '[]' ]; then
+          mv "$1" "$1.before-setup"
+        fi
         umask 077 && mkdir -p "$1" && cd "$1" && [ ! -e home ] && [ ! -e login ] && [ ! -e local ] &&
           { [ ! -e gateways ] || [ -e from-setup ]; } && : > from-setup && cat > token && echo "$2" > gateways &&
           touch -d yesterday gateways # so that the first command fetches the whole list
@@ -285,7 +299,8 @@ public final class NodeService {
                     script,
                     "sh",
                     userHome.toString(),
-                    gateway),
+                    gateway,
+                    launcher.toString()),
                 home.resolve("token"))
             .status()
         == 0;

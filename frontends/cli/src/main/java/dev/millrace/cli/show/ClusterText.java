@@ -131,14 +131,24 @@ public final class ClusterText {
   /// fewer copies than its policy requires. While the count is incomplete, the numbers are preceded
   /// by `counting; so far`.
   public static String redundancy(Redundancy ledger) {
+    return redundancy(ledger, /* unprotected= */ false);
+  }
+
+  /// Describes the ledger in one line.
+  ///
+  /// @param unprotected whether some files have one copy and no backup. The ledger doesn't count
+  ///   those as at risk, so a count of 0 would mislead
+  public static String redundancy(Redundancy ledger, boolean unprotected) {
     return String.format(
         Locale.ROOT,
-        "redundancy: %s%,d version%s, %,d lost, %,d at risk, %,d below target%s",
+        "redundancy: %s%,d version%s, %,d lost, %s, %,d below target%s",
         ledger.counting() ? "counting; so far " : "",
         ledger.versions(),
         ledger.versions() == 1 ? "" : "s",
         ledger.lost(),
-        ledger.atRisk(),
+        unprotected && ledger.atRisk() == 0
+            ? "not protected"
+            : String.format(Locale.ROOT, "%,d at risk", ledger.atRisk()),
         ledger.belowTarget(),
         repairSuffix(ledger));
   }

@@ -293,7 +293,21 @@ final class MountTest {
   }
 
   @Test
-  void namesTheFilesThatAnInterruptLoses() throws Exception {
+  void anInterruptKeepsTheChangesOfAnOpenFileBesideIt() throws Exception {
+    mount("--write", "lab");
+    String writer =
+        "import os, sys; os.write(os.open('d/a.txt', os.O_WRONLY | os.O_APPEND), b'more'); print('ready', flush=True); sys.stdin.read()";
+    sh("exec python3 -c \"" + writer + "\"", this::unmount, "true");
+
+    String rescued = shell.keys("lab").getLast();
+    assertThat(mount.join().status()).isEqualTo(ExitStatus.FAILED);
+    assertThat(mount.join().err()).contains("stored as lab/d/a.txt.unsaved-").hasLineCount(1);
+    assertThat(shell.stored("lab", rescued)).isEqualTo("first\nmore");
+    assertThat(shell.stored("lab", "d/a.txt")).isEqualTo("first\n");
+  }
+
+  @Test
+  void anInterruptDoesNotStoreAFileThatWasOnlyTruncated() throws Exception {
     mount("--write", "lab");
     sh("exec 3> d/a.txt", this::unmount, "true");
     assertThat(mount.join().status()).isEqualTo(ExitStatus.FAILED);

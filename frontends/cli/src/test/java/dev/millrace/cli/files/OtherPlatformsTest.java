@@ -74,7 +74,9 @@ final class OtherPlatformsTest {
 
   private static List<Path> filesUnder(Path folder) throws IOException {
     try (Stream<Path> all = Files.walk(folder)) {
-      return all.filter(Files::isRegularFile).toList();
+      return all.filter(Files::isRegularFile)
+          .filter(it -> !it.toString().endsWith("-verified.bin"))
+          .toList();
     }
   }
 

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -126,6 +127,30 @@ final class PutTest {
   }
 
   @Test
+  void linksThatLeadOutOfAFolderAreListedBeforeAnythingIsSent() throws IOException {
+    shell.write("first", "0");
+    shell.write("dir/a", "1");
+    shell.write("dir-private/key", "2");
+    Files.createSymbolicLink(folder.resolve("dir/inside"), folder.resolve("dir/a"));
+    Files.createSymbolicLink(folder.resolve("dir/y.out"), Path.of("../dir-private"));
+    Files.createSymbolicLink(folder.resolve("dir/z.out"), Path.of("y.out/key"));
+
+    for (Outcome refused :
+        List.of(shell.run("put", "first", "dir", "box/"), shell.run("sync", "dir", "mr://box/"))) {
+      assertThat(refused.status()).isNotZero();
+      assertThat(refused.err())
+          .contains("y.out ->", "z.out ->", "--links follow")
+          .doesNotContain("inside");
+    }
+    assertThat(shell.keys("box")).isEmpty();
+
+    Files.createSymbolicLink(folder.resolve("named"), Path.of("dir"));
+    assertThat(shell.run("put", "--exclude", "*.out", "named", "box/").status()).isZero();
+    assertThat(shell.run("put", "dir/z.out", "box/").status()).isZero();
+    assertThat(shell.keys("box")).containsExactly("named/a", "named/inside", "z.out");
+  }
+
+  @Test
   void namesLinksInACircleDanglingLinksAndPipesInAFolder() throws Exception {
     shell.write("dir/a", "1");
     shell.write("outside", "2");
@@ -135,7 +160,7 @@ final class PutTest {
     assertThat(
             new ProcessBuilder("mkfifo", folder.resolve("dir/pipe").toString()).start().waitFor())
         .isZero();
-    Outcome outcome = shell.run("put", "dir/", "box");
+    Outcome outcome = shell.run("put", "--links", "follow", "dir/", "box");
     assertThat(outcome.status()).isEqualTo(1);
     assertThat(outcome.err().lines())
         .containsExactly(

@@ -49,19 +49,11 @@ final class SyncTest {
   }
 
   @Test
-  void aSecondSyncUpDoesNothingAndReadsNothing() throws IOException {
+  void aSecondSyncUpDoesNothing() throws IOException {
     assertThat(shell.run("sync", "dir", "lab/p").out()).isEqualTo("stored 3 files, 6 B\n");
     assertThat(shell.keys("lab")).containsExactly("p/a", "p/sub/b.log", "p/sub/c");
-    // Equal size and time count as equal: other bytes are seen with --checksum only.
-    Path c = folder.resolve("dir/sub/c");
-    FileTime time = Files.getLastModifiedTime(c);
-    Files.writeString(c, "444");
-    Files.setLastModifiedTime(c, time);
     assertThat(shell.run("sync", "dir", "lab/p/").out())
         .isEqualTo("stored 0 files, 0 B; 3 unchanged\n");
-    assertThat(shell.run("sync", "--checksum", "dir", "lab/p").out())
-        .isEqualTo("stored 1 file, 3 B; 2 unchanged\n");
-    assertThat(shell.stored("lab", "p/sub/c")).isEqualTo("444");
   }
 
   @Test
@@ -75,7 +67,7 @@ final class SyncTest {
     Files.setPosixFilePermissions(
         folder.resolve("back/sub/c"), PosixFilePermissions.fromString("rwx------"));
     shell.write("back/sub/b.log", "other");
-    assertThat(shell.run("sync", "mr://lab/p", "back").out())
+    assertThat(shell.run("sync", "--overwrite", "mr://lab/p", "back").out())
         .isEqualTo("read 1 file, 2 B; 2 with another time or mode\n");
     assertThat(folder.resolve("back/sub/b.log")).hasContent("22");
     assertThat(Files.getLastModifiedTime(folder.resolve("back/a")))
@@ -125,7 +117,7 @@ final class SyncTest {
     shell.write("back/sub", "a file in the place of a folder");
     assertThat(shell.run("sync", "mr://lab", "back").status()).isEqualTo(1);
 
-    assertThat(shell.run("sync", "--delete", "mr://lab", "back").status()).isZero();
+    assertThat(shell.run("sync", "--delete", "--yes", "mr://lab", "back").status()).isZero();
     assertThat(local("back")).containsExactly("a", "sub/b.log", "sub/c");
     assertThat(folder.resolve("back/a")).hasContent("1");
   }
@@ -195,7 +187,7 @@ final class SyncTest {
       Files.delete(folder.resolve("dir/" + path));
     }
 
-    Outcome refused = shell.run("sync", "--delete", "dir", "mr://lab");
+    Outcome refused = shell.run("sync", "--delete", "--yes", "dir", "mr://lab");
     assertThat(refused.status()).isOne();
     assertThat(refused.err()).containsOnlyOnce("reconnect the drive");
     assertThat(shell.keys("lab")).contains("sub/b.log", "sub/c");
@@ -219,7 +211,8 @@ final class SyncTest {
       assertThat(Files.readAllLines(folder.resolve("home/watch/drives")))
           .containsExactly(Path.of("/dev/shm").toRealPath().toString());
       Files.delete(drive.resolve("a"));
-      assertThat(shell.run("sync", "--delete", drive.toString(), "mr://lab").status()).isZero();
+      assertThat(shell.run("sync", "--delete", "--yes", drive.toString(), "mr://lab").status())
+          .isZero();
       assertThat(shell.keys("lab")).isEmpty();
     } finally {
       Files.deleteIfExists(drive.resolve("a"));

@@ -116,7 +116,8 @@ final class SyncWatchCommandTest {
     Stream.of("link", "link.txt", "link/a", "old")
         .forEach(path -> shell.store("lab", "in/" + path, "1"));
     Files.createSymbolicLink(folder.resolve("dir/link"), Path.of("anywhere"));
-    Shell.Outcome outcome = shell.run("sync", "--delete", "--links", "skip", "dir", "mr://lab/in");
+    Shell.Outcome outcome =
+        shell.run("sync", "--delete", "--yes", "--links", "skip", "dir", "mr://lab/in");
     assertThat(shell.keys("lab")).containsExactly("in/a", "in/link", "in/link/a");
     assertThat(outcome.err()).contains("its local counterpart was skipped");
   }

@@ -170,7 +170,8 @@ public final class AccessPages {
         new Withhold(
             request.query().optional("user"),
             withheld,
-            /* allow= */ EnumSet.allOf(Capability.class)));
+            /* allow= */ EnumSet.allOf(Capability.class),
+            /* ownBucketsOnly= */ Optional.of(!request.form().checked("destroy-anywhere"))));
     request.done("Saved the allowed actions.", returnUrl(request.query()));
   }
 

@@ -158,12 +158,16 @@ public final class PeoplePages {
             /* role= */ Optional.empty(),
             Optional.of(enabled),
             /* mayRunCommands= */ Optional.empty()));
-    request.done(
-        (enabled ? "Enabled " : "Disabled ")
-            + name
-            + "."
-            + (enabled ? "" : stoppedRulesNote(request, name)),
-        url(name));
+    if (enabled) {
+      request.done("Enabled " + name + ".", url(name));
+    } else {
+      AccessPages.respondToRevocation(
+          request,
+          "Disabled " + name + "." + stoppedRulesNote(request, name),
+          /* place= */ Optional.empty(),
+          /* accounts= */ List.of(),
+          url(name));
+    }
   }
 
   private static void setPassword(ConsoleRequest request) {

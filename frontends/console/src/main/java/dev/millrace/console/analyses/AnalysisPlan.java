@@ -9,11 +9,15 @@ import dev.millrace.analysis.run.Analyses;
 import dev.millrace.analysis.run.Recordings.Found;
 import dev.millrace.analysis.run.StoredSource;
 import dev.millrace.analysis.template.FileAnswer;
+import dev.millrace.analysis.template.NameWords;
+import dev.millrace.analysis.template.OptionalSigns;
 import dev.millrace.analysis.template.Template;
 import dev.millrace.base.MillraceException;
 import dev.millrace.client.operation.AnalysisOperations;
 import dev.millrace.console.frame.Form;
+import dev.millrace.tables.Dialect;
 import dev.millrace.tables.FormatQuestion;
+import dev.millrace.tables.InvalidTextException;
 import dev.millrace.tables.UnreadableTableException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -42,7 +46,8 @@ public final class AnalysisPlan {
   /// Matches answers that are safe to apply to every file, because they have no effect on files
   /// that don't raise the question.
   private static final Pattern SAFE_FOR_ALL_FILES =
-      Pattern.compile("clock.format=(?:day|month)-first|clock.zone=.*");
+      Pattern.compile(
+          "clock.format=(?:day|month)-first|clock.zone=.*|dialect.encoding=(?!(?i)utf).*");
 
   /// A recording, and how it would be read given the answers so far.
   ///
@@ -148,14 +153,16 @@ public final class AnalysisPlan {
     }
   }
 
-  /// Returns the questions about a file's timestamps that earlier failed analyses raised
-  /// (`Report.doubts`), and that `template` doesn't answer yet. The first rows can't raise these
-  /// questions, because a clock jump deep inside a file is only found when the job reads the whole
-  /// file.
+  /// Returns the questions about a file's timestamps and encoding that earlier failed analyses
+  /// raised (`Report.doubts`), and that `template` doesn't answer yet. The first rows can't raise
+  /// these questions, because a clock jump or an invalid byte deep inside a file is only found when
+  /// the job reads the whole file.
   private List<FormatQuestion> questionsFromFailedAnalyses(StoredSource main, Template template) {
-    // Only two kinds of question are kept:
+    // Only three kinds of question are kept:
+    // - The question about the encoding, unless the template has one.
     // - The question about the time zone, unless the template has a zone.
     // - A question that offers a `time-of-day-…` format, unless the template uses such a format.
+    boolean hasEncoding = template.dialect().flatMap(Dialect::encoding).isPresent();
     boolean hasZone = template.clock().flatMap(Template.Timing::zone).isPresent();
     boolean hasTimeOfDayFormat =
         template.clock().flatMap(Template.Timing::format).orElse("").startsWith("time-of-day-");
@@ -164,11 +171,14 @@ public final class AnalysisPlan {
           .filter(one -> one.state() == AnalysisOperations.State.FAILED)
           .flatMap(one -> ResultFolder.of(one).report(main.files()).doubts().stream())
           .filter(question ->
-              question.id().equals("clock.zone")
-                  ? !hasZone
-                  : !hasTimeOfDayFormat
-                      && question.choices().stream()
-                          .anyMatch(choice -> choice.value().startsWith("time-of-day-")))
+              switch (question.id()) {
+                case InvalidTextException.QUESTION -> !hasEncoding;
+                case "clock.zone" -> !hasZone;
+                default ->
+                    !hasTimeOfDayFormat
+                        && question.choices().stream()
+                            .anyMatch(choice -> choice.value().startsWith("time-of-day-"));
+              })
           .toList();
     } catch (MillraceException _) {
       // The report can't be read, so the job raises the question again.
@@ -278,6 +288,14 @@ public final class AnalysisPlan {
         .columns()
         .forEach(vitalSign ->
             meanings.put("columns." + name + "=" + vitalSign.name(), vitalSign.name()));
+    OptionalSigns.suggestedFor(column)
+        .ifPresent(sign -> meanings.put("columns." + name + "=" + sign, sign));
+    if (NameWords.of(column).mentionsBloodPressure()
+        || baseTemplate.column(column).filter(sign -> sign.name().contains("BP")).isPresent()) {
+      for (String unit : List.of("kPa", "mmHg")) {
+        meanings.put("units." + name + "=" + unit, "Blood pressure in " + unit);
+      }
+    }
     meanings.put("columns." + name + "=" + Template.NONE, "Other numeric data");
     return meanings;
   }

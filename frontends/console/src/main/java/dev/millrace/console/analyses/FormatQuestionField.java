@@ -105,6 +105,7 @@ public final class FormatQuestionField {
       case "clock.rate" -> "How many rows are there per second?";
       case "clock.zone" -> "In which time zone was it recorded?";
       case "dialect.decimal" -> "What is the decimal separator?";
+      case "dialect.encoding" -> "What is the character encoding?";
       case "dialect.sheet" -> "Which sheet has the recording?";
       case "person" -> "Which column identifies the person?";
       default -> "How should this be read?";
@@ -114,7 +115,13 @@ public final class FormatQuestionField {
   /// Returns the label of the field for another answer, if the choices are only examples.
   public Optional<String> otherLabel() {
     return Optional.ofNullable(
-        Map.of("clock.rate", "Another rate", "clock.zone", "Another zone")
+        Map.of(
+                "clock.rate",
+                "Another rate",
+                "clock.zone",
+                "Another zone",
+                "dialect.encoding",
+                "Another encoding")
             .get(formatQuestion.id()));
   }
 }

@@ -14,6 +14,7 @@ import dev.millrace.client.operation.BackupOperations.OfBackupTask;
 import dev.millrace.client.operation.BackupOperations.OfTarget;
 import dev.millrace.client.operation.BackupOperations.ResumeStore;
 import dev.millrace.client.operation.BackupOperations.StartBackupTask;
+import dev.millrace.client.operation.HealthOperations;
 import dev.millrace.console.frame.Confirmation;
 import dev.millrace.console.frame.ConsoleRequest;
 import dev.millrace.console.frame.Form;
@@ -88,6 +89,17 @@ public final class BackupPages {
           request.done("Cancelled.", PATH);
         });
     routes.post(PATH + "/schedule", BackupPages::schedule);
+    routes.get(
+        PATH + "/opt-out",
+        request ->
+            new Confirmation(
+                    "Go without a backup?",
+                    "Files with only one copy will be lost if their disk fails, and Millrace will stop warning you about this.",
+                    PATH + "/opt-out",
+                    "Opt out")
+                .showDialog(request));
+    routes.post(PATH + "/opt-out", request -> optOut(request, true, "Opted out of backups."));
+    routes.post(PATH + "/opt-in", request -> optOut(request, false, "Turned the warning back on."));
     // A store that was restored from a backup stays paused until an administrator confirms the
     // restore. `/expiring` is a dry run that shows what would then expire, and `/resume` confirms.
     // The `access` box re-enables the accounts and bucket policies that the restore disabled.
@@ -111,6 +123,10 @@ public final class BackupPages {
 
   public static BackupStatus status(ConsoleRequest request) {
     return request.call(BackupOperations.STATUS);
+  }
+
+  public static HealthOperations.LastBackup lastBackup(ConsoleRequest request) {
+    return request.call(HealthOperations.LAST_BACKUP);
   }
 
   /// Returns the URL of an action on a backup target.
@@ -188,6 +204,11 @@ public final class BackupPages {
 
   private static void start(ConsoleRequest request, BackupAction action, String message) {
     var _ = request.call(BackupOperations.START, new StartBackupTask(action, target(request)));
+    request.done(message, PATH);
+  }
+
+  private static void optOut(ConsoleRequest request, boolean optedOut, String message) {
+    var _ = request.call(BackupOperations.OPT_OUT, new BackupOperations.BackupOptOut(optedOut));
     request.done(message, PATH);
   }
 

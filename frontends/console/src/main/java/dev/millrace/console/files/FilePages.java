@@ -1,6 +1,7 @@
 package dev.millrace.console.files;
 
 import dev.millrace.base.ByteUnits;
+import dev.millrace.base.MillraceException;
 import dev.millrace.client.Files;
 import dev.millrace.client.operation.PreviewOperations.Arrival;
 import dev.millrace.client.operation.WorkflowOperations.Origin;
@@ -14,6 +15,8 @@ import dev.millrace.model.ObjectInfo;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.VersionId;
+import dev.millrace.tables.InvalidTextException;
+import java.nio.charset.Charset;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -57,6 +60,9 @@ public final class FilePages {
   /// A comparison, and the versions that can be chosen for another one.
   public record Compared(VersionDiff diff, List<Listed> versions) {}
 
+  /// A comparison that has to wait until the user has named the encoding.
+  public record UndecodedComparison(ObjectInfo one, ObjectInfo other, Preview.Undecoded problem) {}
+
   private FilePages() {}
 
   public static void addTo(Routes routes) {
@@ -83,11 +89,21 @@ public final class FilePages {
         "files/view",
         new VersionPreview(
             file,
-            Preview.of(files, file, PREVIEW_BYTES, PREVIEW_LINES, sheet),
+            Preview.of(files, file, PREVIEW_BYTES, PREVIEW_LINES, sheet, encoding(request)),
             order,
             AdjacentFiles.of(
                 files, Folder.containing(file.bucket(), file.key().value()), order, file.key()),
             Details.origin(request, file)));
+  }
+
+  /// Returns the encoding that the user has chosen for a preview or a comparison.
+  private static Optional<String> encoding(ConsoleRequest request) {
+    Optional<String> name = request.query().optional("encoding").map(String::strip);
+    if (name.isPresent()
+        && !(name.get().matches("[A-Za-z0-9][\\w.:+-]*") && Charset.isSupported(name.get()))) {
+      throw MillraceException.invalid("encoding: unknown name: use one such as windows-1252");
+    }
+    return name;
   }
 
   private static void page(ConsoleRequest request) {
@@ -109,10 +125,18 @@ public final class FilePages {
     ObjectInfo one = files.stat(ref(request));
     var with = request.query().optional("with").map(VersionId::parse);
     ObjectInfo other = files.stat(new ObjectRef(one.bucket(), one.key(), with));
-    VersionDiff diff =
-        one.sequence() <= other.sequence()
-            ? VersionDiff.of(files, one, other)
-            : VersionDiff.of(files, other, one);
+    Optional<String> encoding = encoding(request);
+    VersionDiff diff;
+    try {
+      diff =
+          one.sequence() <= other.sequence()
+              ? VersionDiff.of(files, one, other, encoding)
+              : VersionDiff.of(files, other, one, encoding);
+    } catch (InvalidTextException e) {
+      request.page(
+          "files/compare-encoding", new UndecodedComparison(one, other, Preview.Undecoded.of(e)));
+      return;
+    }
     List<Listed> versions =
         Details.newestVersions(files, one.bucket(), one.key()).stream()
             .filter(version -> !version.deleteMarker())

@@ -8,10 +8,14 @@ import dev.millrace.client.Files;
 import dev.millrace.model.ByteRange;
 import dev.millrace.model.ObjectInfo;
 import dev.millrace.model.ObjectKey;
+import dev.millrace.tables.AmbiguousFileException;
 import dev.millrace.tables.Dialect;
+import dev.millrace.tables.FormatQuestion;
+import dev.millrace.tables.InvalidTextException;
 import dev.millrace.tables.Rows;
 import dev.millrace.tables.Source;
 import dev.millrace.tables.TableHead;
+import dev.millrace.tables.TextFile;
 import dev.millrace.tables.UnreadableTableException;
 import dev.millrace.tables.WorkbookHead;
 import java.io.ByteArrayOutputStream;
@@ -40,7 +44,7 @@ public sealed interface Preview {
   }
 
   default boolean isText() {
-    return this instanceof Lines || this instanceof Table;
+    return this instanceof Lines || this instanceof Table || this instanceof Undecoded;
   }
 
   record Lines(String text, boolean whole) implements Preview {}
@@ -82,17 +86,37 @@ public sealed interface Preview {
   /// A symbolic link, which is described instead of being previewed.
   record Link(String target) implements Preview {}
 
+  /// A file that is not valid in its encoding.
+  ///
+  /// @param cause such as `line 3 is not UTF-8 text`
+  /// @param choices the encodings to suggest; empty if the user can't choose one
+  record Undecoded(String cause, List<FormatQuestion.Choice> choices) implements Preview {
+    static Undecoded of(InvalidTextException failure) {
+      return new Undecoded(
+          String.valueOf(failure.getMessage()),
+          failure.question().map(FormatQuestion::choices).orElse(List.of()));
+    }
+  }
+
   /// A file whose bytes could not be read.
   record Unreadable() implements Preview {}
 
   /// Builds a preview from about the first `maxBytes` of a text file, showing at most `maxLines`
   /// lines or rows.
   static Preview of(Files files, ObjectInfo file, int maxBytes, int maxLines) {
-    return of(files, file, maxBytes, maxLines, /* sheet= */ 0);
+    return of(files, file, maxBytes, maxLines, /* sheet= */ 0, /* encoding= */ Optional.empty());
   }
 
   /// Builds a preview, showing the sheet with the given index if the file is a workbook.
-  static Preview of(Files files, ObjectInfo file, int maxBytes, int maxLines, int sheet) {
+  ///
+  /// @param encoding the encoding that the user has chosen for a text file
+  static Preview of(
+      Files files,
+      ObjectInfo file,
+      int maxBytes,
+      int maxLines,
+      int sheet,
+      Optional<String> encoding) {
     FileType type = FileType.of(file.key());
     if (file.file().link()) {
       return new Link(
@@ -129,8 +153,18 @@ public sealed interface Preview {
     // its format, but the preview still covers only the first `maxBytes`.
     boolean isTable = type.equals(FileType.TABLE);
     byte[] head = head(files, file, isTable ? TABLE_HEAD_BYTES : maxBytes);
+    try {
+      return text(file, head, encoding, maxBytes, maxLines);
+    } catch (InvalidTextException e) {
+      return Undecoded.of(e);
+    }
+  }
+
+  private static Preview text(
+      ObjectInfo file, byte[] head, Optional<String> encoding, int maxBytes, int maxLines) {
     String text =
-        TextDecoder.decode(Arrays.copyOf(head, Math.min(head.length, maxBytes))).orElse("");
+        StoredText.decode(file, Arrays.copyOf(head, Math.min(head.length, maxBytes)), encoding)
+            .orElse("");
     if (text.isEmpty()) {
       return new None();
     }
@@ -140,15 +174,19 @@ public sealed interface Preview {
       text = text.substring(0, text.lastIndexOf('\n') + 1);
     }
     Preview lines = lines(text, whole, maxLines);
-    return isTable
-        ? table(
-                Source.of(file.key().value(), head),
-                text.lines().count(),
-                text.length(),
-                whole,
-                maxLines)
-            .orElse(lines)
-        : lines;
+    if (!FileType.of(file.key()).equals(FileType.TABLE)) {
+      return lines;
+    }
+    // `head` may end within a character, so the table is read from the decoded text.
+    byte[] decoded =
+        TextFile.decode(head, encoding, head.length >= file.sizeBytes()).getBytes(UTF_8);
+    return table(
+            Source.of(file.key().value(), decoded),
+            text.lines().count(),
+            text.length(),
+            whole,
+            maxLines)
+        .orElse(lines);
   }
 
   /// Whether a file is a PNG with 16 bits for each sample. Browsers show only the upper 8, so the
@@ -203,7 +241,7 @@ public sealed interface Preview {
     TableHead head;
     try {
       head = TableHead.of(file, Dialect.UNKNOWN, () -> {});
-    } catch (IOException | UnreadableTableException _) {
+    } catch (IOException | UnreadableTableException | AmbiguousFileException _) {
       return Optional.empty();
     }
     // `head.first()` is the first row after any title lines, and `number()` is a row's line number.

@@ -11,12 +11,16 @@ import dev.millrace.console.frame.Assets;
 import dev.millrace.console.frame.Breadcrumb;
 import dev.millrace.console.frame.ConsoleRequest;
 import dev.millrace.model.ByteRange;
+import dev.millrace.tables.TextFile;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.OutputStreamWriter;
+import java.io.Writer;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
 
 /// Shows a stored HTML file as a page, with its scripts. The file is untrusted. See decision 282.
 ///
@@ -101,14 +105,50 @@ public record StoredPage(String name, String source, List<Breadcrumb> links) {
     int split = banner.lastIndexOf(ATTRIBUTE_START) + ATTRIBUTE_START.length();
     var attribute = new AttributeOutput(out, banner.substring(0, split));
     attribute.append(("<script>" + Assets.text("stored-page.js") + "</script>").getBytes(UTF_8));
-    file.writeTo(attribute);
+    var page = new PageDecoder(new OutputStreamWriter(attribute, UTF_8));
+    file.writeTo(page);
+    page.finish();
     attribute.flush();
     out.write(banner.substring(split).getBytes(UTF_8));
   }
 
-  /// Escapes UTF-8 text for a double-quoted attribute. Escaping single bytes is safe even if the
-  /// text is malformed, because a browser's UTF-8 decoder never drops or creates an ASCII
-  /// character.
+  /// Decodes a page as it declares. The frame gets text, so the browser ignores the declaration.
+  private static final class PageDecoder extends OutputStream {
+    private final Writer text;
+
+    /// Collects the first bytes, until there are enough to look for the declaration.
+    private final ByteArrayOutputStream head = new ByteArrayOutputStream();
+
+    private @Nullable OutputStream rest;
+
+    PageDecoder(Writer text) {
+      this.text = text;
+    }
+
+    @Override
+    public void write(int b) throws IOException {
+      write(new byte[] {(byte) b}, 0, 1);
+    }
+
+    @Override
+    public void write(byte[] bytes, int offset, int length) throws IOException {
+      (rest == null ? head : rest).write(bytes, offset, length);
+      if (rest == null && head.size() >= HtmlEncoding.HEAD_BYTES) {
+        rest = decodeHead();
+      }
+    }
+
+    void finish() throws IOException {
+      (rest == null ? decodeHead() : rest).close();
+    }
+
+    private OutputStream decodeHead() throws IOException {
+      byte[] bytes = head.toByteArray();
+      return TextFile.decodePage(bytes, HtmlEncoding.declaredIn(bytes), text);
+    }
+  }
+
+  /// Escapes UTF-8 text for a double-quoted attribute.
   ///
   /// Nothing is sent before the first write, so that a refused read still gets an error page.
   private static final class AttributeOutput extends OutputStream {

@@ -13,6 +13,7 @@ import dev.millrace.model.ObjectInfo;
 import dev.millrace.model.SymbolicLinks;
 import java.io.ByteArrayOutputStream;
 import java.util.List;
+import java.util.Optional;
 
 /// A line-by-line diff of two versions of a text file.
 ///
@@ -30,9 +31,12 @@ public record VersionDiff(ObjectInfo older, ObjectInfo newer, List<String> lines
 
   /// Compares two versions. Fails with TOO_LARGE above the limits, and with BAD_INPUT for a file
   /// that is not a text.
-  static VersionDiff of(Files files, ObjectInfo older, ObjectInfo newer) {
-    List<String> before = read(files, older);
-    Patch<String> patch = DiffUtils.diff(before, read(files, newer), new ChangeLimit());
+  ///
+  /// @throws dev.millrace.tables.InvalidTextException if a version is not valid in its encoding
+  static VersionDiff of(
+      Files files, ObjectInfo older, ObjectInfo newer, Optional<String> encoding) {
+    List<String> before = read(files, older, encoding);
+    Patch<String> patch = DiffUtils.diff(before, read(files, newer, encoding), new ChangeLimit());
     List<String> diff = UnifiedDiffUtils.generateUnifiedDiff("", "", before, patch, CONTEXT_LINES);
     return new VersionDiff(older, newer, diff.stream().skip(2).toList());
   }
@@ -41,14 +45,14 @@ public record VersionDiff(ObjectInfo older, ObjectInfo newer, List<String> lines
     return lines.stream().filter(line -> line.startsWith(prefix)).count();
   }
 
-  private static List<String> read(Files files, ObjectInfo version) {
+  private static List<String> read(Files files, ObjectInfo version, Optional<String> encoding) {
     if (version.sizeBytes() > MAX_BYTES) {
       throw tooLarge("a version is larger than 1 MiB");
     }
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     files.get(SymbolicLinks.requireFile(version).ref(), new ByteRange.Between(0, MAX_BYTES), bytes);
     String text =
-        TextDecoder.decode(bytes.toByteArray())
+        StoredText.decode(version, bytes.toByteArray(), encoding)
             .orElseThrow(() ->
                 new MillraceException(
                     ErrorCode.BAD_INPUT,

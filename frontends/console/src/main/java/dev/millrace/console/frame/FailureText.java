@@ -55,6 +55,14 @@ public record FailureText(String title, String advice, String location, String t
               .orElse(consoleWording.get().advice());
       return new FailureText(consoleWording.get().title(), advice, location, error.text());
     }
+    if (!query && error.info().filter(info -> info.reason().equals("question")).isPresent()) {
+      // A rule's query has asked how to read a file. The rule's form has a field for the answer.
+      return new FailureText(
+          error.text().replace("add --answer ", "edit the rule, and enter under “answer”: "),
+          "",
+          location,
+          error.text());
+    }
     // Replace options such as `--as-file` with the labels of their form fields, and then remove any
     // advice that needs a terminal.
     String plain =

@@ -59,7 +59,7 @@ final class CommandFields {
   /// The cut that applies if the user chooses one result. A command that had a result for each file
   /// gets the form's default, because the user hasn't chosen how to split it.
   private static Cut combinedCut(Executable command) {
-    return command.settings().each() && !command.settings().rows() ? Cut.NONE : command.cut();
+    return command.settings().each() && !command.settings().rows() ? Cut.EXACT : command.cut();
   }
 
   /// Returns the value that represents a stored software environment in the form's list box.
@@ -104,7 +104,7 @@ final class CommandFields {
                 new Executable(
                     command, cut, reduce, form.checked("files"), original.shipped(), settings));
     if (!result.equals(original)) {
-      requireCompatibleOptions(result);
+      requireCompatibleOptions(result, /* isExact= */ !resultPerFile && cut.unit() == Unit.EXACT);
     }
     return result;
   }
@@ -147,9 +147,11 @@ final class CommandFields {
         Form.parseField("companions", () -> CompanionRule.parse(patterns)));
   }
 
-  private static void requireCompatibleOptions(Executable command) {
+  /// @param isExact whether the form asks for the result of one run, which a header option in
+  ///   `command` would override
+  private static void requireCompatibleOptions(Executable command, boolean isExact) {
     ProgramSettings settings = command.settings();
-    if (command.isUnsplitCommand()
+    if ((command.isUnsplitCommand() || (isExact && command.reduce().isEmpty()))
         && (command.cut().headerLines() > 0
             || !settings.headerPrefix().isEmpty()
             || settings.keepHeader())) {
@@ -179,7 +181,7 @@ final class CommandFields {
           original.recordStart(),
           original.recordLines());
     }
-    String split = form.optional("split").orElse("auto");
+    String split = form.optional("split").orElse("exact");
     String record = form.text("record");
     // Reject the two mismatches: a “By record” choice with an empty `record` field, and any other
     // choice with a non-empty one.

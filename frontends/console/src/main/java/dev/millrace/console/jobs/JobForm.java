@@ -238,6 +238,9 @@ public final class JobForm {
     if (!program.settings().callGroup().isEmpty()) {
       return JobRequest.Reuse.APART;
     }
-    return form.checked("fresh") ? JobRequest.Reuse.FRESH : JobRequest.Reuse.ALLOWED;
+    if (form.checked("fresh")) {
+      return JobRequest.Reuse.FRESH;
+    }
+    return form.checked("reuse") ? JobRequest.Reuse.ALWAYS : JobRequest.Reuse.ALLOWED;
   }
 }

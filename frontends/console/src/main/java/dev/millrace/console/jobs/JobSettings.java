@@ -53,7 +53,7 @@ public record JobSettings(Program program, JobOptions options) {
   static JobSettings defaults(String choice) {
     Program program =
         choice.equals(COMMAND)
-            ? new Program.Executable("cat", Cut.NONE, Optional.empty(), false, List.of())
+            ? new Program.Executable("cat", Cut.EXACT, Optional.empty(), false, List.of())
             : new Program.Instruction(choice, List.of());
     return new JobSettings(
         program, new JobOptions(defaultLimits(program), false, JobOptions.USUAL.priority()));

@@ -4,6 +4,7 @@ import static dev.millrace.base.MillraceException.invalid;
 
 import dev.millrace.client.Explanation;
 import dev.millrace.client.Files;
+import dev.millrace.client.access.Right;
 import dev.millrace.client.operation.PreviewOperations.Arrival;
 import dev.millrace.client.serve.ResultName;
 import dev.millrace.client.serve.VersionResponse;
@@ -17,15 +18,20 @@ import dev.millrace.console.frame.Routes;
 import dev.millrace.console.frame.Url;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.JobInfo;
+import dev.millrace.model.KeyPaths;
 import dev.millrace.model.ObjectInfo;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
+import dev.millrace.sql.Query;
+import dev.millrace.sql.StoredName;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
 /// The actions that download a job's result, save it to Files, and delete it.
 public final class ResultActions {
+  private static final String RESULT_FOLDER = "query-results/";
+
   /// The dialog that saves a result.
   public record SaveDialog(String action, String name, Picker picker) {}
 
@@ -50,9 +56,39 @@ public final class ResultActions {
 
   private static void showSaveDialog(ConsoleRequest request) {
     Explanation explanation = explain(request);
-    Picker picker = Picker.ofFolder(request, explanation.inputFolder().map(Folder::parse));
+    String name = ResultName.of(explanation);
+    Optional<Query> query = Query.of(explanation.job().spec().program());
+    Optional<Folder> proposed =
+        explanation
+            .inputFolder()
+            .map(Folder::parse)
+            .map(inputs -> query.map(it -> resultFolder(request, it, inputs, name)).orElse(inputs));
     request.dialog(
-        "jobs/save", new SaveDialog(request.exchange().path(), ResultName.of(explanation), picker));
+        "jobs/save",
+        new SaveDialog(request.exchange().path(), name, Picker.ofFolder(request, proposed)));
+  }
+
+  /// Proposes a folder for a query's result that the query doesn't read, so that its next run won't
+  /// take the result for data. That is a folder beside the inputs' folder, or further up. If the
+  /// query reads everywhere that the user may write, the folder is within its inputs.
+  ///
+  /// @param inputs the deepest folder that contains all of the query's inputs
+  private static Folder resultFolder(
+      ConsoleRequest request, Query query, Folder inputs, String name) {
+    Folder proposed = new Folder(inputs.bucket(), inputs.prefix() + RESULT_FOLDER);
+    for (String prefix = inputs.prefix(); !prefix.isEmpty(); ) {
+      prefix = KeyPaths.parent(prefix);
+      var beside = new Folder(inputs.bucket(), prefix + RESULT_FOLDER);
+      String label = StoredName.SCHEME + beside.path() + name;
+      if (beside.allows(request.caller(), Right.WRITE) && !beside.equals(inputs)) {
+        proposed = beside;
+        if (query.text().fileNames().stream()
+            .noneMatch(it -> !it.isInputsPlaceholder() && it.selects(label))) {
+          break;
+        }
+      }
+    }
+    return proposed;
   }
 
   private static void save(ConsoleRequest request) {

@@ -109,7 +109,7 @@ public record RunCommandLine(String text, String caveat) {
       String record =
           cut.recordLines() > 0 ? "" + cut.recordLines() : cut.recordStart() + cut.recordEnd();
       words.add("--" + CommandFields.splitChoice(cut) + "=" + record);
-    } else if (cut.unit() != Cut.Unit.AUTO) {
+    } else if (cut.unit() != Cut.Unit.EXACT) {
       words.add("--split=" + CommandFields.splitChoice(cut));
     }
     if (cut.headerLines() > 0) {

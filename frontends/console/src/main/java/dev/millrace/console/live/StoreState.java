@@ -25,8 +25,7 @@ import java.util.stream.Stream;
 /// three components.
 ///
 /// @param singleCopyBuckets the viewer's buckets that keep only one copy of each file
-/// @param backup the time of the last successful backup, which is read only if the store has fewer
-///   than two failure domains (usually machines)
+/// @param backup the time of the last successful backup, and whether the files are protected
 /// @param cluster the cluster's status, or empty on a standalone node
 /// @param ledger the counts of file versions that are lost, at risk or below their target number of
 ///   copies
@@ -60,10 +59,7 @@ public record StoreState(
             .map(Bucket::name)
             .map(Object::toString)
             .toList();
-    LastBackup backup =
-        health.domains() < 2
-            ? millrace.call(HealthOperations.LAST_BACKUP, Operation.NONE)
-            : new LastBackup(Optional.empty());
+    LastBackup backup = millrace.call(HealthOperations.LAST_BACKUP, Operation.NONE);
     if (!administrator) {
       return new StoreState(
           health, singleCopy, backup, Optional.empty(), Optional.empty(), List.of(), List.of());

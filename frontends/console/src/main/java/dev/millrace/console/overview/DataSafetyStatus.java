@@ -1,6 +1,7 @@
 package dev.millrace.console.overview;
 
 import dev.millrace.client.operation.HealthOperations.Health;
+import dev.millrace.client.operation.HealthOperations.Protection;
 import dev.millrace.console.admin.Machine;
 import dev.millrace.console.live.StoreState;
 import dev.millrace.model.cluster.ClusterStatus;
@@ -106,6 +107,17 @@ public record DataSafetyStatus(String tone, String sentence, String rest, String
   ///
   /// @param healthy false if something other than missing copies needs attention
   private static DataSafetyStatus whenNoCopiesMissing(StoreState state, boolean healthy) {
+    if (state.backup().has(Protection.NOT_PROTECTED)) {
+      return new DataSafetyStatus(
+          healthy ? "warn" : "bad",
+          state.health().domains() < 2
+              ? "Your files are not protected."
+              : "Some files are not protected.",
+          state.health().domains() < 2
+              ? "They are on one machine, with one copy of each."
+              : "Their storage policy keeps only one copy.",
+          "If the disk fails, " + diskFailureConsequence(state));
+    }
     if (state.health().domains() < 2) {
       return new DataSafetyStatus(
           healthy && !state.backup().onStoreDisk() ? "plain" : "warn",

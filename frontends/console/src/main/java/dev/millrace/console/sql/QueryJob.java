@@ -82,6 +82,11 @@ public record QueryJob(JobSummary summary, Query query, Optional<ResultTable> ta
         : text.sentences();
   }
 
+  /// The question with which the query stopped, if it offers answers.
+  public Optional<QueryQuestion> question() {
+    return summary.job().failure().flatMap(message -> QueryQuestion.of(query, message));
+  }
+
   /// The line of the query that contains the error, split around the offending word.
   public record ErrorLine(String before, String word, String after) {}
 

@@ -2,6 +2,7 @@ package dev.millrace.console.sql;
 
 import static dev.millrace.base.MillraceException.invalid;
 
+import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.client.Explanation;
 import dev.millrace.client.Jobs.JobRequest;
@@ -23,6 +24,7 @@ import dev.millrace.sql.StoredName;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// The SQL page, with its query form and results, and the preview of Parquet files. Every query
 /// runs as a job of the caller.
@@ -36,8 +38,14 @@ public final class SqlPages {
   /// @param answers the user's answers, one per line, to the questions that a query asks when its
   ///   input is ambiguous, such as which type a column has
   /// @param job the job that runs the query, or empty before it is submitted
+  /// @param question a question that kept the query from being accepted as a job
   /// @param picker the control with which the user selects files and folders
-  public record View(String sql, String answers, Optional<QueryJob> job, Picker picker) {}
+  public record View(
+      String sql,
+      String answers,
+      Optional<QueryJob> job,
+      Optional<QueryQuestion> question,
+      Picker picker) {}
 
   /// A `describe` query that lists the columns of a selected file or folder.
   public record Columns(QueryJob job) {
@@ -107,19 +115,21 @@ public final class SqlPages {
             file.map(SqlPages::firstRows).orElse(""),
             /* answers= */ "",
             /* job= */ Optional.empty(),
+            /* question= */ Optional.empty(),
             Picker.ofInputs(request, chosen)));
   }
 
+  /// Returns the answers in the text field, followed by the one whose button was pressed.
   private static Answers answers(ConsoleRequest request) {
-    return new Answers(
+    Stream<String> typed =
         request
             .form()
             .text("answers")
             .lines()
             // Messages show answers with shell quoting, so remove the quotes from pasted ones.
             .map(line -> line.strip().replaceFirst("^'(.*)'$", "$1"))
-            .filter(line -> !line.isEmpty())
-            .toList());
+            .filter(line -> !line.isEmpty());
+    return new Answers(Stream.concat(typed, request.form().optional("answer").stream()).toList());
   }
 
   private static void describe(ConsoleRequest request) {
@@ -153,8 +163,25 @@ public final class SqlPages {
             answers(request),
             /* flags= */ List.of(),
             /* parameters= */ List.of());
-    request.redirect(
-        submit(request, query.request(Optional.empty(), OPTIONS, JobRequest.Reuse.ALLOWED)).url());
+    try {
+      request.redirect(
+          submit(request, query.request(Optional.empty(), OPTIONS, JobRequest.Reuse.ALLOWED))
+              .url());
+    } catch (MillraceException e) {
+      if (e.code() != ErrorCode.ANSWER_NEEDED) {
+        throw e;
+      }
+      QueryQuestion question =
+          QueryQuestion.of(query, String.valueOf(e.getMessage())).orElseThrow(() -> e);
+      request.page(
+          "sql/page",
+          new View(
+              query.sql(),
+              question.earlierAnswers(),
+              /* job= */ Optional.empty(),
+              Optional.of(question),
+              Picker.ofInputs(request, List.of())));
+    }
   }
 
   private static void show(ConsoleRequest request) {
@@ -165,6 +192,7 @@ public final class SqlPages {
             job.query().sql(),
             String.join("\n", job.query().answers().typed()),
             Optional.of(job),
+            /* question= */ Optional.empty(),
             Picker.ofInputs(request, List.of())));
   }
 

@@ -117,6 +117,7 @@ public final class JobSchemas {
       Optional<Program.Cut.Unit> unit,
       Optional<Program.Cut.Unit> format,
       Optional<Boolean> unsplit,
+      Optional<Boolean> exact,
       Optional<Integer> headerLines,
       Optional<String> recordStart,
       Optional<String> recordEnd,

@@ -31,7 +31,8 @@ import java.util.stream.Stream;
 /// own script. An *obstacle* is a problem that prevents a reliable judgement, such as poor data.
 /// Any finding that is more than mild means that the result needs review. Otherwise, any obstacle
 /// means that the result could not be judged. The outcome "nothing stands out" is possible only if
-/// at least one vital sign, the ECG or the NEWS2 early warning score was checked.
+/// at least one vital sign, the ECG or the NEWS2 early warning score was checked, and no
+/// measurement went unchecked (see [UncheckedColumns]).
 final class ReviewAssessor {
   /// The minimum fraction of the recording for which a vital sign or an ECG must be usable.
   static final double MIN_COVERAGE = 0.8;
@@ -104,7 +105,7 @@ final class ReviewAssessor {
           new Ranked<>(
               FAILURE, report.doubts().isEmpty() ? report.failure().get() : "a question is open"));
     } else {
-      person.ifPresent(assessor::assess);
+      person.ifPresent(one -> assessor.assess(one, report.ignored()));
       report.ecg().ifPresent(ecg -> new EcgChecks(assessor).assess(ecg));
       assessor.assess(report, person);
       report
@@ -119,6 +120,11 @@ final class ReviewAssessor {
     // Drop the findings for signs that are listed as not checked. These are all mild, because
     // `findUnchecked` omits any sign that has a more serious finding.
     assessor.findings.removeIf(one -> assessor.unchecked.contains(one.what().sign()));
+    // An unchecked measurement matters once everything else seems fine.
+    if (assessor.priority() == 0) {
+      UncheckedColumns.obstacle(report, person, assessor.unchecked, assessor.checked)
+          .ifPresent(text -> assessor.obstacles.add(new Ranked<>(WARNING, text)));
+    }
     assessor.sparkline = assessor.sparkline(report, person);
     return assessor;
   }
@@ -297,8 +303,8 @@ final class ReviewAssessor {
     return List.copyOf(names);
   }
 
-  private void assess(Report.Person person) {
-    new VitalSignChecks(this, person).assess();
+  private void assess(Report.Person person, List<String> ignored) {
+    new VitalSignChecks(this, person, ignored).assess();
 
     worstEpisode =
         person.signs().entrySet().stream()
@@ -318,6 +324,10 @@ final class ReviewAssessor {
       addDataProblem(rejected, FindingFormatter.percent(rejected) + " of the rows were rejected");
     }
     judgeRejectedRows(report, person);
+    String name = person.map(Report.Person::name).orElse("");
+    report.wrongAges().stream()
+        .filter(age -> age.person().isEmpty() || age.person().equals(name))
+        .forEach(age -> addDataProblem(/* share= */ 1, age.text()));
     if (checked.isEmpty()) {
       tooShort.stream().limit(1).forEach(text -> addDataProblem(0, text));
     }
@@ -325,12 +335,15 @@ final class ReviewAssessor {
         person.flatMap(Report.Person::news2).flatMap(Report.Scores::highest).isPresent();
     // Each warning becomes an obstacle, unless it is only informative or another check covers it.
     for (String warning : report.warnings()) {
+      String code = code(report, warning);
       boolean alreadyAccountedFor =
-          switch (code(report, warning)) {
+          switch (code) {
             case Warning.COUNTED, Warning.INFERRED, Warning.TOO_MANY_CHARTS, Warning.ECG_FIGURES ->
                 true;
-            // Most devices export some column for which the analysis has no rules. This warning is
-            // an obstacle only if no vital sign was checked or found too short to check.
+            // Most devices export some column for which the analysis has no rules.
+            // `UncheckedColumns`
+            // decides which of those matter. The warning is an obstacle only if no vital sign was
+            // checked or found too short to check.
             case Warning.NO_RULES -> !(checked.isEmpty() && tooShort.isEmpty());
             // A NEWS2 score needs all its inputs to be measured close together. This warning that
             // some weren't is an obstacle only if the person got no score at all.
@@ -338,7 +351,9 @@ final class ReviewAssessor {
             default -> false;
           };
       if (!alreadyAccountedFor) {
-        obstacles.add(new Ranked<>(WARNING, withoutRemedy(warning)));
+        obstacles.add(
+            new Ranked<>(
+                WARNING, code.equals(Warning.UNIT_NEEDED) ? warning : withoutRemedy(warning)));
       }
     }
     if (Summaries.isOutdated(report)) {

@@ -53,9 +53,13 @@ final class VitalSignChecks {
   private final ReviewAssessor assessor;
   private final Report.Person person;
 
-  VitalSignChecks(ReviewAssessor assessor, Report.Person person) {
+  /// The columns that the user has chosen to leave unchecked.
+  private final List<String> ignored;
+
+  VitalSignChecks(ReviewAssessor assessor, Report.Person person, List<String> ignored) {
     this.assessor = assessor;
     this.person = person;
+    this.ignored = ignored;
   }
 
   void assess() {
@@ -293,6 +297,7 @@ final class VitalSignChecks {
     Report.Channel values = sign.values();
     Optional<Burden> burden = sign.burden();
     if (values.count() + values.dropped() == 0
+        || ignored.contains(name)
         || burden.filter(one -> one.low().isEmpty() && one.high().isEmpty()).isPresent()) {
       return;
     }

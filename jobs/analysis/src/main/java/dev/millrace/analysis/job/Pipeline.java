@@ -9,6 +9,7 @@ import dev.millrace.analysis.layout.OtherFormats;
 import dev.millrace.analysis.report.Findings;
 import dev.millrace.analysis.report.Report;
 import dev.millrace.analysis.script.ScriptRuns;
+import dev.millrace.analysis.signal.HeaderAge;
 import dev.millrace.analysis.signal.Signals;
 import dev.millrace.analysis.table.TableAnalysis;
 import dev.millrace.analysis.template.Template;
@@ -40,6 +41,7 @@ public final class Pipeline {
     Template template = baseTemplate.forFile(file);
     var findings = new Findings();
     findings.setting(template.setting());
+    findings.ignore(template::ignores);
     // Templates for children turn off NEWS2, an early warning score for adults. The report must
     // then not suggest another template, because all that it could suggest are for adults.
     if (!template.usesNews2()) {
@@ -49,6 +51,8 @@ public final class Pipeline {
     try {
       if (Signals.isMainFile(file)) {
         Signals.analyse(recording, template, output, findings);
+        HeaderAge.mismatch(recording.main(), template)
+            .ifPresent(text -> findings.wrongAge("", text));
       } else {
         TableAnalysis.run(
             file,

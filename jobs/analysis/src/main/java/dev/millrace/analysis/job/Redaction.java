@@ -1,6 +1,7 @@
 package dev.millrace.analysis.job;
 
 import dev.millrace.analysis.layout.TableRedaction;
+import dev.millrace.analysis.signal.HeaderAge;
 import dev.millrace.analysis.signal.SignalRedaction;
 import dev.millrace.analysis.signal.Signals;
 import dev.millrace.analysis.template.Template;
@@ -48,7 +49,10 @@ public final class Redaction {
     }
     try {
       if (Signals.isMainFile(files.getFirst().name())) {
-        return SignalRedaction.redact(files, maxLines);
+        // Redaction removes the age, so a volunteer wouldn't notice that the template doesn't fit.
+        return HeaderAge.mismatch(files.getFirst(), template).isPresent()
+            ? Optional.empty()
+            : SignalRedaction.redact(files, maxLines);
       }
       return files.size() == 1
               && TableRedaction.isAnonymous(files.getFirst(), template, maxLines, cancellationCheck)

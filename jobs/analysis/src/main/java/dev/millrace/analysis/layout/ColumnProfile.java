@@ -33,6 +33,9 @@ final class ColumnProfile {
   private static final Pattern NUMBER_LIST =
       Pattern.compile("\\[?[-\\d.]++[ ,;|\\]][-\\d. ,;|\\]]*+");
 
+  /// What a meter shows for a value beyond its scale.
+  private static final Pattern OFF_SCALE = Pattern.compile("LO|HI|Lo|Hi");
+
   private static final Pattern YES = Pattern.compile("(?i)y|yes|j");
 
   /// Placeholder values that devices write when they have no reading, in addition to zero and
@@ -42,6 +45,7 @@ final class ColumnProfile {
 
   private double[] values = {};
   private int valueCount;
+  private double highest;
 
   // Each cell is counted in exactly one of `numbers`, `texts` and `pressureCells` (see `add`).
   private int numbers;
@@ -49,6 +53,9 @@ final class ColumnProfile {
 
   /// The text cells that look like a list of numbers.
   private int lists;
+
+  /// The text cells that are `LO` or `HI`.
+  private int offScale;
 
   private int pressureCells;
 
@@ -65,6 +72,7 @@ final class ColumnProfile {
 
   private double last = Double.NaN;
   private String unit = "";
+  private boolean sawBound;
   private boolean sawLetterN;
   private boolean sawYes;
   private boolean sawOtherText;
@@ -105,12 +113,14 @@ final class ColumnProfile {
       twoNumberCells += numbersInCell.size() == 2 ? 1 : 0;
       qualityCells += numbersInCell.size() == 2 && isQuality(numbersInCell) ? 1 : 0;
       numbersInCell.forEach(number -> keep(new Quantity(number, "").value()));
+      sawBound |= bound.isPresent();
       bound.ifPresent(one -> keep(one.value()));
       return Optional.empty();
     }
     List<String> parts = Field.pressures(cell);
     if (parts.isEmpty()) {
       texts++;
+      offScale += OFF_SCALE.matcher(cell).matches() ? 1 : 0;
       lists += NUMBER_LIST.matcher(cell).matches() && !DateText.isTime(cell) ? 1 : 0;
       boolean n = NO_OR_CANNULA.matcher(cell).matches();
       sawLetterN |= n;
@@ -144,7 +154,11 @@ final class ColumnProfile {
   }
 
   private void keep(double value) {
-    if (valueCount < MAX_VALUES && value > 0 && !NO_READING_CODES.contains(value)) {
+    if (!(value > 0) || NO_READING_CODES.contains(value)) {
+      return;
+    }
+    highest = Math.max(highest, value);
+    if (valueCount < MAX_VALUES) {
       values = valueCount == values.length ? Arrays.copyOf(values, 2 * valueCount + 8) : values;
       values[valueCount++] = value;
     }
@@ -173,8 +187,18 @@ final class ColumnProfile {
     return lists > 0;
   }
 
+  /// Whether there is text, and all of it is a meter's `LO` or `HI`.
+  boolean hasOnlyOffScaleText() {
+    return offScale > 0 && offScale == texts;
+  }
+
   boolean onlyNumbers() {
     return numbers > 0 && texts == 0;
+  }
+
+  /// Whether any cell has something other than a number, such as `>89` or `3 months`.
+  boolean hasOtherThanNumbers() {
+    return sawBound || texts + pressureCells > 0;
   }
 
   /// Returns the number of parts in the column's blood pressures: 3 if any has a mean, as in
@@ -196,6 +220,11 @@ final class ColumnProfile {
   /// Returns the first positive numbers, excluding the placeholders in `NO_READING_CODES`.
   DoubleStream values() {
     return Arrays.stream(values, 0, valueCount);
+  }
+
+  /// The highest number in all cells that were added, excluding the placeholders.
+  double highest() {
+    return highest;
   }
 
   boolean mostValuesMatch(DoublePredicate test) {

@@ -58,6 +58,9 @@ public record Field(String source, Column column, Use use, Scale scale, boolean 
   public record Scale(double factor, double offset) {
     static final Scale NONE = new Scale(1, 0);
 
+    /// Converts a pressure to mmHg.
+    static final Scale FROM_KPA = new Scale(7.5, 0);
+
     public double apply(double value) {
       return factor == 1 && offset == 0 ? value : Math.rint((value * factor + offset) * 1e6) / 1e6;
     }
@@ -79,6 +82,11 @@ public record Field(String source, Column column, Use use, Scale scale, boolean 
 
   Field usedAs(Use other) {
     return new Field(source, column, other, scale, listed);
+  }
+
+  /// The unit that a cell may repeat after its number, as in `72 bpm`.
+  public Optional<String> unitInCells() {
+    return scale.equals(Scale.FROM_KPA) ? Optional.of("kPa") : column.unit();
   }
 
   public boolean hasRules() {

@@ -2,6 +2,7 @@ package dev.millrace.analysis.layout;
 
 import dev.millrace.analysis.template.Column;
 import dev.millrace.analysis.template.NameWords;
+import dev.millrace.analysis.template.Template;
 import dev.millrace.analysis.template.Units;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -15,9 +16,9 @@ record Heading(String written, String name, Optional<String> unit) {
   private static final Pattern WITH_UNIT = Pattern.compile("(.+?) ?[\\[(]([^\\[(]*)[\\])]");
 
   /// Splits a name before its last word, which follows a separator (`HR_bpm`), starts with a
-  /// percent sign (`SpO2%`) or starts with a capital letter (`pulseBpm`).
+  /// percent sign (`SpO2%`) or starts with a capital letter (`pulseBpm`), except within `kPa`.
   private static final Pattern LAST_WORD =
-      Pattern.compile("(.+)(?:[_ /.-]|(?=%)|(?<=\\p{Ll})(?=\\p{Lu}))([^_ /.-]+)");
+      Pattern.compile("(.+)(?:[_ /.-]|(?=%)|(?<=\\p{Ll})(?=\\p{Lu})(?!(?<=k)Pa$))([^_ /.-]+)");
 
   private static final Pattern GENERIC_NAME =
       Pattern.compile(
@@ -46,6 +47,13 @@ record Heading(String written, String name, Optional<String> unit) {
     return other.matches("[-=]*")
         ? this
         : new Heading(written, name, Optional.of(other.replaceAll("[\\[\\]()]", "")));
+  }
+
+  /// Returns a copy with the unit that the template states, unless the file gives a known one.
+  Heading withStatedUnit(Template template) {
+    return withUnitFromName().unit.flatMap(Units::canonical).isPresent()
+        ? this
+        : template.unitOf(name).or(() -> template.unitOf(written)).map(this::withUnit).orElse(this);
   }
 
   /// Returns the words of the name, including any text in brackets unless that is a known unit. The

@@ -2,11 +2,15 @@ package dev.millrace.analysis.layout;
 
 import dev.millrace.analysis.ecg.EcgAnalysis;
 import dev.millrace.analysis.report.Warning;
+import dev.millrace.analysis.template.Age;
+import dev.millrace.analysis.template.AncillaryColumns;
 import dev.millrace.analysis.template.Column;
 import dev.millrace.analysis.template.NameWords;
+import dev.millrace.analysis.template.OptionalSigns;
 import dev.millrace.analysis.template.Template;
 import dev.millrace.analysis.template.Units;
 import dev.millrace.analysis.vitals.Cells;
+import dev.millrace.base.ShellWords;
 import dev.millrace.tables.AmbiguousFileException;
 import dev.millrace.tables.FormatQuestion;
 import dev.millrace.tables.Rows;
@@ -247,6 +251,16 @@ public final class Layout {
             || profile.mostValuesMatch(value -> value < 3));
   }
 
+  private static Warning offScaleWarning(String column) {
+    Optional<String> sign = OptionalSigns.suggestedFor(column);
+    return Warning.other(
+        "%s was not checked, because it mostly reads LO or HI: add --answer %s (%s)"
+            .formatted(
+                column,
+                ShellWords.quoted("columns." + column + "=" + sign.orElse(Template.NONE)),
+                sign.isPresent() ? "use the built-in limits" : "leave it unchecked"));
+  }
+
   /// Warns about ragged rows, uneven times, and fields whose values won't be checked. In the
   /// messages, "figures" are statistics.
   private void addDataWarnings() {
@@ -281,6 +295,11 @@ public final class Layout {
                 && !hasWaveformRate()) {
               unchecked.add(field.column().name());
             } else if (!field.column().numeric()
+                && profile.hasOnlyOffScaleText()
+                && !AncillaryColumns.includes(field.source(), "", /* waveform= */ false)) {
+              warnings.add(offScaleWarning(field.column().name()));
+            } else if (!field.column().numeric()
+                && !Age.isStatedBy(field.source())
                 && (profile.hasNumbers()
                     || profile.hasLists()
                     || words.vitalSign().isPresent()

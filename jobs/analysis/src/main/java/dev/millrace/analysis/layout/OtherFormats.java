@@ -44,7 +44,10 @@ public final class OtherFormats {
           "it is " + format.get() + ", which Millrace does not read",
           "export it as CSV, EDF or WFDB");
     }
-    return TableFile.of(file, template.dialect().orElse(Dialect.UNKNOWN));
+    Dialect stated = template.dialect().orElse(Dialect.UNKNOWN);
+    Optional<String> encoding = TableFile.encodingIfAsked(file, stated.encoding());
+    return TableFile.of(
+        file, new Dialect(stated.separator(), stated.decimal(), encoding, stated.sheet()));
   }
 
   /// Whether a file name has the extension of one of the unsupported formats.

@@ -1,6 +1,7 @@
 package dev.millrace.analysis.layout;
 
 import dev.millrace.analysis.clock.RowClock;
+import dev.millrace.analysis.template.AncillaryColumns;
 import dev.millrace.analysis.template.Column;
 import dev.millrace.analysis.template.Template;
 import dev.millrace.tables.AmbiguousFileException;
@@ -61,7 +62,7 @@ public record TemplateProposal(
                 decimal.question().isEmpty()
                     ? Optional.of(decimal.mark() == ',' ? "comma" : "point")
                     : Optional.empty(),
-                dialect.encoding(),
+                given.dialect().flatMap(Dialect::encoding),
                 dialect.sheet())),
         Optional.of(clock(layout)),
         header.isWide()
@@ -85,19 +86,33 @@ public record TemplateProposal(
                         Optional.of(Template.Conflict.FIRST)))),
         given.algorithm(),
         Optional.of(given.damageThreshold()),
-        given.files());
+        given.files(),
+        given.units());
   }
 
   /// Returns the template's entries for a wide table. If a vital sign was recognized under a name
   /// that the template doesn't list, the file's name for it is added as an alias.
   private static List<Column> columns(List<Field> fields) {
     return fields.stream()
+        .filter(field -> !needsLimits(field))
         .filter(field -> field.hasRules() || fields.size() <= MAX_COLUMNS)
         .map(field ->
             field.hasRules() && !field.listed()
                 ? field.column().withAlias(field.source())
                 : field.column())
         .toList();
+  }
+
+  /// Whether a field is a measurement without limits. Listing it would mean that the user has
+  /// chosen to leave it unchecked.
+  private static boolean needsLimits(Field field) {
+    Column column = field.column();
+    return !field.listed()
+        && !field.hasRules()
+        && column.numeric()
+        && (field.use() == Field.Use.VALUES || field.use() == Field.Use.WAVE)
+        && !AncillaryColumns.includes(
+            column.name(), column.unit().orElse(""), field.use() == Field.Use.WAVE);
   }
 
   /// Returns the template's `clock` settings. These can name one time column, or a date column and

@@ -2,6 +2,7 @@ package dev.millrace.analysis.layout;
 
 import dev.millrace.analysis.report.Report;
 import dev.millrace.analysis.report.Warning;
+import dev.millrace.analysis.template.Age;
 import dev.millrace.analysis.template.BuiltIn;
 import dev.millrace.analysis.template.Column;
 import dev.millrace.analysis.template.NameWords;
@@ -59,7 +60,9 @@ record VitalSignResolver(Template template, Consumer<Warning> warnings) {
   ///
   /// @param hint words to use in place of an uninformative column name
   List<Field> of(Heading written, ColumnProfile profile, Optional<String> hint) {
-    Heading heading = written.unit().isPresent() ? written : written.withUnit(profile.unit());
+    Heading heading =
+        (written.unit().isPresent() ? written : written.withUnit(profile.unit()))
+            .withStatedUnit(template);
     NameWords words = hint.map(NameWords::of).orElseGet(heading::words);
     Optional<Column> listed =
         template
@@ -69,12 +72,16 @@ record VitalSignResolver(Template template, Consumer<Warning> warnings) {
                     .findByNameOrAlias(withoutUnit(heading).name())
                     .filter(
                         column -> !words.has(NameWords.Term.OTHER) || !hasBuiltInRange(column)));
+    // Ages such as `3 months` and `>89`, and dates of birth, are not damaged numbers.
+    if (listed.isEmpty() && Age.isStatedBy(heading.name()) && profile.hasOtherThanNumbers()) {
+      return List.of(Field.plain(heading, Column.Type.TEXT, Field.Use.VALUES));
+    }
     // Split a blood pressure that is written as `120/80`, if its name or its values fit.
     if (profile.pressureParts() > 0
         && listed.isEmpty()
         && !words.has(NameWords.Term.OTHER)
         && (words.mentionsBloodPressure() || profile.mostlyBetween(40, 300))) {
-      return pressures(heading, words.pressurePrefix(), profile.pressureParts());
+      return pressures(heading, words.pressurePrefix(), profile.pressureParts(), profile);
     }
     // Two numbers such as `120;80` are split only if the name says that they are a blood pressure.
     if (profile.mostlyHasTwoNumbers()
@@ -82,7 +89,7 @@ record VitalSignResolver(Template template, Consumer<Warning> warnings) {
         && words.mentionsBloodPressure()
         && words.vitalSign().isEmpty()
         && !words.has(NameWords.Term.OTHER)) {
-      return pressures(heading, words.pressurePrefix(), 2);
+      return pressures(heading, words.pressurePrefix(), 2, profile);
     }
     Optional<Column> found =
         listed.or(() -> words.vitalSign().flatMap(template::findByNameOrAlias));
@@ -178,18 +185,24 @@ record VitalSignResolver(Template template, Consumer<Warning> warnings) {
 
   /// Returns the systolic and diastolic fields of a blood pressure, and the mean if `parts` is 3.
   /// Their rules are looked up in the template under `prefix` plus `Sys`, `Dias` or `Mean`.
-  private List<Field> pressures(Heading heading, String prefix, int parts) {
+  private List<Field> pressures(Heading heading, String prefix, int parts, ColumnProfile profile) {
+    Optional<Field.Scale> scale =
+        template
+            .findByNameOrAlias(prefix + "Sys")
+            .filter(PressureUnits::appliesTo)
+            .map(systolic -> PressureUnits.scale(heading, systolic, profile, warnings))
+            .orElse(Optional.of(Field.Scale.NONE));
     return PRESSURE_PARTS.stream()
         .limit(parts)
         .map(part ->
             new Field(
                 heading.name() + " " + part,
-                template
-                    .findByNameOrAlias(prefix + part)
+                scale
+                    .flatMap(_ -> template.findByNameOrAlias(prefix + part))
                     .orElseGet(
                         () -> Column.plain(prefix + part, heading.unit(), Column.Type.NUMBER)),
                 Field.Use.VALUES,
-                Field.Scale.NONE,
+                scale.orElse(Field.Scale.NONE),
                 /* listed= */ false))
         .toList();
   }
@@ -239,8 +252,8 @@ record VitalSignResolver(Template template, Consumer<Warning> warnings) {
   ///
   /// A temperature is judged by its values as well as its stated unit. In °F, the limits are
   /// converted (and rounded to two decimals), and the values are kept. In kelvins, the values are
-  /// converted to °C. If most values of a vital sign are impossible, a scale factor is tried, so
-  /// that a saturation of 0.97 becomes 97%.
+  /// converted to °C, and a blood pressure in kPa is converted to mmHg. If most values of a vital
+  /// sign are impossible, a scale factor is tried, so that a saturation of 0.97 becomes 97%.
   ///
   /// @param listed whether the template lists the column under the name that the file uses
   private Optional<Field> inUnit(
@@ -257,19 +270,22 @@ record VitalSignResolver(Template template, Consumer<Warning> warnings) {
             .flatMap(Units::canonical)
             .filter(known -> !known.equals("s") || listed)
             .orElse(expected);
+    if (PressureUnits.appliesTo(vitalSign) && unit.matches("mmhg|kpa")) {
+      Optional<Field.Scale> toMmHg = PressureUnits.scale(heading, vitalSign, profile, warnings);
+      if (!toMmHg.equals(Optional.of(Field.Scale.NONE))) {
+        return toMmHg.map(
+            it -> new Field(heading.written(), vitalSign, Field.Use.VALUES, it, listed));
+      }
+    }
     Optional<Column> converted =
         OptionalSigns.inOtherUnit(
             vitalSign, written.flatMap(Units::canonical), profile::mostlyBetween);
     if (converted.isPresent()) {
       if (written.flatMap(Units::canonical).isEmpty()) {
-        warnings.accept(
-            Warning.other(
-                "%s has no unit, and is assumed to be in %s: add the unit to the column name"
-                    .formatted(heading.name(), converted.get().unit().orElseThrow())));
+        warnOfAssumedUnit(heading, converted.get().unit().orElseThrow());
       }
-      return Optional.of(
-          new Field(
-              heading.written(), converted.get(), Field.Use.VALUES, Field.Scale.NONE, listed));
+      return converted.map(
+          it -> new Field(heading.written(), it, Field.Use.VALUES, Field.Scale.NONE, listed));
     }
     // The first matching case applies:
     // 1. A temperature is labelled °F or K, but its values look like °C: ignore the label.
@@ -292,10 +308,8 @@ record VitalSignResolver(Template template, Consumer<Warning> warnings) {
     } else if (celsius
         && (unit.equals("°f") || (hasBuiltInRange(vitalSign) && profile.mostlyBetween(75, 115)))) {
       if (!unit.equals("°f")) {
-        warnings.accept(
-            Warning.inferred(
-                heading.name(),
-                heading.name() + " is read in °F" + Report.INFERRED_BY_VALUES_PHRASE));
+        String text = heading.name() + " is read in °F" + Report.INFERRED_BY_VALUES_PHRASE;
+        warnings.accept(Warning.inferred(heading.name(), text));
       }
       column =
           column.withNameAndUnit(
@@ -321,6 +335,17 @@ record VitalSignResolver(Template template, Consumer<Warning> warnings) {
           .map(it -> new Field(heading.written(), unconverted, Field.Use.VALUES, it, listed));
     }
     return Optional.of(new Field(heading.written(), column, Field.Use.VALUES, scale, listed));
+  }
+
+  private void warnOfAssumedUnit(Heading heading, String unit) {
+    warnings.accept(
+        new Warning(
+            Warning.UNIT_NEEDED,
+            "%s has no unit, and is assumed to be in %s: to confirm that, add --answer %s"
+                .formatted(
+                    heading.name(),
+                    unit,
+                    ShellWords.quoted("units." + heading.name() + "=" + unit))));
   }
 
   /// Chooses the scale for a column in which most values are impossible for the vital sign. If no

@@ -2,13 +2,16 @@ package dev.millrace.analysis.report;
 
 import dev.millrace.analysis.template.Template;
 import dev.millrace.tables.FormatQuestion;
+import java.time.LocalDate;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /// Collects the results while one medical recording is being analysed: row counts, warnings,
 /// persons, charts, and statistics for each *channel* (vital sign or waveform). At the end,
@@ -33,6 +36,13 @@ public final class Findings {
   /// the recording needs review.
   private final List<Report.SetAside> abnormalRejectedRows = new ArrayList<>();
 
+  /// The first age of each person for which the template is not meant, by the person's name.
+  private final Map<String, Report.WrongAge> wrongAges = new LinkedHashMap<>();
+
+  /// The time of each person's first row, by the person's name.
+  private final Map<String, String> firstTimes = new HashMap<>();
+
+  private Predicate<String> isIgnored = _ -> false;
   private Template.Setting setting = Template.Setting.WARD;
   private boolean proposesTemplate = true;
   private long kept;
@@ -99,6 +109,7 @@ public final class Findings {
 
   public void addPerson(Report.Person person) {
     persons.add(person);
+    person.from().ifPresent(time -> firstTimes.put(person.name(), time));
   }
 
   /// Adds a vital sign that was derived from a waveform. A recording with waveforms has only one
@@ -121,6 +132,24 @@ public final class Findings {
   /// for adults, so they don't suit every recording.
   public void proposeNoTemplate() {
     proposesTemplate = false;
+  }
+
+  /// Sets the test for the channels that the user has chosen to leave unchecked.
+  public void ignore(Predicate<String> channel) {
+    isIgnored = channel;
+  }
+
+  /// Records that the template is not meant for a person's age. See [Report.WrongAge].
+  public void wrongAge(String person, String text) {
+    wrongAges.putIfAbsent(person, new Report.WrongAge(person, text));
+  }
+
+  /// The day of a person's first row, or else of the recording's start. Empty without a calendar.
+  public Optional<LocalDate> firstDay(String person) {
+    return start
+        .map(time -> firstTimes.getOrDefault(person, time))
+        .filter(time -> time.matches("\\d{4}-\\d\\d-\\d\\d.*"))
+        .map(time -> LocalDate.parse(time.substring(0, "2027-01-31".length())));
   }
 
   public List<String> personNames() {
@@ -204,6 +233,8 @@ public final class Findings {
                 .filter(likely -> likely != setting)
                 .map(Template.Setting::template)
             : Optional.empty(),
-        List.copyOf(warningInfo));
+        List.copyOf(warningInfo),
+        succeeded ? channels.keySet().stream().filter(isIgnored).toList() : List.of(),
+        List.copyOf(wrongAges.values()));
   }
 }

@@ -39,6 +39,9 @@ import java.util.Optional;
 ///   up to release 0.4.0
 /// @param proposedTemplate a built-in template that seems to fit the recording better
 /// @param warningInfo the warnings with their codes and details; empty up to release 0.6.0
+/// @param ignored the channels that the template lists without limits, which leaves them unchecked
+///   on purpose
+/// @param wrongAges the persons for whose stated age the template is not meant
 public record Report(
     int version,
     String file,
@@ -62,10 +65,12 @@ public record Report(
     List<SetAside> setAside,
     Optional<Template.Setting> setting,
     Optional<String> proposedTemplate,
-    List<Warning> warningInfo) {
+    List<Warning> warningInfo,
+    List<String> ignored,
+    List<WrongAge> wrongAges) {
   /// The current version of the checks that decide whether a recording needs review. A report
   /// written for an earlier version is never given the outcome "nothing stands out".
-  public static final int CHECKS_VERSION = 4;
+  public static final int CHECKS_VERSION = 5;
 
   public static final String FILE = "report.json";
 
@@ -85,6 +90,12 @@ public record Report(
   /// @param line the line number of the first such row
   /// @param values that row's abnormal values, such as `HR 142, SpO2 81`
   public record SetAside(String person, long rows, long line, String values) {}
+
+  /// A stated age for which the template's limits are not meant.
+  ///
+  /// @param person empty if the age applies to the whole recording
+  /// @param text the age, and which template to use instead
+  public record WrongAge(String person, String text) {}
 
   /// Statistics for the values of one vital sign or lead in the kept rows.
   ///

@@ -27,6 +27,10 @@ public record Warning(String code, String text, Map<String, String> details) {
   /// close enough in time to compute it.
   public static final String NO_NEWS2_ROUND = "no-news2-round";
 
+  /// A column's unit is in doubt. Like [#OTHER], this prevents the outcome that nothing stands out,
+  /// and the outcome repeats the remedy.
+  public static final String UNIT_NEEDED = "unit-needed";
+
   public static final String TOO_MANY_CHARTS = "too-many-charts";
 
   /// The warning restates statistics of the ECG. The statistics themselves are judged instead of

@@ -40,7 +40,8 @@ public final class Analyses {
   }
 
   /// Starts the analysis of a recording, and returns immediately. An earlier result for the same
-  /// files and template is reused.
+  /// files and template is reused. Fails with PRECONDITION_FAILED if the folder holds the result of
+  /// another recording.
   ///
   /// @param path the folder for the result, without a trailing `/`
   /// @param inputs the recording's files, with the main file first
@@ -49,7 +50,7 @@ public final class Analyses {
     return start(bucket, path, inputs, template, /* cutoff= */ Optional.empty());
   }
 
-  /// Starts an analysis that keeps the files in its folder that were saved after `cutoff`.
+  /// Starts an analysis that may replace any file in its folder that wasn't saved after `cutoff`.
   public Analysis start(
       BucketName bucket,
       String path,

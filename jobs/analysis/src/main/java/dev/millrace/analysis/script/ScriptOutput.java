@@ -1,7 +1,5 @@
 package dev.millrace.analysis.script;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import de.siegmar.fastcsv.reader.CsvParseException;
 import de.siegmar.fastcsv.reader.CsvReader;
 import de.siegmar.fastcsv.reader.CsvRecord;
@@ -10,6 +8,8 @@ import dev.millrace.analysis.report.ScriptReport.Finding;
 import dev.millrace.base.Bytes;
 import dev.millrace.base.Text;
 import dev.millrace.client.operation.CohortOperations.Severity;
+import dev.millrace.tables.InvalidTextException;
+import dev.millrace.tables.TextFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -141,16 +141,16 @@ record ScriptOutput(List<Figure> figures, List<Finding> findings, List<String> p
   }
 
   /// Reads a CSV file, and returns each row's cells for the named columns. Other columns are
-  /// ignored, such as the row names that R and pandas add. A leading byte order mark is dropped,
-  /// and a missing file has no rows.
+  /// ignored, such as the row names that R and pandas add. A missing file has no rows.
   private static List<List<String>> rows(
       Map<String, Bytes> files, String file, List<String> columns) throws Invalid {
     byte[] bytes = files.getOrDefault(file, Bytes.EMPTY).toArray();
     require(bytes.length <= MAX_TABLE_BYTES, file + " has more than 64 KiB");
     List<List<String>> rows;
-    try (var reader =
-        CsvReader.builder().ofCsvRecord(new String(bytes, UTF_8).replaceFirst("^\uFEFF", ""))) {
+    try (var reader = CsvReader.builder().ofCsvRecord(TextFile.decode(bytes))) {
       rows = reader.stream().map(CsvRecord::getFields).toList();
+    } catch (InvalidTextException e) {
+      throw new Invalid(file + ": " + e.getMessage());
     } catch (CsvParseException | IOException _) {
       throw new Invalid(file + " is not CSV with the same number of cells in each row");
     }

@@ -1,8 +1,10 @@
 package dev.millrace.analysis.signal;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import dev.millrace.tables.InvalidTextException;
 import dev.millrace.tables.Source;
+import dev.millrace.tables.TextFile;
 import dev.millrace.tables.UnreadableTableException;
 import java.time.DateTimeException;
 import java.time.LocalDate;
@@ -79,8 +81,7 @@ record WfdbHeader(
           file, "it is too large for a WFDB header", "give the .hea file");
     }
     List<String> lines =
-        new String(source.bytes(0, MAX_BYTES), UTF_8)
-            .replace("\uFEFF", "")
+        text(source)
             .lines()
             .map(String::strip)
             .filter(line -> !line.isEmpty() && !line.startsWith("#"))
@@ -206,6 +207,18 @@ record WfdbHeader(
   private static void require(boolean valid) {
     if (!valid) {
       throw new NumberFormatException();
+    }
+  }
+
+  /// Decodes a header. Comments are free text that is never used, so their bytes are dropped first.
+  private static String text(Source source) {
+    String bytes = new String(source.bytes(0, MAX_BYTES), ISO_8859_1);
+    try {
+      return TextFile.decode(
+          bytes.replaceAll("(?<![^\\r\\n])[ \\t]*#[^\\r\\n]*", "").getBytes(ISO_8859_1));
+    } catch (InvalidTextException e) {
+      throw new UnreadableTableException(
+          source.name(), String.valueOf(e.getMessage()), "save the header as UTF-8");
     }
   }
 }

@@ -104,7 +104,7 @@ final class CellReader {
     // A field has rules if it has a valid range, thresholds or a part in NEWS2.
     this.unparsedTextState =
         isMeasurementItem && !field.hasRules() ? Cells.State.TEXT : Cells.State.NOT_A_NUMBER;
-    this.unit = Units.comparisonKey(column.unit().orElse(""));
+    this.unit = Units.comparisonKey(field.unitInCells().orElse(""));
     this.temperature =
         column.news2().equals(Optional.of(Column.Parameter.TEMPERATURE))
             && column.outside().isEmpty();

@@ -297,6 +297,12 @@ final class RowReader {
     return header.isWide();
   }
 
+  /// Returns the name of the person in a row, which is empty if the row names nobody.
+  String person(List<String> texts) {
+    Reading.Series series = series(texts);
+    return series == null ? "" : series.person();
+  }
+
   /// Returns the series of a row, or null if the row lacks its person.
   private Reading.@Nullable Series series(List<String> texts) {
     List<String> labels = new ArrayList<>(labelColumns.length + 1);

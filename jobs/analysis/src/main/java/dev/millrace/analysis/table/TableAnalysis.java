@@ -8,6 +8,7 @@ import dev.millrace.analysis.io.Output;
 import dev.millrace.analysis.layout.Field;
 import dev.millrace.analysis.layout.Fields;
 import dev.millrace.analysis.layout.Layout;
+import dev.millrace.analysis.layout.StatedAges;
 import dev.millrace.analysis.layout.Timing;
 import dev.millrace.analysis.report.Findings;
 import dev.millrace.analysis.template.Template;
@@ -143,6 +144,8 @@ public final class TableAnalysis {
       analysis.read();
     }
     analysis.analyse(cleanedFile);
+    new StatedAges(analysis.layout, findings)
+        .check(analysis.reader::person, output::checkCancelled);
   }
 
   /// Creates an empty sort. If the last of several conflicting rows is the one to keep, later lines
@@ -268,13 +271,6 @@ public final class TableAnalysis {
       changeLog.inspector.add(
           row.line(), List.of(new RejectedRowInspector.Guess(row.series().person(), row.cells())));
       return null;
-    }
-    if (row.text().indexOf('\uFFFD') >= 0) {
-      changeLog.logValueWithWarning(
-          row.line(),
-          "text",
-          "bytes of another encoding were replaced: set dialect.encoding",
-          row.text());
     }
     // Skipped line numbers after the first valid row mean empty rows. They don't advance a time
     // that comes from counting rows, so warn about them.

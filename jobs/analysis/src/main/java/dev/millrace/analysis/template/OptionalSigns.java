@@ -3,6 +3,7 @@ package dev.millrace.analysis.template;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiPredicate;
+import java.util.stream.Stream;
 
 /// The rules for additional vital signs, such as EtCO2 and glucose, that the standard analysis
 /// template doesn't check. `docs/analysis-cohort.md` has the sources of their limits.
@@ -34,6 +35,14 @@ public final class OptionalSigns {
     return vitalSign.equals(Template.BEATS) || vitalSign.equalsIgnoreCase(INTERVALS)
         ? Optional.of(Column.plain(INTERVALS, Optional.empty(), Column.Type.NUMBER))
         : LIMITS.findByNameOrAlias(vitalSign);
+  }
+
+  /// Returns the optional sign that a column's name mentions, such as `Glucose` for `glucose_mmol`.
+  public static Optional<String> suggestedFor(String nameInFile) {
+    return Stream.concat(Stream.of(nameInFile), Stream.of(nameInFile.split("[^\\p{L}\\d]+", -1)))
+        .flatMap(word -> LIMITS.findByNameOrAlias(word).stream())
+        .map(Column::name)
+        .findFirst();
   }
 
   /// Returns a vital sign's rules with the limits converted to the file's unit, or empty if the

@@ -3,6 +3,7 @@ package dev.millrace.analysis.template;
 import dev.millrace.tables.Dialect;
 import dev.millrace.tables.Numbers;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.stream.Stream;
@@ -20,6 +21,7 @@ import java.util.stream.Stream;
 /// @param missing the cell texts that denote a missing value
 /// @param maxDamaged the fraction of damaged rows above which the analysis fails
 /// @param files settings that apply only to some files
+/// @param units the unit of each column whose heading has none, by its name in the file
 public record Template(
     int version,
     String name,
@@ -32,7 +34,8 @@ public record Template(
     Optional<Duplicates> duplicates,
     Optional<Algorithm> algorithm,
     Optional<Double> maxDamaged,
-    Optional<List<FileAnswer>> files) {
+    Optional<List<FileAnswer>> files,
+    Optional<Map<String, String>> units) {
 
   /// The answer that means that a table has no person column, or that a column is not a vital sign.
   public static final String NONE = "none";
@@ -199,7 +202,8 @@ public record Template(
         duplicates,
         algorithm,
         maxDamaged,
-        files);
+        files,
+        units);
   }
 
   Template withFiles(List<FileAnswer> answers) {
@@ -215,7 +219,26 @@ public record Template(
         duplicates,
         algorithm,
         maxDamaged,
-        Optional.of(answers).filter(list -> !list.isEmpty()));
+        Optional.of(answers).filter(list -> !list.isEmpty()),
+        units);
+  }
+
+  /// The unit that the user has stated for a column of the file.
+  public Optional<String> unitOf(String nameInFile) {
+    String normalized = Column.normalizeName(nameInFile);
+    return units.orElse(Map.of()).entrySet().stream()
+        .filter(entry -> Column.normalizeName(entry.getKey()).equals(normalized))
+        .map(Map.Entry::getValue)
+        .reduce((_, later) -> later);
+  }
+
+  /// Whether the user has chosen to leave a column unchecked, by listing it without limits. The
+  /// mean pressures in the templates for children have no limits either, but nobody chose that.
+  public boolean ignores(String name) {
+    return findByNameOrAlias(name)
+        .filter(column -> !column.hasLimits())
+        .filter(column -> column.min().isEmpty() || !column.name().matches("[AN]?BPMean"))
+        .isPresent();
   }
 
   public Optional<Method> method() {

@@ -38,11 +38,16 @@ public final class TemplateJson {
 
   private TemplateJson() {}
 
-  public static Template parse(String json) {
-    byte[] bytes = json.replaceFirst("^\uFEFF", "").getBytes(UTF_8);
-    if (bytes.length > MAX_BYTES) {
+  /// Fails if a template's JSON has more than [#MAX_BYTES].
+  public static void checkSize(byte[] json) {
+    if (json.length > MAX_BYTES) {
       throw invalid("", "it has more than 64 KiB", "leave out columns that need no rules");
     }
+  }
+
+  public static Template parse(String json) {
+    byte[] bytes = json.getBytes(UTF_8);
+    checkSize(bytes);
     Template template;
     try {
       template = RecordJson.strict(bytes, Template.class);
@@ -65,7 +70,8 @@ public final class TemplateJson {
 
   /// Returns the template with one setting changed, by editing its JSON fields and parsing them
   /// again, which also validates the value. `setting` is a top-level field (`person`), a nested
-  /// field (`clock.format`), or `columns.NAME`, whose value says which vital sign that column is.
+  /// field (`clock.format`, `units.NAME`), or `columns.NAME`, whose value says which vital sign
+  /// that column is.
   static Template withSetting(Template template, String setting, String value) {
     Map<String, Object> fields = RecordJson.fields(template);
     String[] path = setting.split("\\.", 2);
@@ -167,6 +173,14 @@ public final class TemplateJson {
           "the script and its environment for all files");
       var _ = template.withFiles(List.of()).withAnswer(answer);
     }
+    template
+        .units()
+        .orElse(Map.of())
+        .forEach((column, unit) ->
+            require(
+                unit != null && (Units.canonical(unit).isPresent() || Age.isUnit(unit)),
+                "units." + column,
+                "a unit such as kPa, mmol/L or months"));
     Set<String> names = new HashSet<>();
     for (Column column : template.columns()) {
       String field = "columns." + column.name();

@@ -159,6 +159,7 @@ final class HarmlessChangesTest {
     "FiO2,0.21,1",
     "Inspired O2 (mmHg),149,570",
     "Inspired O2 (kPa),20,80",
+    "Inspired oxygen (hPa),200,800",
     "Oxygen,2,20",
     "Oxygen (%),21,15L",
     "O2 flow (L/min),0,21",

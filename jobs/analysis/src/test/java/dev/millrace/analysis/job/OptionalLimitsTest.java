@@ -48,7 +48,7 @@ final class OptionalLimitsTest {
           extended   | Glucose (mg/dL) | 100 | 45    | SEVERE   | Glucose under 70
           extended   | Glucose (mmol/L) | 5.5 | 3.1  | MODERATE | Glucose under 3.9
           extended   | Glucose  | 5.5      | 6       |          | Could not be judged: Glucose has no unit
-          standard   | HR,EtCO2,Glucose | 70,38,100 | 70,62,45 | | Nothing stands out in HR; not checked: EtCO2 and Glucose
+          standard   | HR,EtCO2,Glucose | 70,38,100 | 70,62,45 | | Could not be judged: EtCO2 and Glucose were not checked
           """)
   void aTemplateAppliesItsLimits(
       String template,

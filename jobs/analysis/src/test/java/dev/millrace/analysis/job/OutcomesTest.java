@@ -252,8 +252,8 @@ final class OutcomesTest {
 
   @Test
   void aGreenHeadlineNamesWhatWasNotChecked() {
-    assertThat(night("SpO2,HR,EtCO2,Glucose", i -> quiet(i) + ",85,25").assessment().headline())
-        .isEqualTo("Nothing stands out in SpO2 and HR; not checked: EtCO2 and Glucose");
+    assertThat(night("SpO2,HR,Battery,Steps", i -> quiet(i) + ",85,25").assessment().headline())
+        .isEqualTo("Nothing stands out in SpO2 and HR; not checked: Battery and Steps");
   }
 
   @ParameterizedTest

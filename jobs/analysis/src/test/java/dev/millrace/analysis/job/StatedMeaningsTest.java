@@ -43,7 +43,7 @@ final class StatedMeaningsTest {
     "Blood oxygen concentration,85,SpO2 under",
     "Wrist temperature,31,Nothing",
     "FiO2,21,Nothing",
-    "Expired O2,85,Nothing"
+    "Expired O2,85,Could not be judged: Expired O2 was not checked"
   })
   void otherWordsChangeOnlyTheSignsThatTheyConcern(String name, String value, String headline) {
     assertThat(table("RESP," + name, "15," + value).assessment().headline()).startsWith(headline);

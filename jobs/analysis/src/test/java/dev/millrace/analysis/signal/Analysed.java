@@ -61,6 +61,7 @@ record Analysed(Report report, Map<String, byte[]> files) {
                 Optional.empty(),
                 Optional.empty())),
         Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 

@@ -1,5 +1,7 @@
 package dev.millrace.balancer.admission;
 
+import static dev.millrace.model.ResultSources.localPath;
+
 import dev.millrace.balancer.admission.JobAdmission.ValidatedRequest;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Failures;
@@ -210,14 +212,6 @@ final class EachInputs {
 
   private boolean matchesInputPrefix(BucketName bucket, String key) {
     return prefixes.stream().anyMatch(prefix -> prefix.selects(bucket, key));
-  }
-
-  /// Returns the original path of an uploaded local file, or empty for any other input. Uploads are
-  /// stored in the `INPUTS` bucket, under keys such as `ID/data/ann/a.txt` for `/data/ann/a.txt`.
-  private static Optional<String> localPath(ObjectRef input) {
-    return Optional.of(input.key().value())
-        .filter(key -> input.bucket().equals(BucketName.INPUTS) && key.contains("/"))
-        .map(key -> key.substring(key.indexOf('/')));
   }
 
   private static MillraceException missing(String label, String companion) {

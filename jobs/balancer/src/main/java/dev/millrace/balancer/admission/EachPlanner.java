@@ -14,6 +14,7 @@ import dev.millrace.model.KeySelection;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.Overwrite;
 import dev.millrace.model.Program;
+import dev.millrace.model.ResultSources;
 import dev.millrace.model.SymbolicLinks;
 import dev.millrace.net.Catalog;
 import dev.millrace.net.LostChunks;
@@ -78,7 +79,7 @@ public final class EachPlanner {
   /// Finds the outputs that have to be computed, and those whose inputs are gone.
   ///
   /// @throws MillraceException INVALID_ARGUMENT, INVALID_KEY, NO_SUCH_KEY; TOO_LARGE when the
-  ///   inputs to compute are too many for one job
+  ///   inputs to compute are too many for one job; PRECONDITION_FAILED from [ReplacementCheck]
   public Plan plan(ValidatedRequest validated, JobRequest request) {
     EachInputs inputs = new EachInputs(catalog, validated);
     boolean outputsAreFolders = writesFolders(validated.program());
@@ -110,7 +111,7 @@ public final class EachPlanner {
       throw noMatch(unmatched);
     }
 
-    boolean reuseAllowed = request.reuse() == JobRequest.Reuse.ALLOWED;
+    boolean reuseAllowed = request.reuse().allowsEarlierResults();
     boolean mayReuse = reuseAllowed && validated.call().repeatable();
     Set<String> upToDate =
         mayReuse ? upToDate(validated, inputsByOutput, folder, stored.sets()) : Set.of();
@@ -130,6 +131,10 @@ public final class EachPlanner {
             .toList();
     // From here on, `inputsByOutput` contains only the outputs that must be computed.
     inputsByOutput.keySet().removeAll(upToDate);
+    if (OutputAdmission.protectsOtherResults(request)) {
+      new ReplacementCheck(validated, folder, inputsByOutput, outputsAreFolders)
+          .requireReplaceable(stored);
+    }
     replacementNote(validated, inputsByOutput, stored.sets()).ifPresent(notes::add);
     // If the job has to replace an existing output folder, it must compute afresh. Reusing a
     // recorded result would only add its files to the existing ones, not replace them.
@@ -198,7 +203,7 @@ public final class EachPlanner {
     }
     if (!unrelatedFiles.isEmpty()) {
       notes.add(
-          "the output folders contain %s that your jobs didn't write or that changed afterwards (%s): these are kept unless an output has the same name"
+          "the output folders contain %s that your jobs didn't write or that changed afterwards (%s): they are kept, and only --replace lets an output take the name of one"
               .formatted(
                   unrelatedFiles.size() == 1 ? "1 file" : unrelatedFiles.size() + " files",
                   EachNames.listed(unrelatedFiles)));
@@ -232,7 +237,7 @@ public final class EachPlanner {
       InputGroup next = inputsByOutput.get(set.path());
       if (next != null
           && set.isFolder()
-          && !(sameName(set.source().main(), next.main())
+          && !(ResultSources.isSame(set.source().main(), next.main(), _ -> Optional.empty())
               && set.writer().spec().program().equals(validated.program()))) {
         replaced.add(set.path());
       }
@@ -242,10 +247,6 @@ public final class EachPlanner {
         : Optional.of(
             "this run deletes the output of a different command or input in %s: to keep both, give each run its own -o"
                 .formatted(EachNames.listed(replaced)));
-  }
-
-  private static boolean sameName(ObjectRef one, ObjectRef other) {
-    return one.bucket().equals(other.bucket()) && one.key().equals(other.key());
   }
 
   /// Repeats one note of the earlier jobs that computed the up-to-date outputs, preferably a

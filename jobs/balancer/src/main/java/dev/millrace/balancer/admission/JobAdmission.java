@@ -194,6 +194,7 @@ public final class JobAdmission {
       throw invalid("output", "its bucket or its key is missing", "give both, or neither");
     }
     InputParts inputs = resolveInputs(request, call, versionCache);
+    programs.checkInputCount(program, inputs.refs().size());
     BucketName bucket = request.outputBucket().orElse(BucketName.RESULTS);
     if (request.outputBucket().isPresent()) {
       // A system bucket can't be chosen, with one exception. The outputs of an `--each` job that
@@ -219,7 +220,7 @@ public final class JobAdmission {
         outputKey(request, call).orElseGet(() -> new ObjectKey(id.toString())),
         new OutputAdmission(catalog)
             .optionsWithOverwritePolicy(
-                request, /* singleOutput= */ !(call.combine() instanceof Combine.Files)),
+                id, request, /* singleOutput= */ !(call.combine() instanceof Combine.Files)),
         request.owner());
   }
 
@@ -313,17 +314,23 @@ public final class JobAdmission {
             validated.options(),
             validated.owner());
     checkSize(validated, spec.inputs(), spec.labels());
+    var queryResults = new QueryResults(catalog, spec);
     Admitted admitted =
         buildAdmitted(
             spec,
             validated.call(),
             validated.digest(),
-            input ->
-                validated
-                    .versionCache()
-                    .get(input)
-                    .orElseGet(() ->
-                        requireReadable(find(input), spec.program(), validated.call()).stored()));
+            input -> {
+              Stored stored =
+                  validated
+                      .versionCache()
+                      .get(input)
+                      .orElseGet(() ->
+                          requireReadable(find(input), spec.program(), validated.call()).stored());
+              queryResults.add(input, stored);
+              return stored;
+            });
+    validated.call().checkQueryResults(spec.labels(), queryResults.sourcesByResult());
     admitted
         .imageArchitecture()
         .ifPresent(image -> programs.requireImageWorker(image, spec.options()));

@@ -147,6 +147,23 @@ public final class OfferedPrograms implements AutoCloseable {
     return new Prepared(call, traits.digest(), List.of());
   }
 
+  /// Refuses a job that would lose the names of its inputs without having asked for that.
+  void checkInputCount(Program program, long inputs) {
+    if (inputs > 1
+        && !program.settings().each()
+        && program instanceof Program.Instruction named
+        && isBuiltIn(named.name())) {
+      localPrograms
+          .instructions()
+          .find(named.name())
+          .refusalOfSeveralInputs(named.arguments())
+          .ifPresent(why -> {
+            throw MillraceException.invalid(
+                "%s with %s inputs: %s".formatted(named.name(), inputs, why));
+          });
+    }
+  }
+
   /// Returns the memory and cores that each worker has for commands. It omits *foreign* workers,
   /// which are external programs or volunteer PCs that connect through a gateway.
   List<Resources> capacities() {

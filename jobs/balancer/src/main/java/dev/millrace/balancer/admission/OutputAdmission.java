@@ -22,7 +22,7 @@ record OutputAdmission(Catalog catalog) {
   /// If the job has a single output that the policy already forbids replacing, the job is refused
   /// here, to save the computation. The authoritative check takes place when the job publishes its
   /// outputs.
-  JobOptions optionsWithOverwritePolicy(JobRequest request, boolean singleOutput) {
+  JobOptions optionsWithOverwritePolicy(JobId id, JobRequest request, boolean singleOutput) {
     // A workflow step keeps the policy that `StepAdmission` gave it, even if it writes nothing. The
     // policy has a *cutoff*, a position in the catalog's order of commits, which the step needs for
     // its snapshot of the files that it reads.
@@ -32,7 +32,18 @@ record OutputAdmission(Catalog catalog) {
     if (request.outputBucket().filter(bucket -> !bucket.system()).isEmpty()) {
       return request.options().withOverwrite(Optional.empty());
     }
-    // Only the mode `ALWAYS`, which may replace any file, is not enforced. It is the default.
+    // In an output folder the user hasn't named the files, so only generated ones are replaced.
+    // Calls of Python functions are exempt, because their code names each file that it writes.
+    if (!singleOutput
+        && request.options().overwrite().isEmpty()
+        && request.program().settings().callGroup().isEmpty()) {
+      // The job's own id in `rerunOf` tells it apart from a rule's job, which has the same mode.
+      return request
+          .options()
+          .with(new Overwrite(Overwrite.Mode.GENERATED, Optional.empty(), Optional.of(id)));
+    }
+    // Only the mode `ALWAYS`, which may replace any file, is not enforced. It is the default
+    // for a single output.
     Overwrite policy =
         request.options().overwrite().filter(Overwrite::enforced).orElse(Overwrite.ALWAYS);
     if (policy.enforced() && singleOutput) {
@@ -45,6 +56,15 @@ record OutputAdmission(Catalog catalog) {
       }
     }
     return request.options().with(policy);
+  }
+
+  /// Whether a request may replace only results of the same source, which is the default with
+  /// `--each`. [ReplacementCheck] examines the existing files, and the job's policy protects those
+  /// that a person wrote or that are saved later.
+  static boolean protectsOtherResults(JobRequest request) {
+    return request.program().settings().each()
+        && request.options().overwrite().isEmpty()
+        && request.outputBucket().filter(bucket -> !bucket.system()).isPresent();
   }
 
   private Optional<Overwrite> policyOf(JobId job) {

@@ -2,7 +2,6 @@ package dev.millrace.balancer.admission;
 
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Failures;
-import dev.millrace.model.BackgroundProcesses;
 import dev.millrace.model.Job;
 import dev.millrace.model.JobId;
 import dev.millrace.model.JobNotes;
@@ -10,7 +9,6 @@ import dev.millrace.model.JobOptions;
 import dev.millrace.model.JobState;
 import dev.millrace.model.Program;
 import dev.millrace.model.Provenance;
-import dev.millrace.model.TaskLimits;
 import dev.millrace.model.TaskResult;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.net.Catalog;
@@ -23,8 +21,9 @@ import java.util.stream.Stream;
 
 /// Decides whether an earlier job's result may be reused for a new run of the same program over the
 /// same inputs. It may not if the job ran in a different kind of sandbox, or if its output may have
-/// been cut short by a stopped process, or by a limit that is higher now. These checks are skipped
-/// for queries, and for programs that start no processes. Thread-safe. See decisions 213 and 268.
+/// been cut short by a stopped process or a limit, as with any result of release 0.7 or earlier.
+/// These checks are skipped for queries, and for programs that start no processes. Thread-safe. See
+/// decisions 213 and 268.
 public record ReuseCheck(Catalog catalog) {
   /// The note that marks a published job in which background processes were stopped. It is stored
   /// with the job and compared later, so its text must never change.
@@ -52,9 +51,7 @@ public record ReuseCheck(Catalog catalog) {
     boolean checked =
         counters.contains(RunNotes.LIMITS_CHECKED)
             && pieces.stream().allMatch(ReuseCheck::isChecked);
-    return checked && counters.stream().noneMatch(counter -> counter.startsWith(RunNotes.LIMIT))
-        ? List.of(WITHIN_LIMITS)
-        : List.of();
+    return checked ? List.of(WITHIN_LIMITS) : List.of();
   }
 
   private static boolean isChecked(TaskResult piece) {
@@ -78,26 +75,8 @@ public record ReuseCheck(Catalog catalog) {
             job -> job.reusedFrom().isPresent() ? job(job.reusedFrom().get()) : Optional.of(job))
         .filter(job ->
             job.spec().options().requiredSandbox().sharesResultsWith(options.requiredSandbox()))
-        .filter(job -> isComplete(job, options.limits()))
-        .isPresent();
-  }
-
-  /// Whether running a job again with `limits` is known to give no more output. It could if a task
-  /// left a background process running, because that process was stopped and may still have been
-  /// writing. It also could if a limit is higher now, unless the job is known to have stayed within
-  /// its own.
-  private boolean isComplete(Job job, TaskLimits limits) {
-    boolean higher = isAnyHigher(limits, job.spec().options().limits());
-    // Without a recorded sandbox, a worker of release 0.5 or earlier may have run the job. Its
-    // result is reused only if the command can't have started a background process.
-    if (job.spec().options().sandbox().isEmpty()
-        && job.spec().program() instanceof Program.Executable command) {
-      return BackgroundProcesses.ruledOut(command)
-          && (!higher || notes(job).orElse(List.of()).contains(WITHIN_LIMITS));
-    }
-    return notes(job)
-        .filter(
-            notes -> !notes.contains(NOT_REUSABLE) && (!higher || notes.contains(WITHIN_LIMITS)))
+        .flatMap(this::notes)
+        .filter(notes -> notes.contains(WITHIN_LIMITS))
         .isPresent();
   }
 
@@ -111,16 +90,6 @@ public record ReuseCheck(Catalog catalog) {
     // those.
     List<TaskResult> tasks = CatalogQuery.GetTasks.all(catalog::query, job.id()).toList();
     return tasks.isEmpty() ? Optional.empty() : Optional.of(notesToPublish(tasks, List.of()));
-  }
-
-  /// The output limit is left out, because exceeding it has always failed the task. The time and
-  /// the cores are included, because earlier releases derived a limit on CPU time from them.
-  private static boolean isAnyHigher(TaskLimits now, TaskLimits before) {
-    return now.memoryBytes() > before.memoryBytes()
-        || now.scratchBytes() > before.scratchBytes()
-        || now.processes() > before.processes()
-        || now.milliCores() > before.milliCores()
-        || now.timeMillis() > before.timeMillis();
   }
 
   private Optional<Job> job(JobId id) {

@@ -8,6 +8,7 @@ import dev.millrace.base.ErrorMessage;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.FailureKind;
 import dev.millrace.model.Job;
+import dev.millrace.model.JobNotes;
 import dev.millrace.model.JobProgress;
 import dev.millrace.model.JobState;
 import dev.millrace.model.TaskFailure;
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /// The state machine of one unfinished job. It has no threads or clock, and goes through these
 /// phases:
@@ -590,7 +592,15 @@ public final class JobRun {
             ? job.with(VolunteerWork.of(stages.getFirst().finishedResults().stream()))
             : job;
     JobProgress progress = meter.progress(seen, revision, shownStage, goesOn, now, usableSlots);
-    return ended() ? JobViews.withNotes(progress, this::notes) : progress;
+    List<String> plan =
+        job.provenance().stream()
+            .flatMap(accepted -> accepted.notes().stream())
+            .filter(note -> note.startsWith(JobNotes.PLAN))
+            .toList();
+    return ended()
+        ? JobViews.withNotes(
+            progress, () -> Stream.concat(plan.stream(), notes().stream()).toList())
+        : progress.withNotes(plan);
   }
 
   private List<String> notes() {

@@ -39,6 +39,7 @@ import dev.millrace.program.Piece;
 import dev.millrace.program.RunNotes;
 import dev.millrace.program.Segment;
 import dev.millrace.program.Stage;
+import dev.millrace.program.StagePlan;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -238,8 +239,10 @@ final class JobDriver implements Runnable {
       return Optional.empty();
     }
     return switch (live.call.combine()) {
-      case Combine.Stages stages ->
-          Optional.of(stages.plan().nextStage(action.stage(), action.results()));
+      case Combine.Stages(StagePlan plan) ->
+          action.stage() == 0 && plan.endsAfterFirstStage(action.results())
+              ? Optional.empty()
+              : Optional.of(plan.nextStage(action.stage(), action.results()));
       case Combine.ConcatenateInOrder _, Combine.Aggregate _, Combine.Files _ -> Optional.empty();
     };
   }
@@ -361,12 +364,14 @@ final class JobDriver implements Runnable {
             RunNotes.fromTaskCounters(
                 action.job().spec().program(), action.pieces(), action.results()));
     notes.addAll(ReuseCheck.notesToPublish(action.pieces(), action.results()));
-    // The notes about symbolic links and skipped inputs were stored when the job was accepted.
+    // The notes about symbolic links, skipped inputs and the plan were stored when the job was
+    // accepted.
     action.job().provenance().stream()
         .flatMap(accepted -> accepted.notes().stream())
         .filter(note ->
             SymbolicLinks.isNote(note)
                 || JobNotes.listsSkipped(note)
+                || note.startsWith(JobNotes.PLAN)
                 || note.startsWith(JobNotes.EARLIER))
         .forEach(notes::add);
     return notes;
@@ -375,8 +380,16 @@ final class JobDriver implements Runnable {
   /// Assembles the job's result. On failure, reports the error to the job and returns empty.
   private Optional<Stored> result(CatalogAction.Publish action) {
     try {
-      return Optional.of(
-          ResultAssembler.result(action.job(), live.call.combine(), action.results()));
+      Stored result = ResultAssembler.result(action.job(), live.call.combine(), action.results());
+      if (result.sizeBytes() == 0) {
+        Stream<TaskResult> tasks =
+            Stream.concat(action.pieces().stream(), action.results().stream());
+        RunNotes.misplacedResult("job " + id + ": program", RunNotes.discardedFiles(tasks))
+            .ifPresent(failure -> {
+              throw failure;
+            });
+      }
+      return Optional.of(result);
     } catch (MillraceException e) {
       reportPublishFailure(e);
       return Optional.empty();
@@ -438,7 +451,8 @@ final class JobDriver implements Runnable {
         ReusedParts.parts(
             live.admitted.partialReuseDigest(), live.call, live.layout, action.pieces());
     return switch (live.call.combine()) {
-      case Combine.Stages _ -> parts.flatMap(found -> keepFirstStageOutput(action, found));
+      case Combine.Stages _ ->
+          stage.isEmpty() ? parts : parts.flatMap(found -> keepFirstStageOutput(action, found));
       case Combine.ConcatenateInOrder _, Combine.Aggregate _, Combine.Files _ -> parts;
     };
   }
@@ -499,7 +513,7 @@ final class JobDriver implements Runnable {
                     specWithCutoff(),
                     labels,
                     OutputFileSet.filesToPublish(live.job, finished)));
-    notes.addAll(RunNotes.ofLimits(finished));
+
     return notes;
   }
 

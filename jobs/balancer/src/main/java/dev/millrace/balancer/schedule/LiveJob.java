@@ -27,6 +27,7 @@ import dev.millrace.program.InputLayout;
 import dev.millrace.program.Piece;
 import dev.millrace.program.Segment;
 import dev.millrace.program.Stage;
+import dev.millrace.program.StagePlan;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -129,6 +130,9 @@ final class LiveJob {
   /// Whether the output of the latest stage is the job's result.
   private boolean isFinalStage;
 
+  /// Whether the latest stage, although it isn't the first, reads the job's input.
+  private boolean readsInputAgain;
+
   /// The results of all pieces, which are the input of the reduction stage. Empty until that stage
   /// begins.
   private List<TaskResult> reductionInputs = List.of();
@@ -160,7 +164,9 @@ final class LiveJob {
     this.sizes = sizes;
     this.recorded = List.copyOf(recorded);
     // Stage 0 writes the job's result, unless the program combines its outputs in further stages.
-    this.isFinalStage = !(call.combine() instanceof Combine.Stages);
+    this.isFinalStage =
+        !(call.combine() instanceof Combine.Stages(StagePlan plan))
+            || plan.mayEndAfterFirstStage(run.stage().tasks(), layout.totalBytes());
     this.program = admitted.program(job.id());
   }
 
@@ -239,7 +245,8 @@ final class LiveJob {
     // Even after the final stage has begun, the job can go back to an earlier stage to recompute
     // lost outputs. Such tasks write intermediate output.
     boolean writesJobResult = isFinalStage && !run.redoingStage();
-    // Only in stage 0 does the order list the input ranges to read. The output limit is based on
+    // Only for a task that reads the input does the order list the input ranges to read. The output
+    // limit is based on
     // the piece's size in stage 0, and on the size of the job's whole input in later stages. The
     // encryption keys aren't filled in here.
     return new TaskOrder(
@@ -249,7 +256,7 @@ final class LiveJob {
         run.stage().currentTry(piece.task()),
         piece.offset(),
         piece.lengthBytes(),
-        inStageZero ? parts(piece) : List.of(),
+        inStageZero || readsInputAgain ? parts(piece) : List.of(),
         writesJobResult
             ? ResultAssembler.resultWriteSpec(job, piece.task(), /* isEntireResult= */ false)
             : ResultAssembler.stageWriteSpec(job, task),
@@ -312,6 +319,7 @@ final class LiveJob {
   ///
   /// @param parts the results of the previous stage
   void begin(Stage next, List<TaskResult> parts) {
+    readsInputAgain = next.readsJobInput();
     begin(next.tasks(), next.last(), parts);
   }
 
@@ -322,7 +330,10 @@ final class LiveJob {
     int number = run.stage().stage() + 1;
     List<TaskResult> done = recorded.stream().filter(task -> task.stage() == number).toList();
     Set<Integer> finished = done.stream().map(TaskResult::task).collect(Collectors.toSet());
-    long total = parts.stream().mapToLong(part -> part.output().sizeBytes()).sum();
+    long total =
+        readsInputAgain
+            ? layout.totalBytes()
+            : parts.stream().mapToLong(part -> part.output().sizeBytes()).sum();
     long share = total / tasks; // only used to report progress
     List<Piece> rest = new ArrayList<>();
     for (int task = 0; task < tasks; task++) {

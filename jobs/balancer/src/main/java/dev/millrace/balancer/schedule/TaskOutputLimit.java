@@ -22,8 +22,18 @@ final class TaskOutputLimit {
   static long of(JobSpec spec, long readBytes) {
     return switch (spec.program()) {
       case Program.Instruction _ -> ofInstruction(spec.options().limits(), readBytes);
-      case Program.Executable _ -> Long.MAX_VALUE;
+      case Program.Executable command -> ofCommand(command, spec.options().limits());
     };
+  }
+
+  /// The stages of a pipeline that run in the JVM have no sandbox. They get what a retry in one
+  /// would.
+  private static long ofCommand(Program.Executable command, TaskLimits limits) {
+    return command.isExactCommand()
+            && command.reduce().isEmpty()
+            && limits.outputBytes() != TaskLimits.USUAL.outputBytes()
+        ? limits.times(2).outputBytes()
+        : Long.MAX_VALUE;
   }
 
   private static long ofInstruction(TaskLimits limits, long readBytes) {

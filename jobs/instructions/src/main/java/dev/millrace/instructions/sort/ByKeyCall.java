@@ -3,6 +3,7 @@ package dev.millrace.instructions.sort;
 import dev.millrace.base.Bytes;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
 import dev.millrace.model.TaskResult;
 import dev.millrace.plugin.Split;
 import dev.millrace.program.Call;
@@ -75,10 +76,13 @@ record ByKeyCall(SortCall sort, String chosenSeparator, KeySorter.Reducer reduce
     if (!chosenSeparator.isEmpty() && survey.allSeparated()) {
       context.addToCounter(ALL_SEPARATED, 1);
     }
-    // Warn the user if most lines seem to use another separator. Choosing a tab explicitly turns
-    // the warning off.
+    // Choosing a tab explicitly confirms that whole lines are the keys.
     if (!chosenSeparator.equals("\t") && survey.suggestsOtherSeparator()) {
-      context.addToCounter(RunNotes.OTHER_SEPARATOR, 1);
+      throw new MillraceException(
+          ErrorCode.BAD_INPUT,
+          "--by-key: the lines have several fields but no %s, so lines with the same first field might be reduced separately: set --key-separator to the character after the key, such as ' ' or ',', or to '\\t' if whole lines are the keys"
+              .formatted(
+                  chosenSeparator.isEmpty() ? "tab" : "'" + Text.printable(chosenSeparator) + "'"));
     }
     return result;
   }

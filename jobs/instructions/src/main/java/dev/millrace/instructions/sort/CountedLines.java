@@ -57,8 +57,8 @@ final class CountedLines implements LineSink {
 
   private static LineOrder order(int skippedBytes) {
     LineEnds ends = new LineEnds((byte) '\n');
-    var key = new LineOrder.Directed(new LineKey(ends, skippedBytes), /* descending= */ false);
-    return new LineOrder(ends, List.of(key), LineOrder.Ties.SAME);
+    var key = new LineOrder.Directed(new LineKey(ends), /* descending= */ false);
+    return new LineOrder(ends, List.of(key), LineOrder.Ties.SAME).afterPrefix(skippedBytes);
   }
 
   @Override

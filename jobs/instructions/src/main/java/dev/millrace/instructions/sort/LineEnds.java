@@ -8,9 +8,9 @@ import java.nio.ByteOrder;
 ///
 /// A scan may read up to [#SPARE_BYTES] past the requested range, so arrays that contain lines must
 /// have that much padding.
-final class LineEnds {
+public final class LineEnds {
   /// The padding that must follow the last line in an array. Its contents do not matter.
-  static final int SPARE_BYTES = 8;
+  public static final int SPARE_BYTES = 8;
 
   static final VarHandle LONGS =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
@@ -20,13 +20,22 @@ final class LineEnds {
   private final byte terminator;
   private final long pattern;
 
-  LineEnds(byte terminator) {
+  public LineEnds(byte terminator) {
     this.terminator = terminator;
     this.pattern = LOW_BITS * (terminator & 0xff);
   }
 
+  /// Gives the last of some lines a line feed if it has none, and returns their new length.
+  public static int terminate(byte[] lines, int length) {
+    if (length == 0 || lines[length - 1] == '\n') {
+      return length;
+    }
+    lines[length] = '\n';
+    return length + 1;
+  }
+
   /// Returns the terminator byte: a line feed, or NUL for `sort -z`.
-  byte terminator() {
+  public byte terminator() {
     return terminator;
   }
 
@@ -62,7 +71,7 @@ final class LineEnds {
 
   /// Returns the index of the first terminator at or after `from`, or `to` if there is none before
   /// it.
-  int next(byte[] bytes, int from, int to) {
+  public int next(byte[] bytes, int from, int to) {
     for (int at = from; at < to; at += Long.BYTES) {
       long marks = terminatorMask((long) LONGS.get(bytes, at));
       if (marks != 0) {

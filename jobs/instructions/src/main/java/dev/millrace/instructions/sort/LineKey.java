@@ -7,11 +7,7 @@ package dev.millrace.instructions.sort;
 /// This key detects the end of the line as it reads each word, instead of searching for it first.
 ///
 /// @param ends finds the line terminator
-/// @param skippedBytes the number of bytes at the start of each line that are not compared
-record LineKey(LineEnds ends, int skippedBytes) implements SortKey {
-  LineKey(LineEnds ends) {
-    this(ends, 0);
-  }
+record LineKey(LineEnds ends) implements SortKey {
 
   /// Returns word number `index` of the line that begins at `start`.
   @Override
@@ -19,7 +15,7 @@ record LineKey(LineEnds ends, int skippedBytes) implements SortKey {
     // Read eight bytes: the word's seven, and one more to see whether the line goes on. `marks` is
     // 0 if none of them is the terminator. Otherwise, its lowest set bit lies in the terminator's
     // byte, so that bit's position divided by 8 is the number of text bytes before it.
-    long eight = (long) LineEnds.LONGS.get(bytes, start + skippedBytes + index * TextWords.BYTES);
+    long eight = (long) LineEnds.LONGS.get(bytes, start + index * TextWords.BYTES);
     long marks = ends.terminatorMask(eight);
     return marks == 0
         ? TextWords.fullWord(eight)

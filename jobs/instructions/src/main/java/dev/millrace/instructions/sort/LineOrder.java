@@ -51,6 +51,9 @@ final class LineOrder {
   private final Ties ties;
   private final SortKey[] keys;
 
+  /// The number of bytes at the start of each line that aren't compared, because they hold a count.
+  private final int skippedBytes;
+
   /// For each key, the mask with which its unsigned words are XORed so that they compare correctly
   /// as signed numbers. An ascending key flips only the sign bit. A descending key flips all the
   /// other bits instead, which also reverses the order.
@@ -60,6 +63,7 @@ final class LineOrder {
     Check.that(!keys.isEmpty() && keys.size() <= MAX_KEYS + 1, "%d keys", keys.size());
     this.ends = ends;
     this.ties = ties;
+    this.skippedBytes = 0;
     this.keys = keys.stream().map(Directed::key).toArray(SortKey[]::new);
     this.flipMasks =
         keys.stream()
@@ -67,7 +71,8 @@ final class LineOrder {
             .toArray();
   }
 
-  private LineOrder(LineOrder original, Ties ties) {
+  private LineOrder(LineOrder original, Ties ties, int skippedBytes) {
+    this.skippedBytes = skippedBytes;
     this.ends = original.ends;
     this.ties = ties;
     this.keys = original.keys;
@@ -76,7 +81,13 @@ final class LineOrder {
 
   /// Returns a copy of this order that keeps all equal lines, in input order.
   LineOrder keepingEqualLines() {
-    return new LineOrder(this, Ties.INPUT_ORDER);
+    return new LineOrder(this, Ties.INPUT_ORDER, skippedBytes);
+  }
+
+  /// Returns this order for lines that begin with a count of the given size. It must tell all
+  /// different lines apart.
+  LineOrder afterPrefix(int countBytes) {
+    return new LineOrder(this, Ties.SAME, countBytes);
   }
 
   LineEnds ends() {
@@ -92,17 +103,20 @@ final class LineOrder {
     return ties == Ties.FIRST_ONLY;
   }
 
-  /// Whether each line begins with a count of how often it occurs (see [CountedLines]). The count
-  /// must not be compared, so in that case the first key skips those bytes.
-  boolean hasRepeatCounts() {
-    return keys[0] instanceof LineKey key && key.skippedBytes() > 0;
+  /// Whether only identical lines are duplicates, as for `sort -u` without a key.
+  boolean isPlainUnique() {
+    return unique() && keys[0] instanceof LineKey;
+  }
+
+  int skippedBytes() {
+    return skippedBytes;
   }
 
   /// Returns the word at `position` of the line that begins at `bytes[start]`. The key's flip mask
   /// has been applied, so the result can be compared with `<`.
   long word(byte[] bytes, int start, int position) {
     int key = position >>> INDEX_BITS;
-    return keys[key].word(bytes, start, position & INDEX_MASK) ^ flipMasks[key];
+    return keys[key].word(bytes, start + skippedBytes, position & INDEX_MASK) ^ flipMasks[key];
   }
 
   /// Returns the position that follows `position`, or [#END]. `word` is the word at `position`.
@@ -130,7 +144,7 @@ final class LineOrder {
   int firstDifference(byte[] bytes, int one, int other, int position) {
     int index = position & INDEX_MASK;
     for (int key = position >>> INDEX_BITS; key < keys.length; key++) {
-      int found = keys[key].difference(bytes, one, other, index);
+      int found = keys[key].difference(bytes, one + skippedBytes, other + skippedBytes, index);
       if (found >= 0) {
         return key << INDEX_BITS | found;
       }
@@ -147,7 +161,7 @@ final class LineOrder {
     boolean complete = false;
     for (int key = 0; key < keys.length && count < maxWords; key++) {
       int from = count;
-      count = keys[key].words(bytes, start, words, from);
+      count = keys[key].words(bytes, start + skippedBytes, words, from);
       complete = key == keys.length - 1 && keys[key].isLast(words[count - 1]);
       for (int i = from; i < count; i++) {
         words[i] ^= flipMasks[key];

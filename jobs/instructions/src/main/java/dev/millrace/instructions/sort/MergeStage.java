@@ -70,6 +70,12 @@ record MergeStage(LineOrder order, SortLimits limits, SortMemory memory, List<Gr
     throw new IllegalArgumentException("bug: task " + task + " of " + tasks());
   }
 
+  /// Returns this last stage with all its keys in one range.
+  MergeStage asOneRange() {
+    return new MergeStage(
+        order, limits, memory, List.of(new Group(groups.getFirst().runs(), List.of())));
+  }
+
   /// Reads the merged lines of a range.
   interface RangeReader {
     void read(RunMerge lines) throws IOException;

@@ -43,7 +43,7 @@ final class RunWriter implements LineSink {
     this.output = output;
     this.buffer = buffer;
     this.order = order;
-    this.counted = order.hasRepeatCounts();
+    this.counted = order.skippedBytes() == CountedLines.COUNT_BYTES;
     this.sampleBytes = sampleBytes;
   }
 

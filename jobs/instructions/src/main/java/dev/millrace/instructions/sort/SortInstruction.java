@@ -6,6 +6,8 @@ import dev.millrace.plugin.Options;
 import dev.millrace.program.Call;
 import dev.millrace.program.Instruction;
 import dev.millrace.program.KeySorter;
+import java.util.List;
+import java.util.Optional;
 
 /// Sorts the lines of all inputs. The output is the same as that of GNU `sort` with LC_ALL=C,
 /// except as noted in [NumberKey], [FloatKey] and [MergeCall]. This is a distributed merge sort:
@@ -75,6 +77,14 @@ public final class SortInstruction implements Instruction, KeySorter {
       case CHECK -> new CheckCall(order, limits, memory);
       case MERGE -> new MergeCall(sort);
     };
+  }
+
+  /// Returns this sort as a stage of a shell pipeline, or empty if it doesn't support the
+  /// arguments.
+  public Optional<PipelineSort> inPipeline(List<String> arguments) {
+    return tryParse(arguments)
+        .filter(SortCall.class::isInstance)
+        .map(call -> new PipelineSort((SortCall) call));
   }
 
   @Override

@@ -87,6 +87,7 @@ final class ByKeyCallTest {
 
   @Test
   void eachKeyIsInOneRangeAndAllLinesAreInOrder() throws IOException {
+    separator = "\t";
     int mostRanges = 0;
     for (int round = 0; round < 60; round++) {
       List<String> lines = randomLines();

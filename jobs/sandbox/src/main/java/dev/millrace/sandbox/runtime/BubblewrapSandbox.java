@@ -336,6 +336,10 @@ public final class BubblewrapSandbox implements Sandbox, AutoCloseable {
     ProgramStarter start = requireTestedStarter();
     if (request.image().isPresent()) {
       report().requireImageSupport("image");
+      if (start instanceof BubblewrapStarter bubblewrap) {
+        // Parallel steps of a pipeline must not share process ids, just like the runs of a command.
+        return refuseIfWrongPlatform(request).orElseGet(() -> bubblewrap.startWithNewIds(request));
+      }
     }
     return refuseIfWrongPlatform(request).orElseGet(() -> start.start(request));
   }

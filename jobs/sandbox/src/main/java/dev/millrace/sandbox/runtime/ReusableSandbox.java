@@ -339,7 +339,7 @@ final class ReusableSandbox implements AutoCloseable {
     }
 
     @Override
-    public List<String> awaitBackground(BooleanSupplier outputIsBlocked) {
+    public List<RunningProgram.IdleProcess> awaitBackground(BooleanSupplier outputIsBlocked) {
       return new BackgroundProcesses(supervised, end::isDone, outputIsBlocked).await();
     }
 

@@ -1,6 +1,7 @@
 package dev.millrace.sandbox.supervision;
 
 import dev.millrace.sandbox.CommandWrapper;
+import dev.millrace.sandbox.RunningProgram.IdleProcess;
 import dev.millrace.sandbox.os.ProcessStat;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -14,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /// Waits for the background processes that a shell command leaves behind, for as long as they are
 /// working. After `tee >(gzip > out.gz)`, the shell exits while `gzip` is still writing, and
@@ -43,6 +45,9 @@ public final class BackgroundProcesses {
   /// waiting to read a stored file through FUSE.
   private static final Pattern FILE_WAIT =
       Pattern.compile("request_wait_answer|fuse|folio|page_bit|lock_page");
+
+  private static final int FIRST_OWN_DESCRIPTOR = 3;
+  private static final int MAX_INSPECTED_DESCRIPTORS = 256;
 
   private final SupervisedProcess supervised;
   private final BooleanSupplier ended;
@@ -78,9 +83,8 @@ public final class BackgroundProcesses {
     }
   }
 
-  /// Implements `RunningProgram.awaitBackground`. Returns the names of the idle processes that were
-  /// killed.
-  public List<String> await() {
+  /// Implements `RunningProgram.awaitBackground`. Returns the idle processes that were killed.
+  public List<IdleProcess> await() {
     // Poll, with growing pauses, until the wrapper script has started its `sleep`.
     for (long pause = FIRST_PAUSE_NANOS;
         !ended.getAsBoolean();
@@ -95,9 +99,13 @@ public final class BackgroundProcesses {
         if (supervised.isEnding()) {
           return List.of(); // Already being stopped: let the grace period run.
         }
+        List<IdleProcess> killed =
+            idle.stream()
+                .map(process -> new IdleProcess(process.name(), mayHaveOutput(process)))
+                .toList();
         idle.forEach(BackgroundProcesses::kill);
         kill(hold.get());
-        return idle.stream().map(ProcessStat::name).distinct().toList();
+        return killed;
       }
       LockSupport.parkNanos(pause);
     }
@@ -170,9 +178,22 @@ public final class BackgroundProcesses {
             .anyMatch(input -> input.startsWith("pipe:") && !input.equals(stdinTarget(hold)));
   }
 
+  /// A process with a socket is taken for a server, which would never have ended. If the
+  /// descriptors can't be inspected, the process may have output.
+  private static boolean mayHaveOutput(ProcessStat process) {
+    return !target(process, 1).equals("/dev/null")
+        && IntStream.range(FIRST_OWN_DESCRIPTOR, MAX_INSPECTED_DESCRIPTORS)
+            .noneMatch(descriptor -> target(process, descriptor).startsWith("socket:"));
+  }
+
   private static String stdinTarget(ProcessStat process) {
+    return target(process, 0);
+  }
+
+  private static String target(ProcessStat process, int descriptor) {
     try {
-      return Files.readSymbolicLink(Path.of("/proc/" + process.id() + "/fd/0")).toString();
+      return Files.readSymbolicLink(Path.of("/proc/" + process.id() + "/fd/" + descriptor))
+          .toString();
     } catch (IOException _) {
       return "";
     }

@@ -457,7 +457,7 @@ public final class SupervisedProcess implements RunningProgram {
   ///
   /// @param outputWaits whether the caller is currently holding up the program's standard output
   @Override
-  public List<String> awaitBackground(BooleanSupplier outputWaits) {
+  public List<RunningProgram.IdleProcess> awaitBackground(BooleanSupplier outputWaits) {
     return new BackgroundProcesses(this, end::isDone, outputWaits).await();
   }
 

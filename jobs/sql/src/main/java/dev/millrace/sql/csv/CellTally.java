@@ -1,13 +1,19 @@
 package dev.millrace.sql.csv;
 
 import dev.millrace.base.Text;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Counts the numbers, dates, times, booleans and texts in one file's column, and keeps examples
-/// with which [MixedColumn] explains why the column is text. Not thread-safe.
+/// with which [MixedColumn] and [CsvChecks] explain their doubts. Not thread-safe.
 final class CellTally {
   static final int MAX_VALUE_CHARS = 80;
   private static final int MAX_EXAMPLES = 24;
@@ -17,7 +23,29 @@ final class CellTally {
   private final String file;
   private final Map<CellType, Long> counts = new EnumMap<>(CellType.class);
   private final List<Example> examples = new ArrayList<>(1);
+  private final DateNumbers dateNumbers = new DateNumbers();
+
+  /// The first cell with each unit, for up to two units.
+  private final Map<String, MixedColumn.Cell> units = new LinkedHashMap<>(0);
+
   private boolean hasCommas;
+
+  /// The number of cells that aren't empty, missing-value markers or errors such as `#DIV/0!`.
+  private long valueCount;
+
+  /// How many of those cells a person would call numbers, including `$5` and `<30`.
+  private long amountCount;
+
+  /// The first cell, as long as all cells have digits in the same places and so sort correctly as
+  /// text. It is empty once they differ, and null before the first cell.
+  private @Nullable String commonShape;
+
+  /// The [NumberSpellings] styles that all numbers follow.
+  private long spellingStyles = NumberSpellings.ALL_STYLES;
+
+  private MixedColumn.@Nullable Cell firstMarker;
+  private MixedColumn.@Nullable Cell firstWithOffset;
+  private boolean hasFractionalOffsets;
 
   CellTally(String file) {
     this.file = file;
@@ -30,14 +58,118 @@ final class CellTally {
     boolean first = counts.merge(kind, 1L, Long::sum) == 1;
     if (first
         || (kind == CellType.VARCHAR && examples.size() > 1 && examples.size() < MAX_EXAMPLES)) {
-      examples.add(
-          new Example(
-              kind,
-              new MixedColumn.Cell(
-                  file,
-                  line,
-                  value.length() > MAX_VALUE_CHARS ? Text.head(value, MAX_VALUE_CHARS) : value)));
+      examples.add(new Example(kind, cell(line, value)));
     }
+    count(value, type.numeric() || (type == CellType.VARCHAR && Amount.isAmountOrLimit(value)));
+  }
+
+  /// Records a cell of a column that is already known to be text, without finding its type.
+  void addUntyped(String value) {
+    count(value, Amount.isAmountOrLimit(value));
+  }
+
+  private void count(String value, boolean isAmount) {
+    valueCount += value.charAt(0) == '#' ? 0 : 1;
+    amountCount += isAmount ? 1 : 0;
+    if (commonShape == null) {
+      commonShape = value.matches("[\\d.+ ]+") ? value : "";
+    } else if (!commonShape.isEmpty() && !haveSameShape(commonShape, value)) {
+      commonShape = "";
+    }
+  }
+
+  private static boolean haveSameShape(String one, String other) {
+    if (one.length() != other.length()) {
+      return false;
+    }
+    for (int i = 0; i < one.length(); i++) {
+      char a = one.charAt(i);
+      char b = other.charAt(i);
+      if (a != b && (a < '0' || a > '9' || b < '0' || b > '9')) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /// Records a missing-value marker such as `NA`, which a text column keeps.
+  void addMarker(long line, String marker) {
+    commonShape = "";
+    if (firstMarker == null) {
+      firstMarker = cell(line, marker);
+    }
+  }
+
+  /// Records how a number is written.
+  void addNumber(String number) {
+    dateNumbers.add(number);
+    if (spellingStyles != 0) {
+      spellingStyles &= NumberSpellings.stylesOf(number);
+    }
+  }
+
+  /// Records the unit of a cell that the user has asked to read as a number.
+  void addUnit(long line, String value) {
+    Amount amount = units.size() < 2 ? Amount.parse(value) : null;
+    if (amount != null && !amount.unit().isEmpty()) {
+      units.putIfAbsent(amount.unit(), cell(line, value));
+    }
+  }
+
+  /// Records the UTC offset of a timestamp.
+  void addOffset(long line, String value, ZoneOffset offset) {
+    hasFractionalOffsets |= offset.getTotalSeconds() % TimeUnit.HOURS.toSeconds(1) != 0;
+    if (firstWithOffset == null && offset.getTotalSeconds() != 0) {
+      firstWithOffset = cell(line, value);
+    }
+  }
+
+  private MixedColumn.Cell cell(long line, String value) {
+    return new MixedColumn.Cell(
+        file, line, value.length() > MAX_VALUE_CHARS ? Text.head(value, MAX_VALUE_CHARS) : value);
+  }
+
+  /// Whether at least half of the values in these files' columns are numbers or amounts.
+  static boolean areMostlyAmounts(List<CellTally> files) {
+    long amounts = files.stream().mapToLong(it -> it.amountCount).sum();
+    return amounts > 0 && amounts * 2 >= files.stream().mapToLong(it -> it.valueCount).sum();
+  }
+
+  /// Whether all cells have their digits in the same places, as postal codes do. They then have the
+  /// same order as text and as numbers.
+  static boolean sortLikeNumbers(List<CellTally> files) {
+    List<String> shapes = files.stream().flatMap(it -> Stream.ofNullable(it.commonShape)).toList();
+    return shapes.stream().allMatch(it -> !it.isEmpty() && haveSameShape(it, shapes.getFirst()));
+  }
+
+  boolean hasAmounts() {
+    return amountCount > 0;
+  }
+
+  DateNumbers dateNumbers() {
+    return dateNumbers;
+  }
+
+  Map<String, MixedColumn.Cell> units() {
+    return units;
+  }
+
+  long spellingStyles() {
+    return spellingStyles;
+  }
+
+  Optional<MixedColumn.Cell> firstMarker() {
+    return Optional.ofNullable(firstMarker);
+  }
+
+  /// The first timestamp whose offset isn't that of UTC.
+  Optional<MixedColumn.Cell> firstWithOffset() {
+    return Optional.ofNullable(firstWithOffset);
+  }
+
+  /// Whether some offset isn't a whole number of hours.
+  boolean hasFractionalOffsets() {
+    return hasFractionalOffsets;
   }
 
   /// Records that a number in the column has a comma, which SQL's casts don't accept.

@@ -1,15 +1,9 @@
 package dev.millrace.sql.csv;
 
 import dev.millrace.tables.DateText;
-import dev.millrace.tables.TimeFormat;
 import java.math.BigDecimal;
 import java.math.BigInteger;
-import java.time.LocalDate;
-import java.time.LocalDateTime;
 import java.time.LocalTime;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
-import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -104,7 +98,7 @@ final class Cells {
   }
 
   /// A fast path that recognizes most numbers without a regular expression.
-  private static boolean isPlainNumber(String cell, char decimalMark) {
+  static boolean isPlainNumber(String cell, char decimalMark) {
     int first = cell.startsWith("-") ? 1 : 0;
     int point = cell.indexOf(decimalMark);
     for (int i = first; i < cell.length(); i++) {
@@ -175,25 +169,5 @@ final class Cells {
       return CellType.UNKNOWN;
     }
     return day ? CellType.DATE : cell.endsWith("Z") ? CellType.TIMESTAMPTZ : CellType.TIMESTAMP;
-  }
-
-  /// Converts a date, with its time of day if it has one, to DuckDB's syntax. Returns null if it is
-  /// not valid in the given order.
-  ///
-  /// @param order whether the day, month or year comes first in a date such as `03/04/05`
-  static @Nullable String normalizeDate(String cell, TimeFormat order) {
-    if (typeOfCommonDate(cell) != CellType.UNKNOWN) {
-      return cell;
-    }
-    DateText date = DateText.parse(cell);
-    if (date == null || date.epochMicrosIn(order) == DateText.NONE) {
-      return null;
-    }
-    LocalDateTime local =
-        LocalDate.EPOCH.atStartOfDay().plus(date.epochMicrosIn(order), ChronoUnit.MICROS);
-    return date.timed()
-        ? DateTimeFormatter.ISO_LOCAL_DATE_TIME.format(local)
-            + date.offset().map(ZoneOffset::getId).orElse("")
-        : local.toLocalDate().toString();
   }
 }

@@ -1,7 +1,6 @@
 package dev.millrace.sql.csv;
 
 import dev.millrace.tables.Rows;
-import dev.millrace.tables.TimeFormat;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -9,7 +8,8 @@ import org.jspecify.annotations.Nullable;
 /// Describes how the values of one column are written in one CSV file.
 ///
 /// @param decimalMark the decimal mark
-/// @param order the order of day, month and year in dates
+/// @param dates how dates are read
+/// @param stated the type that the user has specified
 /// @param directlyReadable whether DuckDB can read the cells without conversion, in a [DirectScan]
 /// @param hasNoEmptyCells whether the column has no empty cells
 /// @param trimmed whether spaces and single quotes around text values are removed
@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 record ColumnFormat(
     CellType type,
     char decimalMark,
-    TimeFormat order,
+    DateFormat dates,
+    StatedType stated,
     boolean directlyReadable,
     boolean hasNoEmptyCells,
     boolean trimmed,
@@ -31,13 +32,14 @@ record ColumnFormat(
   /// not possible. A missing value becomes the empty string, unless the column is text.
   @Nullable String convert(String written, CellType target) {
     String cell = Rows.trim(written);
-    boolean missing = Cells.isMissing(cell);
+    String value = stated.convertsCells() ? stated.convert(cell) : cell;
+    boolean missing = Cells.isMissing(value);
     return switch (target) {
       case UNKNOWN, VARCHAR -> trimmed ? cell : written;
       case BOOLEAN -> missing ? "" : cell;
-      case BIGINT, DOUBLE -> missing ? "" : Cells.normalizeNumber(cell, decimalMark);
+      case BIGINT, DOUBLE -> missing ? "" : Cells.normalizeNumber(value, decimalMark);
       case TIME -> missing ? "" : Cells.normalizeTime(cell);
-      case DATE, TIMESTAMP, TIMESTAMPTZ -> missing ? "" : Cells.normalizeDate(cell, order);
+      case DATE, TIMESTAMP, TIMESTAMPTZ -> missing ? "" : dates.normalize(value);
     };
   }
 }

@@ -1,15 +1,13 @@
 package dev.millrace.sql.csv;
 
 import dev.millrace.base.Text;
+import dev.millrace.sql.Answers;
 import dev.millrace.sql.Answers.Question;
 import dev.millrace.sql.SqlQuotes;
-import dev.millrace.tables.AmbiguousFileException;
-import dev.millrace.tables.DateOrder;
 import dev.millrace.tables.DateText;
+import dev.millrace.tables.Occurrences;
 import dev.millrace.tables.Rows;
-import dev.millrace.tables.TimeFormat;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -35,7 +33,9 @@ final class ColumnSurvey {
 
   private final CsvFile file;
   private final String name;
-  private final DateOrder order = new DateOrder();
+  private final StatedType stated;
+  private final DateSurvey dates;
+  private final boolean dropsOffsets;
   private final NumberSurvey numbers;
   private final CellTally tally;
 
@@ -53,8 +53,6 @@ final class ColumnSurvey {
   private String nullMarker = "";
 
   private boolean hasNoEmptyCells = true;
-  private boolean allDatesAreIso = true;
-  private boolean hasTwoDigitYears;
   private boolean firstTextHasUnit;
   private boolean hasAmPmTimes;
   private boolean hasNumbersStoredAsText;
@@ -67,6 +65,12 @@ final class ColumnSurvey {
 
   private boolean allPadded = true;
 
+  /// Whether the stated type has changed any cell.
+  private boolean hasConvertedCells;
+
+  /// The cells that aren't of the stated type, and are read as NULL.
+  private final Occurrences droppedCells = new Occurrences();
+
   /// The common length of all cells as written; 0 before the first cell, and -1 if the lengths
   /// differ.
   private int width;
@@ -74,6 +78,9 @@ final class ColumnSurvey {
   ColumnSurvey(CsvFile file, String name) {
     this.file = file;
     this.name = name;
+    this.stated = StatedType.of(file, name);
+    this.dates = new DateSurvey(file, name);
+    this.dropsOffsets = file.answer(Question.ZONE).equals(Optional.of(Answers.AS_WRITTEN));
     this.numbers = new NumberSurvey(file.separator());
     this.tally = new CellTally(file.name());
   }
@@ -94,7 +101,12 @@ final class ColumnSurvey {
       hasNoEmptyCells = false;
     } else if (Cells.isMissing(cell)) {
       nullMarker = cell;
-    } else if (textCellCount < ENOUGH_TEXTS) {
+      tally.addMarker(line, cell);
+    } else if (stated.convertsCells()) {
+      addConverted(line, cell);
+    } else if (textCellCount >= ENOUGH_TEXTS) {
+      tally.addUntyped(cell);
+    } else {
       CellType found = typeOf(line, cell);
       type = type.commonType(found);
       tally.add(
@@ -111,6 +123,18 @@ final class ColumnSurvey {
     }
   }
 
+  private void addConverted(long line, String cell) {
+    String value = stated.convert(cell);
+    hasConvertedCells |= !value.equals(cell);
+    if (value.isEmpty()) {
+      droppedCells.add(line, cell);
+    } else {
+      type = type.commonType(typeOf(line, value));
+      typedCellCount++;
+      tally.addUnit(line, cell);
+    }
+  }
+
   private boolean isNumberStoredAsText(String number) {
     return file.isWorkbook() && (number.contains(",") || NUMBER_AS_TEXT.matcher(number).matches());
   }
@@ -124,12 +148,13 @@ final class ColumnSurvey {
     // A fast path for ISO dates, such as `2027-03-15`.
     CellType common = Cells.typeOfCommonDate(cell);
     if (common != CellType.UNKNOWN) {
-      return common;
+      return common == CellType.TIMESTAMPTZ && dropsOffsets ? CellType.TIMESTAMP : common;
     }
     if (numbers.add(line, cell)) {
       if (cell.indexOf(',') >= 0) {
         tally.addComma();
       }
+      tally.addNumber(cell);
       hasNumbersStoredAsText |= file.isWorkbook() && NUMBER_AS_TEXT.matcher(cell).matches();
       return CellType.BIGINT;
     }
@@ -148,12 +173,12 @@ final class ColumnSurvey {
     if (date == null) {
       return CellType.VARCHAR;
     }
-    order.add(line, cell, date);
-    allDatesAreIso = allDatesAreIso && Cells.isIso(cell);
-    hasTwoDigitYears |= Collections.max(date.numbers()) < 100;
-    return !date.timed()
-        ? CellType.DATE
-        : date.offset().isPresent() ? CellType.TIMESTAMPTZ : CellType.TIMESTAMP;
+    dates.add(line, cell, date);
+    if (date.offset().isEmpty() || dropsOffsets) {
+      return date.timed() ? CellType.TIMESTAMP : CellType.DATE;
+    }
+    tally.addOffset(line, cell, date.offset().get());
+    return date.timed() ? CellType.TIMESTAMPTZ : CellType.DATE;
   }
 
   /// Whether the column consists of numbers or dates, except for a single text cell in the given
@@ -182,11 +207,17 @@ final class ColumnSurvey {
   ///
   /// @param others what the table's other cells show about the decimal mark
   ColumnFormat decide(NumberSurvey.Marks others) {
+    if (stated.type() == CellType.VARCHAR) {
+      return plainFormat(CellType.VARCHAR, List.of());
+    }
     if (type.numeric()) {
       return numberFormat(others);
     }
     if (type.hasDate()) {
       return dateFormat();
+    }
+    if (stated.convertsCells() && type == CellType.UNKNOWN) {
+      return plainFormat(stated.type(), List.of());
     }
     List<String> notes = new ArrayList<>();
     // Explain why a column is text only if the user may have expected another type: at most half
@@ -211,7 +242,7 @@ final class ColumnSurvey {
     return format(
         type,
         '.',
-        TimeFormat.YEAR_FIRST,
+        DateFormat.ISO,
         /* needsNoConversion= */ !hasAmPmTimes || type != CellType.TIME,
         notes);
   }
@@ -222,22 +253,30 @@ final class ColumnSurvey {
   }
 
   private ColumnFormat numberFormat(NumberSurvey.Marks others) {
-    if (numbers.reasonToKeepAsText().isPresent()) {
+    boolean inferred = stated.type() == CellType.UNKNOWN;
+    if (inferred && numbers.reasonToKeepAsText().isPresent()) {
       return textFormat(numbers.reasonToKeepAsText().get());
     }
     // A workbook's numeric cells arrive with a decimal point and no thousands separators, so a
     // number in any other form must have been stored as text.
-    if (file.isWorkbook()
+    if (inferred
+        && file.isWorkbook()
         && (hasNumbersStoredAsText || numbers.hasGroups('.') || !numbers.type('.').numeric())) {
       return textFormat("the workbook mixes text and numbers in this column");
     }
+    if (inferred && tally.dateNumbers().areDatesAccordingTo(name)) {
+      return withQuestion(
+          numbers.type('.').numeric() ? numbers.type('.') : CellType.DOUBLE,
+          DateNumbers.describe(tally.examples().getFirst().cell()),
+          DateNumbers.answers(name));
+    }
     // In a CSV file, use the decimal mark that the user specified, or else infer it from the cells.
+    Optional<Character> markInWorkbook =
+        (numbers.hasCommas() && stated.decimalMark().isEmpty())
+            ? Optional.empty()
+            : Optional.of('.');
     Optional<Character> mark =
-        file.isWorkbook()
-            ? Optional.of('.')
-            : file.answer(Question.DECIMAL)
-                .map(word -> word.equals("comma") ? ',' : '.')
-                .or(() -> numbers.mark(others));
+        file.isWorkbook() ? markInWorkbook : stated.decimalMark().or(() -> numbers.mark(others));
     if (mark.isEmpty()) {
       return withQuestion(CellType.DOUBLE, numbers.question(), "decimal=point or decimal=comma");
     }
@@ -262,50 +301,29 @@ final class ColumnSurvey {
     return format(
         numbers.type(chosen),
         chosen,
-        TimeFormat.YEAR_FIRST,
+        DateFormat.ISO,
         /* needsNoConversion= */ !numbers.hasGroups(chosen),
         notes);
   }
 
   private ColumnFormat dateFormat() {
-    Optional<String> answer = file.answer(Question.DATES);
-    if (answer.equals(Optional.of("text"))) {
-      return format(
-          CellType.VARCHAR, '.', TimeFormat.YEAR_FIRST, /* needsNoConversion= */ true, List.of());
+    if (stated.type() == CellType.UNKNOWN
+        && file.answer(Question.DATES, name).equals(Optional.of("text"))) {
+      return plainFormat(CellType.VARCHAR, List.of());
     }
-    // `DateOrder` warns if it had to assume that two-digit years come last, as in `25/04/24`. A
-    // query doesn't accept that assumption, and asks the user instead.
-    List<String> assumed = new ArrayList<>();
-    TimeFormat chosen;
-    try {
-      chosen =
-          answer.flatMap(TimeFormat::of).orElseGet(() -> order.decide(file.name(), assumed::add));
-    } catch (AmbiguousFileException e) {
-      return withQuestion(
-          type,
-          e.questions().getFirst().question(),
-          "dates=day-first, dates=month-first or dates=text");
-    }
-    if (!assumed.isEmpty()) {
-      return withQuestion(
-          type,
-          "its years have two digits, and may come first or last",
-          "dates=" + chosen.word() + ", dates=year-first or dates=text");
-    }
-    String note =
-        "dates are read "
-            + chosen.word()
-            + (hasTwoDigitYears ? ", and years of two digits as 1969 to 2068" : "");
-    return format(type, '.', chosen, allDatesAreIso, allDatesAreIso ? List.of() : List.of(note));
+    return switch (dates.decide()) {
+      case DateSurvey.Undecided it -> withQuestion(type, it.question(), it.answers());
+      case DateSurvey.Decided it ->
+          format(type, '.', it.format(), it.needsNoConversion() && !dropsOffsets, it.notes());
+    };
   }
 
   private ColumnFormat textFormat(String why) {
-    return format(
-        CellType.VARCHAR,
-        '.',
-        TimeFormat.YEAR_FIRST,
-        /* needsNoConversion= */ true,
-        List.of("read as text, because " + why));
+    return plainFormat(CellType.VARCHAR, List.of("read as text, because " + why));
+  }
+
+  private ColumnFormat plainFormat(CellType found, List<String> notes) {
+    return format(found, '.', DateFormat.ISO, /* needsNoConversion= */ true, notes);
   }
 
   /// Builds the column's format. Text values are trimmed only if the padding was evidently added by
@@ -313,13 +331,12 @@ final class ColumnSurvey {
   /// Values of other types are always trimmed.
   ///
   /// @param mark the decimal mark. Callers pass `.` if the column isn't numeric
-  /// @param dateOrder the order of day, month and year. Callers pass `YEAR_FIRST` if the column
-  ///   isn't read as dates
+  /// @param dateFormat callers pass `ISO` if the column isn't read as dates
   /// @param needsNoConversion whether DuckDB, the SQL engine, can parse the values as written
   private ColumnFormat format(
       CellType found,
       char mark,
-      TimeFormat dateOrder,
+      DateFormat dateFormat,
       boolean needsNoConversion,
       List<String> typeNotes) {
     List<String> notes = new ArrayList<>(typeNotes);
@@ -335,11 +352,20 @@ final class ColumnSurvey {
     if (!text && !nullMarker.isEmpty()) {
       notes.add("'" + nullMarker + "' is read as NULL");
     }
+    if (droppedCells.count() > 0) {
+      notes.add(
+          "%s, which is not a %s: such cells (%d) are read as NULL"
+              .formatted(
+                  droppedCells.describeFirst(),
+                  stated.type() == CellType.DATE ? "date" : "number",
+                  droppedCells.count()));
+    }
     return new ColumnFormat(
         found,
         mark,
-        dateOrder,
-        needsNoConversion && !trimmed,
+        dateFormat,
+        stated,
+        needsNoConversion && !trimmed && !hasConvertedCells,
         hasNoEmptyCells,
         trimmed,
         numbers.hasLongIntegers(),
@@ -353,7 +379,8 @@ final class ColumnSurvey {
     return new ColumnFormat(
         likely,
         '.',
-        TimeFormat.YEAR_FIRST,
+        DateFormat.ISO,
+        stated,
         /* directlyReadable= */ false,
         hasNoEmptyCells,
         /* trimmed= */ false,

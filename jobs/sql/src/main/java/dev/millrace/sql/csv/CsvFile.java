@@ -1,26 +1,32 @@
 package dev.millrace.sql.csv;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.joining;
 
 import dev.millrace.base.ShellWords;
+import dev.millrace.model.KeyPaths;
 import dev.millrace.sql.Answers;
 import dev.millrace.sql.Answers.Question;
 import dev.millrace.tables.AmbiguousFileException;
 import dev.millrace.tables.Dialect;
+import dev.millrace.tables.FormatQuestion;
+import dev.millrace.tables.InvalidTextException;
 import dev.millrace.tables.Rows;
 import dev.millrace.tables.Source;
 import dev.millrace.tables.TableFile;
 import dev.millrace.tables.TableHead;
 import dev.millrace.tables.TableStart;
+import dev.millrace.tables.TextFile;
 import dev.millrace.tables.UnreadableTableException;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.Charset;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /// Reads the header and rows of one delimited text file or workbook for a SQL query, which DuckDB
@@ -30,15 +36,6 @@ import java.util.stream.IntStream;
 /// If the file is ambiguous, this class throws an [UnreadableTableException] that tells the user
 /// which `--answer` to add.
 final class CsvFile {
-  /// Matches the garbled text that results from decoding Cyrillic, Greek, East Asian or Polish
-  /// words as Windows-1252. It looks for four non-ASCII characters in a row (other than dashes and
-  /// ellipses), or for a symbol within or at the start of a word, as in `z³oty` for `złoty`.
-  private static final Pattern GARBLED =
-      Pattern.compile("[\\P{ASCII}&&[^–—…]]{4}|[£¥¯]\\p{L}{2}|\\p{L}[³¹¾¿]\\p{L}");
-
-  private static final String ENCODINGS =
-      "encoding=windows-1252 (Western Europe), windows-1250 (Central Europe), windows-1251 (Cyrillic), shift_jis or another";
-
   /// The value of `separator` that marks a workbook.
   private static final String WORKBOOK = "xlsx";
 
@@ -50,6 +47,7 @@ final class CsvFile {
   private final Source source;
   private final Answers answers;
   private final Set<String> notes = new LinkedHashSet<>();
+  private final Optional<String> encoding;
   private final Opening opening;
   private final String separator;
   private final CsvHeader header;
@@ -67,12 +65,13 @@ final class CsvFile {
   CsvFile(Source source, Answers answers, Runnable cancellationCheck) throws IOException {
     this.source = source;
     this.answers = answers;
+    this.encoding = statedEncoding();
     // The format settings that the user has stated. The others are detected from the file.
     var stated =
         new Dialect(
             answer(Question.SEPARATOR).map(word -> word.equals("tab") ? "\t" : word),
             /* decimal= */ Optional.empty(),
-            answer(Question.ENCODING),
+            encoding,
             answer(Question.SHEET));
     TableHead start = head(stated, cancellationCheck);
     separator = start.opener().dialect().separator().orElse(WORKBOOK);
@@ -80,9 +79,6 @@ final class CsvFile {
     // of files. Parse the workbook again for each read instead.
     opening = isWorkbook() ? () -> TableFile.of(source, stated).open() : start.opener()::open;
     List<Rows.Line> head = start.rows();
-    if (start.opener().guessesEncoding()) {
-      noteEncoding(head);
-    }
     // In a header, `written()` has the cells as they appear in the file, `names()` has the unique
     // column names, and `lastLine()` is the last line before the data. If the user wants to skip a
     // row of units below the header, the data begins after that row.
@@ -105,24 +101,36 @@ final class CsvFile {
     try {
       return TableHead.of(source, stated, cancellationCheck);
     } catch (AmbiguousFileException e) {
-      throw ambiguityError(
-          "several sheets have rows",
-          e.questions().getFirst().choices().stream()
-              .map(sheet -> ShellWords.quoted("sheet=" + sheet.value()))
-              .collect(joining(" or ")));
+      throw ambiguityError(e);
     }
   }
 
-  private void noteEncoding(List<Rows.Line> head) {
-    for (Rows.Line row : head) {
-      if (GARBLED.matcher(row.text()).find()) {
-        throw ambiguityError(
-            "it is not UTF-8, and its encoding can't be determined from line " + row.number(),
-            ENCODINGS);
-      }
+  /// Returns the encoding that the user has specified for this file. An answer without a file
+  /// pattern applies only to the files that would ask for it, so that it doesn't garble the UTF-8
+  /// files in the same folder or rule.
+  private Optional<String> statedEncoding() {
+    Optional<String> answer = answer(Question.ENCODING);
+    // ASCII text in UTF-16 is valid UTF-8 too, so such an answer applies to every file.
+    if (answer.isEmpty()
+        || hasSpecificAnswer(Question.ENCODING, "")
+        || !new String(new byte[] {'a'}, Charset.forName(answer.get())).equals("a")) {
+      return answer;
     }
-    notes.add(
-        "it is not UTF-8, and its encoding is guessed as windows-1252: if letters are wrong, add --answer encoding=NAME");
+    try (InputStream in = TableFile.unpacked(source)) {
+      TextFile.check(in, Optional.empty());
+      return Optional.empty();
+    } catch (InvalidTextException _) {
+      return answer;
+    } catch (IOException _) {
+      throw TableFile.damaged(name());
+    }
+  }
+
+  /// Whether the file's text is in UTF-8, the only encoding that DuckDB reads.
+  boolean isUtf8() throws IOException {
+    try (InputStream in = TableFile.unpacked(source)) {
+      return TextFile.encodingOf(in, encoding).equals(UTF_8);
+    }
   }
 
   private static long lines(Rows.Line row) {
@@ -168,6 +176,8 @@ final class CsvFile {
           emitRow(possibleFooter.remove(), sink);
         }
       }
+    } catch (AmbiguousFileException e) {
+      throw ambiguityError(e);
     }
     return true;
   }
@@ -209,13 +219,6 @@ final class CsvFile {
       return;
     }
     String text = row.text();
-    // The decoder substitutes U+FFFD for bytes that are invalid in the encoding.
-    if (text.indexOf('\uFFFD') >= 0 && answer(Question.ENCODING).isEmpty()) {
-      throw ambiguityError(
-          "line %s has a character that is not valid in the encoding of the first lines"
-              .formatted(row.number()),
-          ENCODINGS);
-    }
     // The row couldn't be split into cells if its only cell is its whole text, although that text
     // begins with a quote or contains the separator.
     boolean unsplit =
@@ -275,6 +278,38 @@ final class CsvFile {
 
   Optional<String> answer(Question question) {
     return answers.answerFor(question, source.name());
+  }
+
+  Optional<String> answer(Question question, String column) {
+    return answers.answerFor(question, source.name(), column);
+  }
+
+  /// Whether the user's answer is for this file or column in particular.
+  boolean hasSpecificAnswer(Question question, String column) {
+    return answers.isSpecific(question, source.name(), column);
+  }
+
+  /// Rewords the table reader's question about the encoding or the sheet for a query.
+  private UnreadableTableException ambiguityError(AmbiguousFileException asked) {
+    FormatQuestion question = asked.questions().getFirst();
+    if (!question.id().equals(InvalidTextException.QUESTION)) {
+      return ambiguityError(
+          "several sheets have rows",
+          question.choices().stream()
+              .map(sheet -> ShellWords.quoted("sheet=" + sheet.value()))
+              .collect(joining(" or ")));
+    }
+    // If an earlier answer doesn't fit this file, it may still be right for the other files.
+    String scope = encoding.isPresent() ? KeyPaths.name(name()) + ":" : "";
+    return ambiguityError(
+        question.question(),
+        question.choices().stream()
+                .map(it ->
+                    "%s (%s)"
+                        .formatted(
+                            ShellWords.quoted(scope + "encoding=" + it.value()), it.meaning()))
+                .collect(joining(", "))
+            + " or another encoding");
   }
 
   UnreadableTableException ambiguityError(String question, String choices) {

@@ -9,6 +9,7 @@ import de.siegmar.fastcsv.writer.CsvWriter;
 import de.siegmar.fastcsv.writer.LineDelimiter;
 import dev.millrace.base.ByteUnits;
 import dev.millrace.sql.Answers;
+import dev.millrace.sql.ColumnCheck;
 import dev.millrace.sql.SqlQuotes;
 import dev.millrace.sql.StoredName;
 import dev.millrace.sql.TypeConflict;
@@ -63,6 +64,9 @@ public final class CsvTable {
   private final List<FileSurvey> files = new ArrayList<>();
   private final Map<String, TableColumn> columns = new LinkedHashMap<>();
   private int surveyedColumns;
+
+  /// The name of the scratch file, which also tells this table from the query's other tables.
+  private String scratchName = "";
 
   public CsvTable(Engine engine, Answers answers) {
     this.engine = engine;
@@ -171,6 +175,7 @@ public final class CsvTable {
   /// @param choice what to do if the files disagree on a column's type
   public String select(String scratchFile, Optional<String> pathColumn, TypeConflict.Choice choice)
       throws IOException {
+    scratchName = scratchFile;
     resolveDecimalMarks();
     // Merge the files' columns by name. Each starts as a column of 1 file whose type isn't mixed.
     // `formats` is keyed by column and then by file.
@@ -192,6 +197,7 @@ public final class CsvTable {
     }
     columns.replaceAll(
         (key, column) -> column.withConflictChoice(formats.getOrDefault(key, Map.of()), choice));
+    evidence().forEach(it -> columns.put(CsvHeader.key(it.column().name()), it.withUnitsChecked()));
     List<TableColumn> all = List.copyOf(columns.values());
     // The table is a union of the scratch file and the direct scans. Each has the table's columns
     // in the same order, and then the file's path, so the outer SELECT can use positions like `#1`.
@@ -221,7 +227,7 @@ public final class CsvTable {
         .filter(survey -> !survey.scannedAllRows())
         .forEach(survey ->
             scans
-                .computeIfAbsent(DirectScan.form(survey, all), _ -> new ArrayList<>())
+                .computeIfAbsent(DirectScan.form(survey, all, scratchFile), _ -> new ArrayList<>())
                 .add(survey.file().name()));
     scans.forEach((form, names) -> union.add(form.over(names)));
     String cells =
@@ -245,20 +251,47 @@ public final class CsvTable {
 
   /// The columns that a minority of their cells have turned into text.
   public List<MixedColumn> mixedColumns() {
-    Map<String, List<CellTally>> tallies = new HashMap<>();
+    return evidence().stream()
+        .filter(it -> it.column().type() == CellType.VARCHAR)
+        .flatMap(it -> MixedColumn.of(it.column().name(), it.tallies()).stream())
+        .toList();
+  }
+
+  /// Returns the doubts that matter only for some uses of a column. Call this after [#select].
+  ///
+  /// @param severalTables whether the query reads other tables too
+  public List<ColumnCheck> checks(boolean severalTables) {
+    List<CsvChecks> all = evidence();
+    return IntStream.range(0, all.size())
+        .mapToObj(i ->
+            all.get(i)
+                .checks(DirectScan.patternVariable(scratchName, i), severalTables, engine::ping))
+        .flatMap(List::stream)
+        .toList();
+  }
+
+  /// The questions about numeric columns that may hold a spreadsheet's dates, by column name.
+  public Map<String, String> dateNumberQuestions() {
+    Map<String, String> questions = new LinkedHashMap<>();
+    for (CsvChecks column : evidence()) {
+      column.dateNumberQuestion().ifPresent(text -> questions.put(column.column().name(), text));
+    }
+    return questions;
+  }
+
+  /// Collects what the files show about each column, in the order of the columns.
+  private List<CsvChecks> evidence() {
+    Map<String, CsvChecks> byKey = new LinkedHashMap<>();
+    columns.forEach((key, column) ->
+        byKey.put(key, new CsvChecks(column, new ArrayList<>(), new ArrayList<>())));
     for (FileSurvey survey : files) {
       for (int i = 0; i < survey.tallies().size(); i++) {
-        tallies
-            .computeIfAbsent(survey.columnKey(i), _ -> new ArrayList<>())
-            .add(survey.tallies().get(i));
+        CsvChecks column = Objects.requireNonNull(byKey.get(survey.columnKey(i)));
+        column.files().add(survey);
+        column.tallies().add(survey.tallies().get(i));
       }
     }
-    return columns.entrySet().stream()
-        .filter(it -> it.getValue().type() == CellType.VARCHAR)
-        .flatMap(it ->
-            MixedColumn.of(it.getValue().name(), tallies.getOrDefault(it.getKey(), List.of()))
-                .stream())
-        .toList();
+    return List.copyOf(byKey.values());
   }
 
   /// Returns the select-list item for a column. An ambiguous column raises its question only when a
@@ -315,7 +348,7 @@ public final class CsvTable {
                       .formatted(
                           line.number(),
                           line.cells().get(at),
-                          survey.columns().get(at).order().word()),
+                          survey.columns().get(at).dates().order().word()),
                   "FILE:dates=ORDER for this file, or dates=text");
             }
             row[i] = cell;

@@ -5,13 +5,10 @@ import static java.util.stream.Collectors.joining;
 import dev.millrace.sql.Answers;
 import dev.millrace.sql.SqlQuotes;
 import dev.millrace.sql.StoredName;
-import dev.millrace.tables.Source;
 import dev.millrace.tables.TableFile;
 import java.io.IOException;
-import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.IntStream;
 
@@ -44,25 +41,17 @@ final class DirectScan {
   static boolean isApplicable(FileSurvey survey) throws IOException {
     CsvFile file = survey.file();
     // `lastLine` is the last line before the data: 1 with a plain header, and 0 without a header.
-    // An `answer` is present if the user has stated the file's encoding, or that it has a footer.
+    // An `answer` is present if the user has stated that the file has a footer.
     // `beginsWithWholeRow` is false if the first row spans several lines, which can mislead DuckDB
     // about the file's line ending.
     return file.separator().matches("[,;|\t]")
         && file.header().lastLine() <= 1
-        && file.answer(Answers.Question.ENCODING).isEmpty()
         && file.answer(Answers.Question.FOOTER).isEmpty()
         && file.beginsWithWholeRow()
         && !TableFile.isBzip2(file.source())
-        && !isUtf16Or32(file.source())
+        && file.isUtf8()
         && survey.columns().stream().allMatch(ColumnFormat::directlyReadable)
         && survey.columns().stream().anyMatch(ColumnFormat::hasNoEmptyCells);
-  }
-
-  /// Whether the first two bytes are a byte order mark, or include a zero byte.
-  private static boolean isUtf16Or32(Source file) throws IOException {
-    try (InputStream in = TableFile.unpacked(file)) {
-      return HexFormat.of().formatHex(in.readNBytes(2)).matches("fffe|feff|00..|..00");
-    }
   }
 
   /// The SQL of a direct scan, split into the text before and the text after its list of files.
@@ -74,7 +63,9 @@ final class DirectScan {
   }
 
   /// Builds the query that selects the given table columns, followed by the file name.
-  static Form form(FileSurvey survey, List<TableColumn> columns) {
+  ///
+  /// @param table a name that is unique among the query's tables
+  static Form form(FileSurvey survey, List<TableColumn> columns, String table) {
     CsvFile file = survey.file();
     int[] positions = survey.positions(columns);
     // The file's cells are read as the text columns `c0`, `c1` and so on. The inner SELECT casts
@@ -95,6 +86,7 @@ final class DirectScan {
         cells
             .append(
                 checked(type, survey.columns().get(at))
+                    .replace("$pattern", "getvariable('" + patternVariable(table, i) + "')")
                     .replace("$c", "c" + at)
                     .replace("$v", "v" + at))
             .append(", ");
@@ -114,6 +106,13 @@ final class DirectScan {
                 dataRowCondition(survey)));
   }
 
+  /// Returns the name of a DuckDB variable. If it is set, the scan also fails at each DOUBLE or
+  /// TIMESTAMPTZ cell of this column that doesn't match the regular expression in the variable.
+  /// DuckDB evaluates variables while it plans a query, so an unset one costs nothing per cell.
+  static String patternVariable(String table, int column) {
+    return table + ":" + column;
+  }
+
   /// Returns the `columns` argument of `read_csv` for these types, with the columns named `c0`,
   /// `c1` and so on.
   static String columnsArgument(List<CellType> types) {
@@ -123,7 +122,7 @@ final class DirectScan {
   }
 
   /// Returns a SQL template that validates a cell and yields its value. `$c` stands for the cell's
-  /// text, and `$v` for that text cast to its type.
+  /// text, `$v` for that text cast to its type, and `$pattern` for the [#patternVariable].
   private static String checked(CellType type, ColumnFormat format) {
     String fits =
         switch (type) {
@@ -150,8 +149,12 @@ final class DirectScan {
           case DATE -> "$v IS NOT NULL AND $c LIKE '____-__-__'";
           case TIME -> matching(Cells.ISO_TIME);
           case TIMESTAMP -> matching(Cells.ISO_TIMESTAMP + "|" + Cells.ISO_DATE);
-          case TIMESTAMPTZ -> matching(Cells.ISO_TIMESTAMP + Cells.ISO_ZONE);
+          case TIMESTAMPTZ ->
+              "$v IS NOT NULL AND regexp_full_match($c, coalesce($pattern, '%s'))"
+                  .formatted(Cells.ISO_TIMESTAMP + Cells.ISO_ZONE);
         };
+    String spelling =
+        type == CellType.DOUBLE ? " AND ($pattern IS NULL OR regexp_full_match($c, $pattern))" : "";
     // A cell that doesn't fit fails the scan, with two exceptions. Infinity is allowed in a DOUBLE
     // column. An empty cell or a NULL marker such as `NA` becomes `missing`, which is normally
     // NULL. However, a column that had no values in the first rows (UNKNOWN) is read as text, so it
@@ -159,7 +162,8 @@ final class DirectScan {
     String infinite = type == CellType.DOUBLE ? " WHEN isinf($v) AND $c ILIKE '%inf%' THEN $v" : "";
     String missing = type == CellType.UNKNOWN ? "$c" : "NULL";
     return "CASE WHEN %s THEN $v WHEN $c IS NULL OR %s THEN %s%s ELSE %s END"
-        .formatted(fits, listContains("$c", Cells.NULL_MARKERS), missing, infinite, FAIL);
+        .formatted(
+            fits + spelling, listContains("$c", Cells.NULL_MARKERS), missing, infinite, FAIL);
   }
 
   private static String matching(String pattern) {

@@ -20,6 +20,11 @@ public record MixedColumn(String name, String type, List<Cell> outliers, boolean
   ///
   /// @param value the cell's text, which is truncated if it is long
   public record Cell(String file, long line, String value) {
+    /// Returns `line 5 has '<30'`.
+    String describe() {
+      return "line %d has '%s'".formatted(line, Text.printable(value));
+    }
+
     /// Whether an error message of the engine quotes this cell.
     public boolean isQuotedIn(String message) {
       String end = value.length() < CellTally.MAX_VALUE_CHARS - 1 ? "\\s*['\"]" : "";
@@ -30,10 +35,13 @@ public record MixedColumn(String name, String type, List<Cell> outliers, boolean
   /// @param files the column's cells in each file that has it
   static Optional<MixedColumn> of(String name, List<CellTally> files) {
     ToLongFunction<CellType> count = kind -> files.stream().mapToLong(it -> it.count(kind)).sum();
+    boolean amounts = CellTally.areMostlyAmounts(files);
     CellType usual =
-        Stream.of(CellType.DOUBLE, CellType.TIMESTAMP, CellType.TIME, CellType.BOOLEAN)
-            .max(Comparator.comparingLong(count))
-            .orElseThrow();
+        amounts
+            ? CellType.DOUBLE
+            : Stream.of(CellType.DOUBLE, CellType.TIMESTAMP, CellType.TIME, CellType.BOOLEAN)
+                .max(Comparator.comparingLong(count))
+                .orElseThrow();
     List<Cell> outliers =
         files.stream()
             .flatMap(it -> it.examples().stream())
@@ -41,7 +49,7 @@ public record MixedColumn(String name, String type, List<Cell> outliers, boolean
             .map(CellTally.Example::cell)
             .toList();
     long all = Stream.of(CellType.values()).mapToLong(count).sum();
-    return outliers.isEmpty() || count.applyAsLong(usual) * 2 < all
+    return outliers.isEmpty() || (!amounts && count.applyAsLong(usual) * 2 < all)
         ? Optional.empty()
         : Optional.of(
             new MixedColumn(
@@ -58,7 +66,7 @@ public record MixedColumn(String name, String type, List<Cell> outliers, boolean
           default -> "a number";
         };
     String column = Text.printable(SqlQuotes.identifier(name));
-    return "column %s is text, because line %s of '%s' has '%s', which is not stored as %s: correct such cells, or write try_cast(%s as %s), which gives NULL for each cell that it can't convert%s"
+    return "column %s is text, because line %s of '%s' has '%s', which is not stored as %s: correct such cells, or write try_cast(%s as %s), which gives NULL for each cell that it can't convert%s%s"
         .formatted(
             column,
             cell.line(),
@@ -70,6 +78,11 @@ public record MixedColumn(String name, String type, List<Cell> outliers, boolean
             hasCommas
                 ? "; that includes its numbers with commas, so for decimal commas, cast replace(%s, ',', '.')"
                     .formatted(column)
-                : "");
+                : "",
+            switch (CellType.valueOf(type)) {
+              case DOUBLE -> ", or add --answer " + CsvChecks.numberAnswer(name);
+              case TIMESTAMP -> ", or add --answer " + CsvChecks.dateAnswer(name);
+              default -> "";
+            });
   }
 }

@@ -136,8 +136,7 @@ final class EngineErrors {
                 : firstParagraph,
             MAX_CHARS);
     if (isMillraceQuestion && reason.contains("--answer")) {
-      return new MillraceException(ErrorCode.BAD_INPUT, reason.substring(INVALID_INPUT.length()))
-          .with(ErrorInfo.REASON, "question");
+      return question(reason.substring(INVALID_INPUT.length()));
     }
     String words =
         MISTAKES.stream()
@@ -146,6 +145,12 @@ final class EngineErrors {
             .findFirst()
             .orElseGet(() -> reason + ": " + remedyFor(message));
     return queryError(words, message, sql);
+  }
+
+  /// Returns the error that asks the user how to read a file.
+  static MillraceException question(String text) {
+    return new MillraceException(ErrorCode.BAD_INPUT, Text.printable(text, MAX_CHARS))
+        .with(ErrorInfo.REASON, "question");
   }
 
   /// Returns the error for a mistake in the query, at the position that DuckDB's message marks.

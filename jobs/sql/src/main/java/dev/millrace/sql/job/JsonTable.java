@@ -11,10 +11,12 @@ import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.json.JsonReadFeature;
 import com.github.luben.zstd.ZstdOutputStreamNoFinalizer;
 import dev.millrace.sql.Column;
+import dev.millrace.sql.ColumnCheck;
 import dev.millrace.sql.SqlQuotes;
 import dev.millrace.sql.StoredName;
 import dev.millrace.sql.TypeConflict;
 import dev.millrace.sql.csv.Compression;
+import dev.millrace.sql.csv.TextColumn;
 import dev.millrace.sql.engine.Engine;
 import dev.millrace.tables.Source;
 import dev.millrace.tables.TableFile;
@@ -52,6 +54,7 @@ final class JsonTable {
   private static final String LOCAL = DAY + "(?:" + TIME + ")?";
   private static final String ZONED = DAY + TIME + "(?:Z|[-+]\\d\\d(?::?\\d\\d)?)";
   private static final Pattern ISO = Pattern.compile(LOCAL + "|" + ZONED);
+  private static final Pattern OUTSIDE_UTC = Pattern.compile(DAY + TIME + "[-+](?!00:?0*$)[\\d:]+");
 
   /// Matches timestamps for which DuckDB would guess the order of day, month and year.
   private static final Pattern AMBIGUOUS_TIMESTAMP =
@@ -82,6 +85,9 @@ final class JsonTable {
   private final Map<String, Map<String, Boolean>> isoFields = new HashMap<>();
 
   private boolean hasAmbiguousTimestamps;
+
+  /// The checks for each field that has a time outside UTC in the first rows of some file.
+  private final Map<String, List<ColumnCheck>> zoneChecks = new LinkedHashMap<>();
 
   /// The fields in the first rows of all files.
   private final Set<String> sampledFields = new HashSet<>();
@@ -116,8 +122,12 @@ final class JsonTable {
         } else if (parser.hasToken(JsonToken.VALUE_STRING)) {
           hasAmbiguousTimestamps |= AMBIGUOUS_TIMESTAMP.matcher(parser.getText()).matches();
           if (inRow) {
-            iso.merge(
-                parser.currentName(), ISO.matcher(parser.getText()).matches(), Boolean::logicalAnd);
+            String text = parser.getText();
+            iso.merge(parser.currentName(), ISO.matcher(text).matches(), Boolean::logicalAnd);
+            if (OUTSIDE_UTC.matcher(text).matches()) {
+              zoneChecks.computeIfAbsent(
+                  parser.currentName(), field -> TextColumn.zoneChecks(file.name(), field, text));
+            }
           }
         }
       }
@@ -129,6 +139,16 @@ final class JsonTable {
     }
     sampledFields.addAll(fields);
     return fields;
+  }
+
+  /// Returns the doubts that matter only for some uses of a column.
+  ///
+  /// @param columns the columns of the finished table
+  List<ColumnCheck> checks(List<Column> columns) {
+    return columns.stream()
+        .filter(column -> column.type().endsWith("WITH TIME ZONE"))
+        .flatMap(column -> zoneChecks.getOrDefault(column.name(), List.of()).stream())
+        .toList();
   }
 
   /// Whether the parser is directly inside a row: a top-level object, or an object in a top-level

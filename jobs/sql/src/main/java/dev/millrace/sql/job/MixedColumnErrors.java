@@ -17,14 +17,22 @@ import java.util.Optional;
 ///
 /// A failed conversion quotes the value, which identifies the cell. An error such as `sum(VARCHAR)`
 /// mentions no column, so each mixed column in turn is given the type of its other cells, and the
-/// statement is bound again. The column is at fault if that removes the error.
+/// statement is bound again. The column is at fault if that removes the error. An error such as
+/// `year(BIGINT)` is traced to a column of a spreadsheet's date numbers in the same way.
 final class MixedColumnErrors {
   /// Limits how often a failed statement is bound again.
   private static final int MAX_TRIALS = 20;
 
+  /// A trial change of one column's type.
+  private record Conversion(String view, String column, String type) {}
+
   private record Suspect(String view, MixedColumn column) {
     boolean isNamedIn(String statement) {
-      return statement.toLowerCase(Locale.ROOT).contains(column.name().toLowerCase(Locale.ROOT));
+      return MixedColumnErrors.isNamedIn(statement, column.name());
+    }
+
+    Conversion conversion() {
+      return new Conversion(view, column.name(), column.type());
     }
 
     String explain() {
@@ -35,15 +43,56 @@ final class MixedColumnErrors {
   private final Engine engine;
   private final Map<String, String> queriesByView = new LinkedHashMap<>();
   private final List<Suspect> suspects = new ArrayList<>();
+  private final Map<Conversion, String> dateQuestions = new LinkedHashMap<>();
 
   MixedColumnErrors(Engine engine) {
     this.engine = engine;
   }
 
   /// Registers one of the query's views, which is defined by the query `rows`.
-  void add(String view, String rows, List<MixedColumn> columns) {
+  void add(String view, String rows) {
     queriesByView.put(view, rows);
+  }
+
+  /// Registers the columns of a view that may cause a type error.
+  ///
+  /// @param dateNumbers the question about each column that may hold date numbers, by its name
+  void addSuspects(String view, List<MixedColumn> columns, Map<String, String> dateNumbers) {
     columns.forEach(column -> suspects.add(new Suspect(view, column)));
+    dateNumbers.forEach(
+        (column, question) -> dateQuestions.put(new Conversion(view, column, "DATE"), question));
+  }
+
+  /// Returns the question about date numbers, if reading a column as dates would remove the error.
+  Optional<String> dateQuestion(String message, String statement) throws IOException {
+    if (dateQuestions.isEmpty() || !isNumberError(message)) {
+      return Optional.empty();
+    }
+    Optional<String> before = bindError(statement, Optional.empty());
+    for (var suspect : dateQuestions.entrySet().stream().limit(MAX_TRIALS).toList()) {
+      Optional<String> after = bindError(statement, Optional.of(suspect.getKey()));
+      // Another error about a number means that the binder has moved on to a second such column.
+      boolean helps =
+          !after.equals(before) && after.map(MixedColumnErrors::isNumberError).orElse(true);
+      // A statement that depends on earlier ones can't be bound again.
+      if (before.filter(MixedColumnErrors::isNumberError).isPresent()
+          ? helps
+          : isNamedIn(statement, suspect.getKey().column())) {
+        return Optional.of(suspect.getValue());
+      }
+    }
+    return Optional.empty();
+  }
+
+  /// Whether the binder has found a number where it may have expected a date.
+  private static boolean isNumberError(String message) {
+    return message.startsWith("Binder Error: ")
+        && firstLine(message).matches(".*(?:BIGINT|DOUBLE).*")
+        && message.matches("(?s).*(?:DATE|TIMESTAMP|INTERVAL).*");
+  }
+
+  private static boolean isNamedIn(String statement, String column) {
+    return statement.toLowerCase(Locale.ROOT).contains(column.toLowerCase(Locale.ROOT));
   }
 
   /// Returns the explanation and remedy, or empty if no mixed column caused the error.
@@ -79,7 +128,7 @@ final class MixedColumnErrors {
           .findFirst();
     }
     for (Suspect suspect : likeliestFirst.stream().limit(MAX_TRIALS).toList()) {
-      Optional<String> after = bindError(statement, Optional.of(suspect));
+      Optional<String> after = bindError(statement, Optional.of(suspect.conversion()));
       // Another error about text means that the binder has moved on to a second text column.
       if (!after.equals(before) && after.map(MixedColumnErrors::isTextError).orElse(true)) {
         return Optional.of(suspect.explain());
@@ -99,8 +148,8 @@ final class MixedColumnErrors {
   /// Binds the statement without running it, and returns the error. A failure aborts the
   /// transaction that holds the views, so they are first recreated in a new one.
   ///
-  /// @param converted the column to give the type of most of its cells
-  private Optional<String> bindError(String statement, Optional<Suspect> converted)
+  /// @param converted the column to give another type
+  private Optional<String> bindError(String statement, Optional<Conversion> converted)
       throws IOException {
     try {
       engine.execute("ROLLBACK");
@@ -109,10 +158,9 @@ final class MixedColumnErrors {
         String columns =
             converted
                 .filter(it -> it.view().equals(view.getKey()))
-                .map(Suspect::column)
                 .map(it ->
                     "* REPLACE (try_cast(%1$s AS %2$s) AS %1$s)"
-                        .formatted(SqlQuotes.identifier(it.name()), it.type()))
+                        .formatted(SqlQuotes.identifier(it.column()), it.type()))
                 .orElse("*");
         engine.execute(
             "CREATE VIEW %s AS SELECT %s FROM (%s)"

@@ -3,7 +3,9 @@ package dev.millrace.sql.job;
 import static java.util.stream.Collectors.joining;
 
 import dev.millrace.base.ErrorCode;
+import dev.millrace.base.ErrorInfo;
 import dev.millrace.base.MillraceException;
+import dev.millrace.sql.AnswerChoice;
 import dev.millrace.sql.Parameter;
 import dev.millrace.sql.Query;
 import dev.millrace.sql.QueryText;
@@ -59,7 +61,11 @@ final class QueryRun {
     } catch (Engine.Failure e) {
       throw views.explain(e, currentStatement, query.sql());
     } catch (UnreadableTableException e) {
-      throw new MillraceException(ErrorCode.BAD_INPUT, String.valueOf(e.getMessage()), e);
+      String message = String.valueOf(e.getMessage());
+      var failure = new MillraceException(ErrorCode.BAD_INPUT, message, e);
+      throw AnswerChoice.in(message).isEmpty()
+          ? failure
+          : failure.with(ErrorInfo.REASON, "question");
     } catch (UncheckedIOException e) {
       throw new IOException(e);
     }
@@ -109,7 +115,7 @@ final class QueryRun {
       views.requireCurrentFiles(name, inputs.findFiles(name), inputs.all());
     }
     for (StoredName name : text.tables()) {
-      views.create(name, inputs.requireFiles(name), inputs.all(), text.mentionsFilename());
+      views.create(name, inputs.requireFiles(name), inputs.all(), text);
     }
     if (!hidesFilename) {
       notes.add("* includes the column filename, because the query takes it from a subquery");
@@ -117,9 +123,13 @@ final class QueryRun {
     List<String> statements = views.statements(text, hidesFilename);
     for (String statement : statements.subList(0, statements.size() - 1)) {
       currentStatement = statement;
+      views.check(statement, text);
       engine.execute(statement);
     }
     currentStatement = statements.getLast();
+    if (!text.explains()) {
+      views.check(currentStatement, text);
+    }
     result.compute(text.explains() ? plan(statements.getLast()) : statements.getLast());
   }
 

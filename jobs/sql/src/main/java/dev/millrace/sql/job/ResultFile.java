@@ -62,6 +62,11 @@ final class ResultFile {
     if (query.format() == ResultFormat.TABLE) {
       output.write((line(Column::name) + line(Column::type)).getBytes(UTF_8));
     }
+    if (forSpreadsheet()
+        && (query.format() == ResultFormat.CSV || query.format() == ResultFormat.TSV)) {
+      // Excel reads a file without a byte order mark in the system's legacy encoding.
+      output.write("\uFEFF".getBytes(UTF_8));
+    }
     engine.read(PATH, output);
   }
 

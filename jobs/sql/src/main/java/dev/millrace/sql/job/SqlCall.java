@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /// Runs a SQL query as a single task that reads all of the job's inputs, using DuckDB in the
@@ -43,6 +44,11 @@ record SqlCall(Query query, QueryText text, Optional<Subprocess.Runner> runner) 
   @Override
   public int maxInputs() {
     return MAX_INPUTS;
+  }
+
+  @Override
+  public void checkQueryResults(List<String> labels, Map<String, List<String>> sourcesByResult) {
+    OwnResults.requireNone(text, query.answers(), labels, sourcesByResult);
   }
 
   @Override

@@ -54,7 +54,7 @@ public final class SqlInstruction implements Instruction {
   /// It must also be increased with each new version of DuckDB.
   @Override
   public long semantics() {
-    return 5;
+    return 6;
   }
 
   @Override

@@ -7,13 +7,16 @@ import static java.util.stream.Collectors.toSet;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.DeltaNames;
 import dev.millrace.sql.Answers;
+import dev.millrace.sql.Answers.Question;
 import dev.millrace.sql.Column;
+import dev.millrace.sql.ColumnCheck;
 import dev.millrace.sql.ColumnReferences;
 import dev.millrace.sql.QueryText;
 import dev.millrace.sql.SqlQuotes;
 import dev.millrace.sql.StoredName;
 import dev.millrace.sql.TypeConflict;
 import dev.millrace.sql.csv.CsvTable;
+import dev.millrace.sql.csv.TextColumn;
 import dev.millrace.sql.engine.Engine;
 import dev.millrace.tables.Source;
 import dev.millrace.tables.UnreadableTableException;
@@ -47,6 +50,8 @@ final class TableViews {
   private final Consumer<String> notes;
   private final List<CsvTable> csvTables = new ArrayList<>();
   private final MixedColumnErrors mixedColumns;
+  private final ColumnChecks checks;
+  private final List<JsonTable> jsonTables = new ArrayList<>();
   private final List<RenamedColumns> renamings = new ArrayList<>();
 
   /// The names of the views to which a `filename` column was added.
@@ -61,6 +66,7 @@ final class TableViews {
     this.sampling = sampling;
     this.notes = notes;
     this.mixedColumns = new MixedColumnErrors(engine);
+    this.checks = new ColumnChecks(engine);
   }
 
   /// Creates the view for a name. If the name refers to a Delta Lake table, the table's transaction
@@ -68,14 +74,13 @@ final class TableViews {
   ///
   /// @param found the files that the name matches
   /// @param inputs all inputs of the job, including the logs of Delta tables
-  /// @param wantsFilename whether to add a `filename` column, unless the files already have one
+  /// @param query the query. The view gets a `filename` column if the query mentions one that the
+  ///   files don't have
   /// @throws UnreadableTableException if the files are ambiguous
   void create(
-      StoredName name,
-      List<Source> found,
-      Collection<? extends Source> inputs,
-      boolean wantsFilename)
+      StoredName name, List<Source> found, Collection<? extends Source> inputs, QueryText query)
       throws IOException {
+    boolean wantsFilename = query.mentionsFilename();
     int earlierCsvTables = csvTables.size();
     List<String> tableNotes = new ArrayList<>();
     var tableFiles = new TableFiles(name, answers, tableNotes::add);
@@ -115,17 +120,70 @@ final class TableViews {
       }
       rows = "SELECT " + selectList + " FROM (" + rows + ")";
     }
+    boolean onlyCsv = files.stream().allMatch(file -> FileFormat.of(file) == FileFormat.CSV);
+    rows = onlyCsv ? rows : withStatedNumbers(name, rows, files);
     String view = SqlQuotes.identifier(name.text());
     engine.execute("CREATE VIEW " + view + " AS " + rows);
-    mixedColumns.add(
-        view,
-        rows,
-        csvTables.stream()
-            .skip(earlierCsvTables)
-            .flatMap(it -> it.mixedColumns().stream())
-            .toList());
-    notes.accept(name.text() + ": " + describeColumns(engine.describe(view)));
+    List<Column> columns = engine.describe(view);
+    List<ColumnCheck> doubts = new ArrayList<>();
+    mixedColumns.add(view, rows);
+    for (int i = earlierCsvTables; i < csvTables.size(); i++) {
+      CsvTable csv = csvTables.get(i);
+      mixedColumns.addSuspects(view, csv.mixedColumns(), csv.dateNumberQuestions());
+      doubts.addAll(csv.checks(query.tables().size() > 1));
+      doubts.addAll(jsonTables.get(i).checks(columns));
+    }
+    for (Column column : columns) {
+      if (!onlyCsv
+          && TextColumn.isText(column)
+          && answer(Question.COLUMN, files, column.name()).isEmpty()) {
+        doubts.add(new TextColumn(engine, name.text(), column));
+      }
+    }
+    checks.add(name.text(), columns, doubts);
+    Optional<String> zone =
+        answer(Question.ZONE, files, "").filter(it -> !it.equals(Answers.AS_WRITTEN));
+    if (zone.isPresent()) {
+      checks.setZone(zone.get());
+    }
+    notes.accept(name.text() + ": " + describeColumns(columns));
     tableNotes.stream().distinct().forEach(notes);
+  }
+
+  /// Returns the answer for a table. An answer for any of its files applies to the whole table.
+  private Optional<String> answer(Question question, List<Source> files, String column) {
+    return answers.typed().isEmpty()
+        ? Optional.empty()
+        : files.stream()
+            .flatMap(file -> answers.answerFor(question, file.name(), column).stream())
+            .findFirst();
+  }
+
+  /// Converts the text columns of Parquet and JSON files that the user wants to read as numbers.
+  private String withStatedNumbers(StoredName name, String rows, List<Source> files)
+      throws IOException {
+    if (answers.typed().isEmpty()) {
+      return rows;
+    }
+    var numbers =
+        new StringJoiner(", ", "SELECT * REPLACE (", ") FROM (" + rows + ")").setEmptyValue(rows);
+    for (Column column : engine.describe("(" + rows + ")")) {
+      if (TextColumn.isText(column)
+          && answer(Question.COLUMN, files, column.name()).equals(Optional.of("number"))) {
+        numbers.add(
+            new TextColumn(engine, name.text(), column)
+                    .asNumber(rows, answer(Question.DECIMAL, files, column.name()))
+                + " AS "
+                + SqlQuotes.identifier(column.name()));
+      }
+    }
+    return numbers.toString();
+  }
+
+  /// Stops with a question if a statement would misread a column. Call this just before each of the
+  /// query's statements runs.
+  void check(String statement, QueryText query) throws IOException {
+    checks.require(statement, String.join(";", query.statements()));
   }
 
   /// Checks a pattern that the query passes directly to DuckDB's `read_parquet`. That function
@@ -206,6 +264,10 @@ final class TableViews {
   MillraceException explain(Engine.Failure failure, String statement, String sql)
       throws IOException {
     String message = EngineErrors.unwrapped(failure);
+    Optional<String> question = mixedColumns.dateQuestion(message, statement);
+    if (question.isPresent()) {
+      return EngineErrors.question(question.get());
+    }
     return mixedColumns
         .explain(message, statement)
         .map(words -> EngineErrors.queryError(words, message, sql))
@@ -258,6 +320,7 @@ final class TableViews {
     }
     parts.addAll(parquet.parts(path));
     csv.forEachHeader(renamed::add);
+    jsonTables.add(json);
     json.forEachHeader(renamed::add);
     return renamed.guardAmbiguousColumns(
         tableFiles.name().text(),

@@ -6,6 +6,7 @@ import static java.util.stream.Collectors.joining;
 import dev.millrace.program.Subprocess;
 import dev.millrace.sql.Answers;
 import dev.millrace.sql.QueryText;
+import dev.millrace.sql.SqlQuotes;
 import dev.millrace.sql.StoredName;
 import dev.millrace.sql.engine.Engine;
 import dev.millrace.sql.engine.EngineMain;
@@ -30,6 +31,8 @@ final class PlainEngine implements AutoCloseable {
   private final Engine engine;
   private final Map<String, Source> files = new TreeMap<>();
   private final List<String> notes = new ArrayList<>();
+
+  private int fullScanCount;
 
   PlainEngine(Path folder) throws IOException {
     inputs = Files.createDirectory(folder.resolve("inputs"));
@@ -115,9 +118,13 @@ final class PlainEngine implements AutoCloseable {
 
   /// The rows of a query as CSV, separated by `|`.
   String rows(String query, String... answers) throws IOException {
+    return rows(query, /* sampling= */ true, answers);
+  }
+
+  private String rows(String query, boolean sampling, String... answers) throws IOException {
     notes.clear();
     var text = new QueryText(query.replace("~", BUCKET));
-    var views = new TableViews(engine, new Answers(List.of(answers)), true, notes::add);
+    var views = new TableViews(engine, new Answers(List.of(answers)), sampling, notes::add);
     engine.execute("BEGIN");
     String statement = "";
     try {
@@ -125,17 +132,37 @@ final class PlainEngine implements AutoCloseable {
         views.requireCurrentFiles(name, selected(name), files.values());
       }
       for (StoredName name : text.tables()) {
-        views.create(name, selected(name), files.values(), text.mentionsFilename());
+        views.create(name, selected(name), files.values(), text);
       }
-      statement = views.statements(text, true).getLast();
+      List<String> statements = views.statements(text, true);
+      for (int i = 0; i < statements.size(); i++) {
+        statement = statements.get(i);
+        views.check(statement, text);
+        if (i + 1 < statements.size()) {
+          engine.execute(statement);
+        }
+      }
       return new String(copy(statement, "FORMAT csv, HEADER false"), UTF_8)
           .lines()
           .collect(joining("|"));
     } catch (Engine.Failure e) {
-      throw views.explain(e, statement, query.replace("~", BUCKET));
+      if (!views.mayNeedFullScan(e)) {
+        throw views.explain(e, statement, query.replace("~", BUCKET));
+      }
     } finally {
       engine.execute("ROLLBACK");
+      engine.execute("SET TimeZone = 'UTC'");
+      for (var variable : engine.queryPairs("SELECT name, '' FROM duckdb_variables()")) {
+        engine.execute("RESET VARIABLE " + SqlQuotes.identifier(variable.getKey()));
+      }
     }
+    fullScanCount++;
+    return rows(query, /* sampling= */ false, answers);
+  }
+
+  /// How many queries had to be repeated after a survey of all rows.
+  int fullScanCount() {
+    return fullScanCount;
   }
 
   /// Of the last query, without the list of types.

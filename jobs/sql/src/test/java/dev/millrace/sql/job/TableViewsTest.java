@@ -108,19 +108,32 @@ final class TableViewsTest {
   }
 
   @Test
-  void aGuessedEncodingIsToldOrAsked() throws IOException {
+  void theEncodingIsAskedForAndOneAnswerCoversAFolder() throws IOException {
+    engine.put("towns/a.csv", "town;n\nŽilina;1\n");
     for (var word :
-        Map.of("windows-1250", "Łódź", "windows-1251", "Москва", "shift_jis", "東京都").entrySet()) {
+        Map.of(
+                "windows-1252", "Grüße",
+                "windows-1250", "Jiří Dvořák",
+                "windows-1251", "Москва",
+                "shift_jis", "東京都")
+            .entrySet()) {
       engine.put(
-          "town.csv",
+          "towns/b.csv",
           ("town;n\n" + word.getValue() + ";5\n").getBytes(Charset.forName(word.getKey())));
-      assertFails("from '~town.csv'", "not UTF-8", word.getKey());
-      assertThat(engine.rows("select town from '~town.csv'", "encoding=" + word.getKey()))
-          .isEqualTo(word.getValue());
+      assertFails(
+          "from '~towns/'",
+          "b.csv: line 2 is not UTF-8 text: add --answer encoding=windows-1252",
+          word.getKey(),
+          word.getValue());
+      assertThat(engine.rows("select town from '~towns/' order by n", "encoding=" + word.getKey()))
+          .isEqualTo("Žilina|" + word.getValue());
     }
-    engine.put("town.csv", "town;n\nGrüße;5\n".getBytes(Charset.forName("windows-1252")));
-    assertThat(engine.rows("select town from '~town.csv'")).isEqualTo("Grüße");
-    assertThat(engine.notes()).contains("guessed as windows-1252");
+  }
+
+  @Test
+  void aLargeFileIsDecodedAsItsByteOrderMarkSays() throws IOException {
+    engine.put("wide.csv", ("w\n" + "abc\n".repeat(200_000)).getBytes(Charset.forName("UTF-16")));
+    assertThat(engine.rows("select distinct w from '~wide.csv'")).isEqualTo("abc");
   }
 
   @Test
@@ -141,7 +154,7 @@ final class TableViewsTest {
         """);
     String query =
         "select count(*) filter (z >= '2026-03-01 12:00:00'), count(*) filter (f >= '2026-03-01 12:00:00') from ";
-    assertThat(engine.rows(query + "'~times.jsonl'")).isEqualTo("1,1");
+    assertThat(engine.rows(query + "'~times.jsonl'", "zone=UTC")).isEqualTo("1,1");
     assertThat(engine.notes()).contains("column m is text");
     engine.put(
         "unclear.jsonl", "{\"t\":\"01-02-2026 08:00:00\",\"z\":\"2026-03-01T09:00:00+01:00\"}");

@@ -143,23 +143,19 @@ final class TypePairsTest {
 
   @Test
   void timesWithoutAZoneGetTheQuerysZoneOnRequest() throws IOException {
-    engine.execute("SET TimeZone = 'Asia/Tokyo'");
-    try {
-      for (String zoned : List.of("timestamptz", "timestamptz_ns")) {
-        for (String plain : List.of("timestamp", "timestamp_ns")) {
-          for (String fraction : List.of("", ".000000001")) {
-            engine.putParquet(
-                "zones/a.parquet",
-                "select '2027-01-13 00:00:00%sZ'::%s v".formatted(fraction, zoned));
-            engine.putParquet("zones/b.parquet", "select '2027-01-13 09:00:00'::" + plain + " v");
-            String query = "select hour(v::timestamptz) from '~zones/'";
-            assertThatThrownBy(() -> engine.rows(query)).hasMessageContaining("have a zone");
-            assertThat(engine.rows(query, "types=convert")).isEqualTo("9|9");
-          }
+
+    for (String zoned : List.of("timestamptz", "timestamptz_ns")) {
+      for (String plain : List.of("timestamp", "timestamp_ns")) {
+        for (String fraction : List.of("", ".000000001")) {
+          engine.putParquet(
+              "zones/a.parquet",
+              "select '2027-01-13 00:00:00%sZ'::%s v".formatted(fraction, zoned));
+          engine.putParquet("zones/b.parquet", "select '2027-01-13 09:00:00'::" + plain + " v");
+          String query = "set timezone = 'Asia/Tokyo'; select hour(v::timestamptz) from '~zones/'";
+          assertThatThrownBy(() -> engine.rows(query)).hasMessageContaining("have a zone");
+          assertThat(engine.rows(query, "types=convert")).isEqualTo("9|9");
         }
       }
-    } finally {
-      engine.execute("SET TimeZone = 'UTC'");
     }
   }
 }

@@ -144,6 +144,6 @@ final class TypeUnionTest {
     assertThat(engine.rows("from '~bare.json'")).isEqualTo("0.5|2.0");
     engine.put("late.csv", "id,v\n" + "1,0.5\n".repeat(200_000) + "2,9007199254740993\n");
     assertThatThrownBy(() -> engine.rows("select max(v) from '~late.csv'"))
-        .hasMessageContaining("a row differs");
+        .hasMessageContaining("types=convert");
   }
 }

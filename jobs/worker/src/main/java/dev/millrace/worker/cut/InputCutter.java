@@ -135,7 +135,7 @@ public final class InputCutter {
           cut.recordEnd().isEmpty()
               ? new Split.Bytes(MIN_BYTES)
               : new Split.Records(cut.recordEnd());
-      case BYTES, AUTO, CSV, FASTA, FASTQ -> new Split.Bytes(MIN_BYTES);
+      case BYTES, AUTO, EXACT, CSV, FASTA, FASTQ -> new Split.Bytes(MIN_BYTES);
     };
   }
 
@@ -201,18 +201,30 @@ public final class InputCutter {
     return kind == InputKind.SAM || !kind.isText() ? HeaderLinePrefix.SAM : given;
   }
 
+  /// Whether the input is split only because of a reduce command. Nothing then says whether a table
+  /// has a header, and a command that skips one would lose a row in each piece.
+  private boolean keepsTablesWhole() {
+    return cut.unit() == Cut.Unit.EXACT;
+  }
+
+  private boolean detectsFormat() {
+    return cut.unit() == Cut.Unit.AUTO || cut.unit() == Cut.Unit.EXACT;
+  }
+
   /// Returns the kind by which an input is cut. For text, a format that the user chose with
   /// `--split` overrides the detected one.
   private InputKind kind(Segment segment, InputBytes bytes) {
     // Telling CSV rows from plain lines takes time. It matters only if header rows must be counted,
     // or if the input is longer than this segment and must therefore be cut.
-    boolean rowsMatter = cut.headerLines() > 0 || !bytes.endsAt(segment.lengthBytes());
+    boolean rowsMatter =
+        cut.headerLines() > 0 || keepsTablesWhole() || !bytes.endsAt(segment.lengthBytes());
     InputKind found = KindDetector.of(bytes, rowsMatter);
     if (!found.isText()) {
       return found;
     }
     return switch (cut.unit()) {
       case AUTO -> found;
+      case EXACT -> found == InputKind.CSV ? InputKind.WHOLE_TABLE : found;
       case CSV -> InputKind.CSV;
       case FASTA -> InputKind.FASTA;
       case FASTQ -> InputKind.FASTQ;
@@ -233,7 +245,7 @@ public final class InputCutter {
       case SDF -> alignedSlice(segment, bytes, kind, SDF);
       case VCF, SAM -> alignedSlice(segment, bytes, kind, RecordBoundaries.LINES);
       case CSV -> rows(segment, bytes);
-      case ONE_RECORD, DOCUMENT, WIDE_TEXT, COMPRESSED, ARCHIVE, BINARY ->
+      case ONE_RECORD, DOCUMENT, WHOLE_TABLE, WIDE_TEXT, COMPRESSED, ARCHIVE, BINARY ->
           uncut(segment, bytes, kind);
     };
   }
@@ -289,7 +301,7 @@ public final class InputCutter {
       return linePrefix.get().headerLength(bytes);
     }
     if (cut.headerLines() == 0) {
-      return cut.unit() == Cut.Unit.AUTO
+      return detectsFormat()
           ? HeaderLinePrefix.ofFormat(bytes).map(format -> format.headerLength(bytes)).orElse(0)
           : 0;
     }
@@ -329,17 +341,17 @@ public final class InputCutter {
   ///
   /// A kind that isn't text is always reported. Nothing is reported for text that fits into one
   /// piece. If larger text turned out to have no boundary to cut at, it is reported as
-  /// `ONE_RECORD`, unless it is a `DOCUMENT`. Otherwise, the kind is reported only if the split is
-  /// automatic.
+  /// `ONE_RECORD`, unless its kind is never split. Otherwise, the kind is reported only if the
+  /// split is automatic.
   private Optional<InputKind> kindToReport(Segment segment, InputSlice slice, InputBytes bytes) {
     InputKind kind = slice.kind().orElseThrow();
     if (!kind.isText()) {
       return Optional.of(kind);
     } else if (bytes.endsAt(segment.lengthBytes())) {
       return Optional.empty();
-    } else if (kind != InputKind.DOCUMENT && bytes.endsAt(slice.segment().lengthBytes())) {
+    } else if (kind.isSplittable() && bytes.endsAt(slice.segment().lengthBytes())) {
       return Optional.of(InputKind.ONE_RECORD);
     }
-    return cut.unit() == Cut.Unit.AUTO ? Optional.of(kind) : Optional.empty();
+    return detectsFormat() ? Optional.of(kind) : Optional.empty();
   }
 }

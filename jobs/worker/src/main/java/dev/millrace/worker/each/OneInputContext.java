@@ -98,6 +98,11 @@ final class OneInputContext implements TaskContext {
   }
 
   @Override
+  public long inputBytes() {
+    return delegate.inputBytes();
+  }
+
+  @Override
   public long reservedMemoryBytes() {
     return delegate.reservedMemoryBytes();
   }

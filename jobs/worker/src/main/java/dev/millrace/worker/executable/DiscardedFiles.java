@@ -10,6 +10,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Predicate;
 
 /// Finds the files that a command leaves in its working folder. These files are discarded if the
 /// job's result is the command's standard output.
@@ -31,7 +32,10 @@ final class DiscardedFiles {
   static final String REPORT_NO_PIPEFAIL =
       "printf '\\0%s%s\\0' >&2".formatted(MARK_TEXT, NO_PIPEFAIL);
 
-  private static final int NAME_BYTES = 512;
+  private static final int NAME_BYTES = 4096;
+
+  /// Takes the reports that aren't about files, and returns whether a report is one of those.
+  private final Predicate<String> otherReports;
 
   private final List<String> names = new ArrayList<>();
   private final ByteArrayOutputStream name = new ByteArrayOutputStream();
@@ -42,6 +46,10 @@ final class DiscardedFiles {
 
   private boolean backgroundReported;
   private boolean lacksPipefail;
+
+  DiscardedFiles(Predicate<String> otherReports) {
+    this.otherReports = otherReports;
+  }
 
   /// Returns the wrapper that sends the file names after the command has run.
   ///
@@ -114,7 +122,8 @@ final class DiscardedFiles {
       backgroundReported = true;
     } else if (name.toString(UTF_8).equals(NO_PIPEFAIL)) {
       lacksPipefail = true;
-    } else if (names.size() <= RunNotes.MAX_LISTED_FILES) {
+    } else if (!otherReports.test(name.toString(UTF_8))
+        && names.size() <= RunNotes.MAX_LISTED_FILES) {
       names.add(name.toString(UTF_8));
     }
     name.reset();

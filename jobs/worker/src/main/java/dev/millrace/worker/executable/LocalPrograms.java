@@ -22,6 +22,7 @@ import dev.millrace.program.Call;
 import dev.millrace.program.Combine;
 import dev.millrace.program.Instructions;
 import dev.millrace.program.KeySorter;
+import dev.millrace.program.PipelinePlanner;
 import dev.millrace.program.Programs;
 import dev.millrace.program.Unpacker;
 import dev.millrace.sandbox.Sandbox;
@@ -128,6 +129,19 @@ public final class LocalPrograms implements Programs {
   @Override
   public Sha256 digest(Program program) {
     return ResultKey.program(program, name -> instructions.find(name).semantics());
+  }
+
+  @Override
+  public boolean hasKnownDependencies(Program program) {
+    return !(program instanceof Program.Executable command)
+        || ExactCommands.dependsOnlyOnInput(command);
+  }
+
+  @Override
+  public Optional<String> describePlan(Program program) {
+    return program instanceof Program.Executable command && ExactCommands.isPlanned(command)
+        ? Optional.of(ExactCommands.describe(ExactCommands.plan(command)))
+        : Optional.empty();
   }
 
   /// Describes how a program splits its input and combines its output, so that a balancer (job
@@ -314,7 +328,9 @@ public final class LocalPrograms implements Programs {
   /// second command, which reads the first one's output.
   private Call call(Program.Executable executable, JobOptions options) {
     boolean keepHeader = executable.settings().keepHeader();
-    InputCutter cutter = new InputCutter(executable.cut(), executable.settings());
+    boolean planned = ExactCommands.isPlanned(executable);
+    Program.Executable perRun = planned ? executable.with(Program.Cut.NONE) : executable;
+    InputCutter cutter = new InputCutter(perRun.cut(), executable.settings());
     if (keepHeader && (executable.files() || executable.settings().each())) {
       throw invalid("--keep-header", "it only applies to programs that produce a single file");
     }
@@ -341,11 +357,19 @@ public final class LocalPrograms implements Programs {
             executable.settings(),
             options,
             viewer);
-    ExecutableCall call = new ExecutableCall(executable, cutter, shell, unenforcedLimits);
+    ExecutableCall call = new ExecutableCall(perRun, cutter, shell, unenforcedLimits);
     if (!executable.settings().byKey() && !executable.settings().keySeparator().isEmpty()) {
       throw invalid("--key-separator", "it works only with --by-key");
     }
-    return executable.settings().byKey() ? byKey(executable, call, shell) : call;
+    if (executable.settings().byKey()) {
+      return byKey(executable, call, shell);
+    }
+    return planned && ExactCommands.plan(executable) instanceof PipelinePlanner.Plan.Parallel plan
+        ? plan.call()
+            .apply(
+                new SandboxedPipelineHost(
+                    call, withUnpacking(executable, call), cutter, shell, executable.settings()))
+        : call;
   }
 
   /// Builds the call for `--by-key`, which is map-reduce with shell commands: the lines that `map`

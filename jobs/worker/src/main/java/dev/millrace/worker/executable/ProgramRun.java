@@ -10,6 +10,7 @@ import dev.millrace.program.RunNotes;
 import dev.millrace.program.Subprocess;
 import dev.millrace.program.TaskContext;
 import dev.millrace.sandbox.RunningProgram;
+import dev.millrace.sandbox.RunningProgram.IdleProcess;
 import dev.millrace.sandbox.SandboxEnd;
 import java.io.IOException;
 import java.io.InputStream;
@@ -66,7 +67,7 @@ final class ProgramRun {
   private final long maxOutputBytes;
   private final LastLine lastLine = new LastLine();
   private final ReachedLimit.Scanner reached = new ReachedLimit.Scanner();
-  private final DiscardedFiles discarded = new DiscardedFiles();
+  private DiscardedFiles discarded = new DiscardedFiles(_ -> false);
   private final CountDownLatch streamsFinished = new CountDownLatch(3);
 
   /// The worker-side failure that ended the run, if any.
@@ -78,7 +79,7 @@ final class ProgramRun {
   /// Null until the wrapper script reports that the command has exited and left background
   /// processes. The run then waits for those processes, and kills them if they are idle. This
   /// future completes with the names of the killed processes.
-  private volatile @Nullable CompletableFuture<List<String>> background;
+  private volatile @Nullable CompletableFuture<List<IdleProcess>> background;
 
   /// Whether the sink is busy with output, rather than waiting for more. While it is, a background
   /// process may only seem idle because it is blocked on a full pipe.
@@ -106,6 +107,12 @@ final class ProgramRun {
     return this;
   }
 
+  /// Makes this run pass the reports of the command's checks to `checks`.
+  ProgramRun checkedBy(CheckedCommand checks) {
+    discarded = new DiscardedFiles(checks::accept);
+    return this;
+  }
+
   /// Makes this run copy standard error to `target` unchanged, instead of logging it.
   ProgramRun withErrorsTo(OutputStream target) {
     errors = target;
@@ -121,6 +128,9 @@ final class ProgramRun {
   /// @param reached the limits that may have made one of the program's calls fail
   /// @param settling whether the command itself had exited, and the run waited for its background
   ///   processes
+  /// @param cutShort the names of the background processes that were killed while they could still
+  ///   write
+  /// @param discardedFiles the first files that the command left behind
   record Ended(
       SandboxEnd end,
       boolean wroteTooMuch,
@@ -128,7 +138,27 @@ final class ProgramRun {
       String errorTail,
       boolean scratchOnDisk,
       Set<ReachedLimit> reached,
-      boolean settling) {}
+      boolean settling,
+      List<String> cutShort,
+      List<String> discardedFiles) {
+    /// Returns this outcome as if the command had ended with the status of one of its parts.
+    Ended withStatus(int status) {
+      SandboxEnd other =
+          status > Signals.STATUS_BASE && status <= Signals.STATUS_BASE + Signals.LAST
+              ? new SandboxEnd.Signalled(status - Signals.STATUS_BASE)
+              : new SandboxEnd.Exited(status);
+      return new Ended(
+          other,
+          wroteTooMuch,
+          lastLine,
+          errorTail,
+          scratchOnDisk,
+          reached,
+          settling,
+          cutShort,
+          discardedFiles);
+    }
+  }
 
   /// Runs the program until it ends.
   ///
@@ -181,12 +211,13 @@ final class ProgramRun {
       if (unread != null && !exceededOutputLimit && end instanceof SandboxEnd.Exited) {
         throw ioError("output", unread);
       }
-      CompletableFuture<List<String>> stopped = background;
-      if (stopped != null) {
-        stopped.join().stream()
-            .limit(RunNotes.MAX_LISTED_FILES)
-            .forEach(name -> context.addToCounter(RunNotes.STOPPED + name, 1));
-      }
+      CompletableFuture<List<IdleProcess>> stopped = background;
+      List<IdleProcess> idle = stopped == null ? List.of() : stopped.join();
+      idle.stream()
+          .map(IdleProcess::name)
+          .distinct()
+          .limit(RunNotes.MAX_LISTED_FILES)
+          .forEach(name -> context.addToCounter(RunNotes.STOPPED + name, 1));
       return new Ended(
           end,
           exceededOutputLimit,
@@ -194,7 +225,13 @@ final class ProgramRun {
           lastLine.tail(),
           running.scratchOnDisk(),
           reached.withObserved(running),
-          /* settling= */ stopped != null);
+          /* settling= */ stopped != null,
+          idle.stream()
+              .filter(IdleProcess::mayHaveOutput)
+              .map(IdleProcess::name)
+              .distinct()
+              .toList(),
+          discarded.names());
     } catch (IOException e) {
       throw new IllegalStateException("bug: watching does no I/O", e);
     } finally {
@@ -327,12 +364,15 @@ final class ProgramRun {
     }
   }
 
-  /// Copies a program's whole output unchanged.
-  static void copy(InputStream stdout, OutputStream output) throws IOException {
+  /// Copies a program's whole output unchanged, and returns its size.
+  static long copy(InputStream stdout, OutputStream output) throws IOException {
     byte[] buffer = new byte[PIPE_BYTES];
+    long size = 0;
     for (int n = stdout.read(buffer); n >= 0; n = stdout.read(buffer)) {
       write(output, buffer, n);
+      size += n;
     }
+    return size;
   }
 
   /// Writes to a task's output, converting failures so that they aren't mistaken for a broken pipe.

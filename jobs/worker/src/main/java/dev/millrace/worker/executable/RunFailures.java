@@ -4,12 +4,11 @@ import dev.millrace.base.ByteUnits;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.ErrorInfo;
 import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
 import dev.millrace.model.ProgramSettings;
 import dev.millrace.model.TaskLimits;
 import dev.millrace.sandbox.SandboxEnd;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongFunction;
@@ -31,6 +30,8 @@ record RunFailures(
     TaskLimits limits,
     boolean hasNamespaces) {
   static final int NOT_FOUND_STATUS = 127;
+  static final String NO_MATCH_REMEDY =
+      "correct the command or its input, or add --ok-status 0,1 if 1 only means that nothing was found";
 
   /// Matches the messages with which bash and `env` report a missing command.
   private static final Pattern NOT_FOUND =
@@ -91,31 +92,33 @@ record RunFailures(
     }
   }
 
-  /// Checks a run whose exit status counts as success. Fails if the run was certainly refused
-  /// something, and otherwise returns a note for each limit that may have affected its result.
-  List<String> requireNoRefusal(String command) {
-    List<String> notes = new ArrayList<>();
-    if (reached(ReachedLimit.PROCESSES)) {
-      boolean waited =
-          reached(ReachedLimit.FORK_RETRIED) || WAITS_FOR_PROCESSES.matcher(command).find();
-      if (!waited || reached(ReachedLimit.FORK_FAILED)) {
-        throw refusedProcess(", so its result may be incomplete");
-      }
-      notes.add(
-          "the command was refused a process, although it probably waited and tried again: allow more with --processes");
+  /// Checks a run whose exit status counts as success. Fails if it may have been cut short, unless
+  /// it is known to have tried again.
+  void requireComplete(String command) {
+    String doubt = ", so its result may be incomplete";
+    boolean retried =
+        reached(ReachedLimit.FORK_RETRIED) || WAITS_FOR_PROCESSES.matcher(command).find();
+    if (reached(ReachedLimit.PROCESSES) && (!retried || reached(ReachedLimit.FORK_FAILED))) {
+      throw refusedProcess(doubt);
+    } else if (reached(ReachedLimit.JAVA_HEAP)) {
+      throw outOfJavaHeap(doubt);
+    } else if (reached(ReachedLimit.DISK_SPACE)) {
+      throw programError(
+          what,
+          "it printed 'No space left on device'" + doubt,
+          "check the worker's disk, or allow more with --scratch");
+    } else if (reached(ReachedLimit.OPEN_FILES)) {
+      throw programError(
+          what,
+          "it reached its limit on open files" + doubt,
+          "keep fewer files open in each process");
+    } else if (!ended.cutShort().isEmpty()) {
+      throw programError(
+          what,
+          "its background process '%s' paused for too long and was stopped%s"
+              .formatted(Text.printable(ended.cutShort().getFirst()), doubt),
+          "end the command with 'wait', or stop that process yourself");
     }
-    if (reached(ReachedLimit.OPEN_FILES)) {
-      notes.add(
-          "the command probably reached its limit on open files: keep fewer files open in each process");
-    }
-    if (reached(ReachedLimit.DISK_SPACE)) {
-      notes.add(
-          "the command printed 'No space left on device': check the worker's disk, or allow more with --scratch");
-    }
-    if (reached(ReachedLimit.JAVA_HEAP)) {
-      notes.add("Java ran out of heap space: allow more with --memory, or set -Xmx");
-    }
-    return notes;
   }
 
   private boolean reached(ReachedLimit limit) {
@@ -129,10 +132,14 @@ record RunFailures(
       throw refusedProcess(end);
     }
     if (reached(ReachedLimit.JAVA_HEAP)) {
-      throw outOfMemory(
-          "Java ran out of heap space, which is a quarter of the memory of %s unless you set -Xmx",
-          end);
+      throw outOfJavaHeap(end);
     }
+  }
+
+  private MillraceException outOfJavaHeap(String detail) {
+    return outOfMemory(
+        "Java ran out of heap space, which is a quarter of the memory of %s unless you set -Xmx",
+        detail);
   }
 
   private MillraceException refusedProcess(String detail) {
@@ -244,7 +251,7 @@ record RunFailures(
     Optional<String> hint =
         signal == Signals.PIPE
             ? Optional.of(
-                "let the command after the pipe read to the end, as sed -n 1,10p does and head does not")
+                "remove 'set -o pipefail', or let the command after the pipe read to the end")
             : limitHint();
     return programError(what, withLastLine(how, ended), hint.orElse("correct the program"))
         .withDetails(details(hint))
@@ -268,7 +275,7 @@ record RunFailures(
       case NOT_FOUND_STATUS -> "check the command's name, or ship it with --ship FILE";
       default ->
           code == 1 && ended.lastLine().isEmpty()
-              ? "correct the command or its input, or add --ok-status 0,1 if 1 only means that nothing was found"
+              ? NO_MATCH_REMEDY
               : "correct the command or its input";
     };
   }

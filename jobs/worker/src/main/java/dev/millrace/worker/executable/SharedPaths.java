@@ -3,21 +3,27 @@ package dev.millrace.worker.executable;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.millrace.base.ByteUnits;
+import dev.millrace.base.Waits;
+import dev.millrace.net.Registration;
+import dev.millrace.program.TaskContext;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// Detects references to the machine's temporary folders, such as `/tmp`, in a job's command and
-/// scripts. Without namespaces the sandbox can't make these folders private, so parallel tasks that
-/// use a fixed file name there mix their data.
+/// scripts. Without namespaces the sandbox can't make these folders private, so parallel runs that
+/// use a fixed file name there would mix their data. The runs of such a command therefore take
+/// turns.
 final class SharedPaths {
   /// The only shared temporary folder that programs can write to at the `restricted` sandbox level.
   private static final String SHARED_MEMORY = "/dev/shm";
@@ -36,7 +42,21 @@ final class SharedPaths {
   private static final int MAX_FILES = 200;
   private static final int MAX_FILE_BYTES = (int) (256 * ByteUnits.KIB);
 
+  private static final Duration TURN_POLL = Duration.ofMillis(5);
+
+  /// The commands that are running in this process and use a shared folder.
+  private static final Set<String> RUNNING = ConcurrentHashMap.newKeySet();
+
   private SharedPaths() {}
+
+  /// Waits until no other run of this command is in progress. Closing the result ends the turn.
+  static Registration awaitTurn(String command, TaskContext context) {
+    while (!RUNNING.add(command)) {
+      context.withoutSlot(() -> Waits.pause("a shared temporary folder", TURN_POLL));
+      context.check();
+    }
+    return () -> RUNNING.remove(command);
+  }
 
   /// Returns the writable shared folders that are mentioned, in alphabetical order.
   ///

@@ -16,6 +16,7 @@ import dev.millrace.sandbox.ImageRoot;
 import dev.millrace.sandbox.ReadOnlyFile;
 import dev.millrace.sandbox.RunningProgram;
 import dev.millrace.sandbox.Sandbox;
+import dev.millrace.sandbox.SandboxEnd;
 import dev.millrace.sandbox.SandboxLimits;
 import dev.millrace.sandbox.SandboxRequest;
 import dev.millrace.sandbox.files.HostTools;
@@ -29,7 +30,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /// Runs the shell commands of one job in sandboxes. It builds each command's variables and limits,
@@ -39,16 +42,16 @@ import java.util.function.Consumer;
 /// *job's environment* is the stored software or container image that `--environment` selects. In
 /// contrast, the maps named `environment` hold environment variables.
 final class Shell {
-  /// The shell and its options. A command fails if any part of a shell pipeline fails, or if it
-  /// uses an unset variable.
-  private static final List<String> BASH =
-      List.of("/usr/bin/bash", "-e", "-u", "-o", "pipefail", "-c");
+  private static final String BASH = "/usr/bin/bash";
 
   private static final String SYSTEM_PATH = "/usr/local/bin:/usr/bin:/bin";
 
   /// The folder in which a command writes its output files. Inside the sandbox, `/out` is a link to
   /// it. See [FolderFiles].
   private static final String REAL_OUTPUT_FOLDER = "/tmp/out";
+
+  /// How many times larger an input is assumed to become when it is unpacked.
+  private static final int COMPRESSION_RATIO = 16;
 
   private static final double MILLI_PER_CORE = 1000;
   private static final String THREADS = "OMP_NUM_THREADS";
@@ -117,14 +120,49 @@ final class Shell {
       ProgramRun.Feed feed,
       OutputStream output,
       TaskContext context) {
-    run(
-        command,
-        environment(input),
-        describeRun(input),
-        feed,
-        stdout -> ProgramRun.copy(stdout, output),
-        context);
+    var printed = new AtomicLong();
+    ProgramRun.Ended ended =
+        run(
+            new Run(
+                command, environment(input), describeRun(input), settings.okStatuses(), settings),
+            feed,
+            stdout -> printed.set(ProgramRun.copy(stdout, output)),
+            context);
+    // Without --each, another run may still print something, so the balancer decides.
+    if (settings.each() && printed.get() == 0) {
+      RunNotes.misplacedResult(describeRun(input), ended.discardedFiles().stream())
+          .ifPresent(failure -> {
+            throw failure;
+          });
+    }
   }
+
+  /// Runs a part of the job's command, regardless of `--ok-status`, and returns its exit status. Of
+  /// its failures, only a status of 1 from its last stage doesn't throw.
+  int runPart(String command, ProgramRun.Feed feed, OutputStream output, TaskContext context) {
+    var part =
+        new Run(
+            command,
+            environment(""),
+            describeRun(""),
+            List.of(),
+            settings.withOkStatuses(List.of(1)));
+    return ((SandboxEnd.Exited)
+            run(part, feed, stdout -> ProgramRun.copy(stdout, output), context).end())
+        .code();
+  }
+
+  /// One execution of a command.
+  ///
+  /// @param what the name of the run in error messages
+  /// @param okStatuses the statuses, besides 0, that any part of the command may have
+  /// @param exitRule says which statuses the run as a whole may have
+  private record Run(
+      String command,
+      Map<String, String> environment,
+      String what,
+      List<Integer> okStatuses,
+      ProgramSettings exitRule) {}
 
   /// Runs a command in an empty folder, and collects the files that it leaves there. Each file's
   /// name is passed to `beginFile`, and its contents are then written to `output`.
@@ -141,23 +179,27 @@ final class Shell {
     FolderFiles outputFiles = new FolderFiles(describeRun(input), beginFile, output);
     Map<String, String> environment = environment(input);
     environment.put("MILLRACE_PIECE", Integer.toString(context.task()));
-    run(command, environment, describeRun(input), feed, outputFiles, context);
+    // The script of [FolderFiles] checks the command's status, so the script's own must be 0.
+    var _ =
+        run(
+            new Run(
+                command,
+                environment,
+                describeRun(input),
+                settings.okStatuses(),
+                ProgramSettings.NONE),
+            feed,
+            outputFiles,
+            context);
     outputFiles.requireComplete();
   }
 
-  /// Handles a command that may use the machine's shared temporary folders, such as `/tmp`. These
-  /// are only shared if the sandbox has no namespaces.
-  ///
-  /// Each such folder that the job mentions (see [SharedPaths]) is recorded for a warning. If there
-  /// are any and the job is sandboxed, the command is returned with a `umask` in front, which hides
-  /// its files from the machine's other users. Otherwise it is returned unchanged.
-  private String guardSharedPaths(String command, TaskContext context) {
-    if (hasNamespaces()) {
-      return command;
-    }
-    List<String> mentioned = sharedPaths.computeIfAbsent(command, this::findSharedPaths);
-    mentioned.forEach(folder -> context.addToCounter(RunNotes.SHARED_FOLDER + folder, 1));
-    return mentioned.isEmpty() || options.unsandboxed() ? command : "umask 077; " + command;
+  /// Returns the machine's temporary folders, such as `/tmp`, that the job mentions and that the
+  /// sandbox can't make private (see [SharedPaths]).
+  private List<String> sharedFolders(String command) {
+    return hasNamespaces()
+        ? List.of()
+        : sharedPaths.computeIfAbsent(command, this::findSharedPaths);
   }
 
   private List<String> findSharedPaths(String command) {
@@ -220,22 +262,21 @@ final class Shell {
   /// A script always wraps the command. If the job's result is the files that the command writes,
   /// the script from [FolderFiles] collects them. If the result is standard output, the sandbox
   /// adds a script that reports any files left behind ([DiscardedFiles]).
-  ///
-  /// @param what the name of the run in error messages
-  private void run(
-      String command,
-      Map<String, String> environment,
-      String what,
-      ProgramRun.Feed feed,
-      ProgramRun.Sink sink,
-      TaskContext context) {
-    TaskLimits limits = limits(options, context);
+  private ProgramRun.Ended run(
+      Run run, ProgramRun.Feed feed, ProgramRun.Sink sink, TaskContext context) {
+    String command = run.command();
+    Map<String, String> environment = run.environment();
+    TaskLimits limits = forAttempt(requestedLimits(context), context);
+    var checks = new CheckedCommand(command, run.okStatuses());
+    List<String> shared = sharedFolders(command);
+    shared.forEach(folder -> context.addToCounter(RunNotes.SHARED_FOLDER + folder, 1));
     Optional<InputFile> input =
         feed instanceof InputByName(InputFile file) ? Optional.of(file) : Optional.empty();
     ProgramRun.Ended ended;
     Optional<UnpackedImage> image;
     Optional<EnvironmentFolder> software = Optional.empty();
-    try (Environments.Hold environmentHold =
+    try (var _ = shared.isEmpty() ? null : SharedPaths.awaitTurn(command, context);
+        Environments.Hold environmentHold =
             settings.environmentArchive().map(it -> environments.hold(it, context)).orElse(null);
         RunFiles runFiles = viewer.show(input, context)) {
       environment.putAll(runFiles.environment());
@@ -247,10 +288,14 @@ final class Shell {
       if (sendsFiles || (!hasNamespaces() && !options.unsandboxed())) {
         PythonSite.enable(environment);
       }
-      String line = guardSharedPaths(command, context);
-      List<String> script =
-          sendsFiles ? FolderFiles.bashArguments(line, settings.okStatuses()) : List.of();
       image = environmentHold == null ? Optional.empty() : environmentHold.image();
+      String line =
+          preamble(image.isPresent(), /* sharesFolders= */ !shared.isEmpty())
+              + (image.map(UnpackedImage::hasBash).orElse(true)
+                  ? checks.forBash(environment)
+                  : checks.forPosixShell());
+      List<String> script =
+          sendsFiles ? FolderFiles.bashArguments(command, settings.okStatuses()) : List.of();
       RunNotes.report(
           image.flatMap(it -> it.skippedEntrypoint(command)).stream().toList(), context);
       SandboxRequest request =
@@ -279,19 +324,61 @@ final class Shell {
                   sendsFiles
                       ? Optional.empty()
                       : Optional.of(DiscardedFiles.wrapper(settings.okStatuses()))));
-      ended = new ProgramRun(running, context, limits.outputBytes()).run(feed, sink);
+      ended =
+          new ProgramRun(running, context, limits.outputBytes()).checkedBy(checks).run(feed, sink);
       runFiles.requireNoFailedReads();
     }
-    // For a job with output files, the script of [FolderFiles] has already checked the command's
-    // status against `--ok-status`, so the script's own status must be 0.
-    var failures = new RunFailures(what, ended, options.limits(), limits, hasNamespaces());
-    failures.requireSuccess(
-        sink instanceof FolderFiles ? ProgramSettings.NONE : settings,
-        new FailureHints(sandbox, options.unsandboxed(), image, software));
-    failures
-        .requireNoRefusal(command)
-        .forEach(note -> context.addToCounter(RunNotes.LIMIT + note, 1));
+    requireSuccess(
+        run,
+        ended,
+        checks,
+        new FailureHints(sandbox, options.unsandboxed(), image, software),
+        context);
     context.addToCounter(RunNotes.LIMITS_CHECKED, 1);
+    return ended;
+  }
+
+  private void requireSuccess(
+      Run run,
+      ProgramRun.Ended ended,
+      CheckedCommand checks,
+      FailureHints hints,
+      TaskContext context) {
+    // A part that failed first explains more than what the rest of the command made of that.
+    OptionalInt ignored =
+        ended.end() instanceof SandboxEnd.Exited
+            ? checks.ignoredFailure(ended.errorTail())
+            : OptionalInt.empty();
+    TaskLimits requested = requestedLimits(context);
+    var failures =
+        new RunFailures(
+            run.what(),
+            ignored.isPresent() ? ended.withStatus(ignored.getAsInt()) : ended,
+            requested,
+            forAttempt(requested, context),
+            hasNamespaces());
+    failures.requireSuccess(ignored.isPresent() ? ProgramSettings.NONE : run.exitRule(), hints);
+    failures.requireComplete(run.command());
+  }
+
+  /// With `--rows`, an unset variable is a misspelt column.
+  private String shellOptions() {
+    return settings.rows() ? "-eu" : "-e";
+  }
+
+  /// Returns the commands that precede the user's. In an image they set the shell's options, which
+  /// must not apply to the startup file that its `BASH_ENV` names. The `umask` hides files in
+  /// shared folders from the machine's other users.
+  private String preamble(boolean inImage, boolean sharesFolders) {
+    return (inImage ? "set " + shellOptions() + "; " : "")
+        + (sharesFolders && !options.unsandboxed() ? "umask 077; " : "");
+  }
+
+  /// Returns the job's limits, with the defaults raised to suit the size of the task's input.
+  TaskLimits requestedLimits(TaskContext context) {
+    return options
+        .limits()
+        .forInput(context.inputBytes() * (settings.unpack() ? COMPRESSION_RATIO : 1));
   }
 
   /// Sets the libraries' thread counts to the job's number of cores, or to the user's OpenMP thread
@@ -308,10 +395,11 @@ final class Shell {
   /// Returns the limits for this attempt of a task. They are the job's limits, raised if an earlier
   /// attempt reached one, with the memory capped at the amount reserved for the attempt.
   static TaskLimits limits(JobOptions options, TaskContext context) {
-    return options
-        .limits()
-        .times(context.limitFactor())
-        .withMemoryAtMost(context.reservedMemoryBytes());
+    return forAttempt(options.limits(), context);
+  }
+
+  private static TaskLimits forAttempt(TaskLimits requested, TaskContext context) {
+    return requested.times(context.limitFactor()).withMemoryAtMost(context.reservedMemoryBytes());
   }
 
   static SandboxLimits sandboxLimits(TaskLimits limits) {
@@ -331,11 +419,10 @@ final class Shell {
       String command, List<String> script, Map<String, String> environment, TaskLimits limits) {
     List<String> words = new ArrayList<>();
     if (!script.isEmpty()) {
-      words.add(BASH.getFirst());
+      words.add(BASH);
       words.addAll(script);
     }
-    words.addAll(BASH);
-    words.add(command);
+    words.addAll(List.of(BASH, shellOptions(), "-c", command));
     environment.put("PATH", path());
     return request(words, environment, limits);
   }
@@ -350,7 +437,8 @@ final class Shell {
       TaskLimits limits) {
     List<String> words =
         image
-            .shellArguments(command)
+            .shell()
+            .map(shell -> List.of(shell, "-c", command))
             .orElseThrow(() ->
                 EnvironmentSetup.refused(
                     settings.environmentArchive().orElseThrow(),

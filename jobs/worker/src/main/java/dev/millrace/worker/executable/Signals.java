@@ -5,6 +5,11 @@ final class Signals {
   /// The program wrote to a pipe that no one reads any more.
   static final int PIPE = 13;
 
+  /// A shell reports a signal as this plus its number, which is at most [#LAST].
+  static final int STATUS_BASE = 128;
+
+  static final int LAST = 64;
+
   private Signals() {}
 
   /// Returns a text such as ` (KILL)`, which is empty for a signal without a common name.

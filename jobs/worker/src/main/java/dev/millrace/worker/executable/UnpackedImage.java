@@ -11,7 +11,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// A container image that has been unpacked on a worker, and is ready to run commands.
@@ -29,16 +28,8 @@ public record UnpackedImage(
   private static final String DEFAULT_PATH =
       "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
-  /// Makes the shell stop on errors. The options are set inside the script, so that they don't
-  /// apply to the startup file that the image's `BASH_ENV` names. The prefix `command` prevents a
-  /// shell that doesn't support `pipefail` from exiting on that option.
-  private static final String STRICT_MODE = "set -eu; command set -o pipefail 2> /dev/null || ";
-
-  /// Matches `|`, but not `||`.
-  private static final Pattern PIPE = Pattern.compile("(?<!\\|)\\|(?!\\|)");
-
   static final String NO_PIPEFAIL =
-      "the image's shell has no pipefail, so a failure of any but the last command of a pipeline goes unnoticed: use an image with bash, or pass the data through files";
+      "the image has no bash, so a failure of any but the last command of a pipeline in this script goes unnoticed: use an image with bash, or pass the data through files";
 
   /// Stands in for the image of a step that has none, and so uses the worker's system programs.
   ///
@@ -93,12 +84,8 @@ public record UnpackedImage(
         shell);
   }
 
-  /// Returns the arguments that run a command line in the image's shell, or empty if it has no
-  /// shell.
-  Optional<List<String>> shellArguments(String commandLine) {
-    String otherwise = PIPE.matcher(commandLine).find() ? DiscardedFiles.REPORT_NO_PIPEFAIL : ":";
-    return shell.map(
-        program -> List.of(program, "-c", STRICT_MODE + otherwise + "; " + commandLine));
+  boolean hasBash() {
+    return shell.filter(path -> path.endsWith("/bash")).isPresent();
   }
 
   /// Returns a note about the entry point, unless the image has none or the command calls it.

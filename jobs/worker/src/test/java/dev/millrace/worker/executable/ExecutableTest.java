@@ -317,14 +317,12 @@ final class ExecutableTest {
   }
 
   @Test
-  void aPipeWhoseReaderLeavesHasItsOwnRemedy() throws IOException {
+  void aPipeWhoseReaderLeavesFailsOnlyUnderPipefail() throws IOException {
     assertFails(
-        "yes | head -n 1",
+        "set -o pipefail; yes | head -n 1",
         ErrorCode.PROGRAM_FAILED,
-        "program over 'file 0': ended by signal 13 (PIPE): let the command after the pipe read to"
-            + " the end, as sed -n 1,10p does and head does not");
-    assertThat(answer(call("{ yes || [ $? -eq 141 ]; } | head -n 1", Cut.LINES), List.of(), "a\n"))
-        .isEqualTo("y\n");
+        "program over 'file 0': ended by signal 13 (PIPE): remove 'set -o pipefail', or let the command after the pipe read to the end");
+    assertThat(answer(call("yes | head -n 1", Cut.LINES), List.of(), "a\n")).isEqualTo("y\n");
   }
 
   @Test

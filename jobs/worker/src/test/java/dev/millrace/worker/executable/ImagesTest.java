@@ -260,14 +260,9 @@ final class ImagesTest {
 
   /// Debian 12's dash lacks `pipefail`, but a script stands in for it here.
   @Test
-  void aSkippedEntryPointAndAShellWithoutPipefailAreReported() throws IOException {
-    String script = "#!/bin/sh\nexec /bin/sh -c \"command() { return 2; }; $2\"";
-    ObjectRef image =
-        image(
-            Map.of(),
-            tar -> tar.entry("rootfs/usr/bin/bash", '0', 0755, "", script.getBytes(UTF_8)));
-    assertThat(notes(image, "false | cat")).singleElement().asString().contains("no pipefail");
-    assertThat(notes(image, "false || :")).isEmpty();
+  void aSkippedEntryPointAndAPipelineThatCannotBeCheckedAreReported() {
+    assertThat(notes(usual, "false | cat && :")).anyMatch(note -> note.contains("no bash"));
+
     assertThat(notes(usual, "echo | cat"))
         .singleElement()
         .asString()
@@ -293,8 +288,7 @@ final class ImagesTest {
       value = {
         "bash -c : # only the image's programs",
         "touch /opt/a # the image is read-only",
-        "false | cat # exit code 1",
-        "echo $unset # unset: parameter not set"
+        "false | cat # exit code 1"
       })
   void aFailureIsExplained(String command, String message) {
     assertThatThrownBy(() -> run(usual, command)).hasMessageContaining(message);

@@ -116,6 +116,7 @@ final class SandboxedFilesTest {
 
   @Test
   void aProcessThatStaysBehindDoesNotHoldTheAnswerUp() {
-    assertThat(files("sleep 1000 & echo x > a", JobOptions.USUAL)).isEqualTo(Map.of("a", "x\n"));
+    assertThat(files("sleep 1000 > /dev/null & echo x > a", JobOptions.USUAL))
+        .isEqualTo(Map.of("a", "x\n"));
   }
 }

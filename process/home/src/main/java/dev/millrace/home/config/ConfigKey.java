@@ -48,10 +48,10 @@ enum ConfigKey {
   API_PLAIN_HTTP(
       "api.plain-http",
       Unit.TEXT,
-      "on",
+      "local",
       0,
       0,
-      "Whether the API port accepts plain HTTP as well as HTTPS: `on` or `off`."),
+      "Who may use plain HTTP instead of HTTPS for the API, S3 and share links: `local` (this machine and `api.proxies`), `on` (everyone) or `off` (nobody)."),
   API_CERTIFICATE(
       "api.certificate",
       Unit.TEXT,

@@ -19,6 +19,7 @@ import dev.millrace.cluster.alert.Webhook;
 import dev.millrace.cluster.alert.WebhookFormat;
 import dev.millrace.gateway.Site;
 import dev.millrace.home.BaseUrl;
+import dev.millrace.http.PlainHttp;
 import dev.millrace.http.TrustedProxies;
 import dev.millrace.http.client.WebhookClient;
 import dev.millrace.http.tls.KeyFiles;
@@ -304,11 +305,21 @@ public final class ConfigReader {
     TrustedProxies proxies = TrustedProxies.parse(texts(ConfigKey.API_PROXIES));
     // Without `api.key`, the private key is read from the certificate's file.
     return new SiteConfig(
-        new Site(names, url, proxies, isOn(ConfigKey.API_PLAIN_HTTP)),
+        new Site(names, url, proxies, plainHttp()),
         isOn(ConfigKey.API_CONSOLE),
         certificate.map(chain -> new KeyFiles(chain, key.orElse(chain))),
         s3(),
         Map.copyOf(signInSettings));
+  }
+
+  private PlainHttp plainHttp() {
+    return switch (text(ConfigKey.API_PLAIN_HTTP)) {
+      case "local" -> PlainHttp.LOCAL;
+      case "on" -> PlainHttp.ON;
+      case "off" -> PlainHttp.OFF;
+      default ->
+          throw invalidSetting("api.plain-http has an unknown value", "use local, on or off");
+    };
   }
 
   private boolean isOn(ConfigKey key) {

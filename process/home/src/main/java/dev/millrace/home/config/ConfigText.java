@@ -1,16 +1,8 @@
 package dev.millrace.home.config;
 
-import static java.nio.charset.StandardCharsets.UTF_16BE;
-import static java.nio.charset.StandardCharsets.UTF_16LE;
-import static java.nio.charset.StandardCharsets.UTF_32BE;
-import static java.nio.charset.StandardCharsets.UTF_32LE;
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.millrace.base.MillraceException;
-import java.nio.ByteBuffer;
-import java.nio.CharBuffer;
-import java.nio.charset.Charset;
-import java.util.HexFormat;
+import dev.millrace.tables.InvalidTextException;
+import dev.millrace.tables.TextFile;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.function.BiFunction;
@@ -18,9 +10,8 @@ import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Normalizes a configuration file to valid TOML text, tolerating the encodings that editors use
-/// and the stray characters in pasted text. The contents of strings and the line numbers are
-/// preserved.
+/// Normalizes a configuration file to valid TOML text, tolerating the stray characters in pasted
+/// text. The contents of strings and the line numbers are preserved.
 final class ConfigText {
   /// Matches, in this order: a `"""` string, a `'''` string, a `"` string, a `'` string, a comment,
   /// or (as the group `foreign`) any character other than a tab, a line feed or printable ASCII.
@@ -48,42 +39,24 @@ final class ConfigText {
   }
 
   private String decode(byte[] bytes) {
-    Charset charset = charset(bytes);
-    CharBuffer text = CharBuffer.allocate(bytes.length);
-    boolean failed = charset.newDecoder().decode(ByteBuffer.wrap(bytes), text, true).isError();
-    text.flip();
-    if (failed) {
-      throw errorFactory.apply(
-          "line " + line(text, text.length()) + " is not " + charset.name() + " text",
-          "save the file as UTF-8");
+    try {
+      return TextFile.decode(bytes);
+    } catch (InvalidTextException e) {
+      throw errorFactory.apply(String.valueOf(e.getMessage()), "save the file as UTF-8");
     }
-    return text.toString();
   }
 
-  /// Detects the encoding from the first four bytes. This works because the first character is
-  /// either a byte-order mark or ASCII, whose zero bytes show the width and byte order: `a` is
-  /// `6100` in UTF-16LE, and `00000061` in UTF-32BE.
-  private static Charset charset(byte[] bytes) {
-    String start = HexFormat.of().formatHex(bytes, 0, Math.min(4, bytes.length));
-    if (start.matches("....0000")) {
-      return UTF_32LE;
-    }
-    if (start.startsWith("0000")) {
-      return UTF_32BE;
-    }
-    if (start.matches("(fffe|..00).*")) {
-      return UTF_16LE;
-    }
-    return start.matches("(feff|00).*") ? UTF_16BE : UTF_8;
-  }
-
-  /// Replaces any kind of space with a plain space, and removes invisible characters such as the
-  /// byte-order mark. Other non-ASCII characters outside strings and comments are errors.
+  /// Replaces any kind of space with a plain space, and removes invisible characters such as
+  /// zero-width spaces. Other non-ASCII characters outside strings and comments are errors.
   private String normalizeToken(String text, MatchResult token) {
     if (token.group("foreign") == null) {
       return token.group();
     }
     int character = token.group().codePointAt(0);
+    if (character == 0) {
+      // Such zero bytes are typical of UTF-16 without a byte order mark.
+      throw illegalCharacter(text, token, "save the file as UTF-8");
+    }
     return switch (Character.getType(character)) {
       case Character.SPACE_SEPARATOR -> " ";
       case Character.FORMAT -> "";

@@ -101,7 +101,7 @@ final class ConfigReaderTest {
         "api.url = 'https://a.example/a/../b?c'|api.url must be a URL",
         "s3.url = 'https://a.example/files'|s3.url must be a URL without a path",
         "api.url = 'a.example'|api.url must be a URL",
-        "api.plain-http = 'no'|use on or off",
+        "api.plain-http = 'no'|use local, on or off",
         "api.key = 'key.pem'|api.key is set without api.certificate",
         "api.host = 1|api.host must be a string",
         "storage.disks = ['relative']|not an absolute path",
@@ -132,7 +132,7 @@ final class ConfigReaderTest {
         \u00a0disks\u00a0=\u202f["/é\u00a0$1#“", '/b\\', \"""/c\u00a0"d\"""]
         head-room = "1\u00a0GiB"
         """;
-    for (String mark : List.of("", "\ufeff")) {
+    for (String mark : encoding.equals("UTF-8") ? List.of("", "\ufeff") : List.of("\ufeff")) {
       for (String lineEnd : List.of("\n", "\r\n", "\r")) {
         String text = mark + pasted.replace("\n", lineEnd);
         Path file = Files.writeString(temp.resolve("a.toml"), text, Charset.forName(encoding));
@@ -172,8 +172,8 @@ final class ConfigReaderTest {
 
             Millrace reads its settings from `millrace.toml` in `MILLRACE_HOME`. Every key is optional. \
             The node refuses to start if the file contains an unknown key, a value of the wrong type or \
-            a value that is out of range. Sizes can be written as `"64MiB"`. The file may be UTF-8 or UTF-16, with or \
-            without a byte-order mark.
+            a value that is out of range. Sizes can be written as `"64MiB"`. The file may be UTF-8, or UTF-16 with \
+            a byte order mark.
 
             | key | unit | default | range | meaning |
             |---|---|---|---|---|

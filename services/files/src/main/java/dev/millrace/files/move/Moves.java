@@ -165,7 +165,11 @@ public final class Moves {
   /// could expire the moved versions.
   private static void requireRights(PermissionCheck rights, Caller caller, Renamed rename) {
     rights.require(caller, Right.READ, rename.from().bucket(), rename.from().path());
-    rights.requireDestroy(caller, rename.from().bucket(), rename.from().path());
+    if (rename.from().bucket().equals(rename.to().bucket())) {
+      rights.requireDestroyNotWithheld(caller, rename.from().bucket(), rename.from().path());
+    } else {
+      rights.requireDestroy(caller, rename.from().bucket(), rename.from().path());
+    }
     rights.require(caller, Right.WRITE, rename.to().bucket(), rename.to().path());
   }
 

@@ -112,6 +112,12 @@ public final class LifecycleExpiry {
     return due;
   }
 
+  /// An imported version keeps its original date, so a rule could delete it before anyone has
+  /// checked the import. Returns the time until which it is spared, a day after it arrived.
+  static long graceEndMillis(long createdMillis, long storedMillis, long dayMillis) {
+    return storedMillis == createdMillis ? Long.MIN_VALUE : storedMillis + dayMillis;
+  }
+
   private long restEndMillis(long startMillis) {
     long nextDayMillis = (Math.floorDiv(startMillis, dayMillis) + 1) * dayMillis;
     long endMillis = clock.currentMillis();
@@ -234,10 +240,12 @@ public final class LifecycleExpiry {
     }
 
     private boolean anyRuleMatches(Listed listed, Predicate<LifecycleRule> due) {
-      return rules.stream()
-          .filter(rule -> rule.covers(listed.key().value(), listed.sizeBytes()))
-          .filter(due)
-          .anyMatch(rule -> rule.filter().tags().isEmpty() || rule.filter().hasTags(tags(listed)));
+      return nowMillis >= graceEndMillis(listed.createdMillis(), listed.storedMillis(), dayMillis)
+          && rules.stream()
+              .filter(rule -> rule.covers(listed.key().value(), listed.sizeBytes()))
+              .filter(due)
+              .anyMatch(
+                  rule -> rule.filter().tags().isEmpty() || rule.filter().hasTags(tags(listed)));
     }
 
     private Map<String, String> tags(Listed listed) {

@@ -337,7 +337,11 @@ public final class RetentionForecast {
                     .orElse(NEVER);
     Optional<LifecycleRule> first =
         matchingLifecycleRules(key, version).min(Comparator.comparingLong(due));
-    long dueMillis = first.map(due::applyAsLong).orElse(NEVER);
+    long dueMillis =
+        Math.max(
+            first.map(due::applyAsLong).orElse(NEVER),
+            LifecycleExpiry.graceEndMillis(
+                version.createdMillis(), version.storedMillis(), dayMillis));
     long byLifecycle = successor.isEmpty() ? dueMillis : firstUnlockedMillis(version, dueMillis);
     long byKeepRule =
         firstUnlockedMillis(

@@ -84,6 +84,16 @@ final class MoveChecksTest extends AbstractFilesStoreTest {
         .containsExactly("mover move lab/a/ to lab/b/");
   }
 
+  @Test
+  void movingHistoryOutOfASharedBucketNeedsAGrant() {
+    put("lab/a/x");
+    Millrace anna = user("anna", "lab/ all");
+    assertThat(assertRefused(ACCESS_DENIED, anna, request("lab/a/", "anna/a/")))
+        .contains("--allow destroy");
+    allowDestroy("anna");
+    assertThat(anna.move(request("lab/a/", "anna/a/"), _ -> {}).files()).isOne();
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"GetObjectTagging lab/a/*", "PutObjectTagging lab/b/*"})
   void aPolicyThatDeniesTagsStopsOnlyAMoveOfTaggedVersions(String denied) {

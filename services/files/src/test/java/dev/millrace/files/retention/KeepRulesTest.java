@@ -236,6 +236,7 @@ final class KeepRulesTest extends AbstractFilesStoreTest {
   @Test
   void aRuleThatExpiresAnythingNeedsPermissionToDestroyAndNoDeny() {
     Millrace anna = user("anna", "lab/ delete");
+    allowDestroy("anna");
     Function<Long, RuleEffect> set =
         millis ->
             anna.call(

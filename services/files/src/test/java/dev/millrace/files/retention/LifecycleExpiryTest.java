@@ -238,10 +238,10 @@ final class LifecycleExpiryTest {
   }
 
   @Test
-  void importedVersionsExpireByTheirDatesAtTheSource() {
+  void importedVersionsExpireByTheirDatesAtTheSourceButNotOnTheirFirstDay() {
     long nowMillis = store.clock.currentMillis();
     Optional<VersionId> current = Optional.empty();
-    for (int ageDays : new int[] {30, 20, 1}) {
+    for (int ageDays : new int[] {30, 20, 0}) {
       var order =
           new ImportOrder("http://old/lab", "v" + ageDays, nowMillis - ageDays * DAY, current);
       var imported =
@@ -253,7 +253,9 @@ final class LifecycleExpiryTest {
     }
     rule(LAB, List.of(), Optional.of(new LifecycleRule.Noncurrent(5, Optional.empty())));
 
-    stepAfter(0);
+    stepAfter(DAY - 1);
+    assertThat(left(LAB)).hasSize(3);
+    stepAfter(1);
 
     List<Optional<Long>> replacedForKeepRules = new ArrayList<>();
     VersionHistoryReader.visit(

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.millrace.base.Clock;
 import dev.millrace.base.Text;
 import dev.millrace.client.operation.HealthOperations;
+import dev.millrace.client.operation.HealthOperations.Protection;
 import dev.millrace.model.cluster.Problem;
 import dev.millrace.net.Catalog;
 import dev.millrace.records.Handlers;
@@ -19,7 +20,8 @@ import java.util.stream.Stream;
 
 /// Reports backup problems for the `health` command and for alerts. A failed or overdue backup
 /// makes the store unhealthy only if backups are scheduled. Otherwise it is reported as a
-/// *reminder*: a `Problem` that is only advice.
+/// *reminder*: a `Problem` that is only advice. A store that keeps one copy of its files and has no
+/// backup on another disk is *not protected*, which makes it unhealthy after a day.
 ///
 /// A *target* is the folder or S3 server to which backups are written. It may consist of several
 /// disks that are plugged in by turns, and each disk is checked separately. Thread-safe.
@@ -29,18 +31,54 @@ public final class BackupHealth {
   /// several in rotation.
   private static final Duration OVERDUE_AFTER = Duration.ofDays(30);
 
+  /// How long files may be unprotected before the store is unhealthy and an alert is sent.
+  private static final Duration UNPROTECTED_GRACE = Duration.ofDays(1);
+
+  private final SingleCopies singleCopies;
   private final BackupRecords records;
   private final DiskRecords disks;
   private final Clock clock;
 
   public BackupHealth(Catalog catalog, Clock clock) {
+    this.singleCopies = new SingleCopies(catalog);
     this.records = new BackupRecords(catalog);
     this.disks = new DiskRecords(catalog, clock);
     this.clock = clock;
   }
 
   public void addTo(Handlers handlers) {
-    handlers.add(HealthOperations.LAST_BACKUP, (_, _) -> lastBackup());
+    handlers.add(HealthOperations.LAST_BACKUP, (_, _) -> lastBackupWithProtection());
+  }
+
+  private HealthOperations.LastBackup lastBackupWithProtection() {
+    HealthOperations.LastBackup last = lastBackup();
+    Protection protection =
+        last.separateMillis().isPresent() || singleCopies.sinceMillis().findAny().isEmpty()
+            ? Protection.PROTECTED
+            : records.optedOut() ? Protection.OPTED_OUT : Protection.NOT_PROTECTED;
+    return new HealthOperations.LastBackup(
+        last.timeMillis(), last.separateMillis(), last.onStoreDisk(), Optional.of(protection));
+  }
+
+  /// Reports files that a single disk failure would destroy. For the first day this is a reminder.
+  private Optional<Problem> protectionProblem() {
+    HealthOperations.LastBackup last = lastBackupWithProtection();
+    if (!last.has(Protection.NOT_PROTECTED)) {
+      return Optional.empty();
+    }
+    long deadlineMillis = clock.currentMillis() - UNPROTECTED_GRACE.toMillis();
+    String backup =
+        last.timeMillis().isEmpty()
+            ? "there is no backup"
+            : last.onStoreDisk()
+                ? "the backup is on the same disk"
+                : "Millrace can't confirm that the backup is on another disk";
+    return Optional.of(
+        new Problem(
+            "files are not protected against a disk failure: they have only one copy, and "
+                + backup,
+            "back up to another disk with 'millrace backup init TARGET' and 'millrace backup run', or accept the risk with 'millrace backup opt-out'",
+            /* reminder= */ singleCopies.sinceMillis().allMatch(since -> since > deadlineMillis)));
   }
 
   /// Returns the time of the newest good backup, the time of the newest one that is known to be on
@@ -91,16 +129,25 @@ public final class BackupHealth {
     return records
         .restored()
         .map(it -> List.of(restoreProblem(it)))
-        .orElseGet(
-            () -> Stream.concat(targetProblems().values().stream(), sharedDiskProblems()).toList());
+        .orElseGet(() ->
+            Stream.of(
+                    targetProblems().values().stream(),
+                    sharedDiskProblems(),
+                    protectionProblem().stream())
+                .flatMap(problems -> problems)
+                .toList());
   }
 
-  /// Returns `otherAlerts` plus an alert for each problem of a target or disk, by alert key.
+  /// Returns `otherAlerts` plus an alert for each problem of a target or disk, and for files that
+  /// have been unprotected for a day, by alert key.
   public Map<String, String> addTo(Map<String, String> otherAlerts) {
     Map<String, String> alerts = new TreeMap<>(otherAlerts);
     targetProblems()
         .forEach((target, problem) ->
             alerts.put("backup/" + URLEncoder.encode(target, UTF_8), problem.what()));
+    protectionProblem()
+        .filter(problem -> !problem.reminder())
+        .ifPresent(problem -> alerts.put("backup/not-protected", problem.what()));
     return alerts;
   }
 

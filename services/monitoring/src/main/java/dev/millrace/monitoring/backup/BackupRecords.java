@@ -6,6 +6,7 @@ import dev.millrace.base.ErrorMessage;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import dev.millrace.client.operation.BackupOperations.BackupInterval;
+import dev.millrace.client.operation.BackupOperations.BackupOptOut;
 import dev.millrace.client.operation.BackupOperations.BackupSchedule;
 import dev.millrace.client.operation.BackupOperations.BackupTask;
 import dev.millrace.client.operation.BackupOperations.SealedTarget;
@@ -16,6 +17,7 @@ import dev.millrace.records.Kind;
 import dev.millrace.records.Records;
 import dev.millrace.records.Row;
 import dev.millrace.records.Suspensions;
+import dev.millrace.wire.FeatureFormat;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -208,6 +210,10 @@ public final class BackupRecords {
   public static final Kind<BackupSchedule> SCHEDULE =
       new Kind<>("backup-schedule", BackupSchedule.class, Kind.Access.ACCOUNTS);
 
+  public static final Kind<BackupOptOut> OPT_OUT =
+      new Kind<>("backup-opt-out", BackupOptOut.class, Kind.Access.ACCOUNTS)
+          .sinceFormat(FeatureFormat.RELEASE_09);
+
   /// The backup task that is running. This record authorises a master to write to a target, so a
   /// restore must not bring back an old one, or its `HOLD` record.
   public static final Kind<RunningTask> RUNNING =
@@ -231,7 +237,15 @@ public final class BackupRecords {
 
   public static List<Kind<?>> kinds() {
     return List.of(
-        TARGETS, SCHEDULE, RUNNING, HOLD, ENDED, RESTORED, DiskRecords.KIND, Suspensions.KIND);
+        TARGETS,
+        SCHEDULE,
+        OPT_OUT,
+        RUNNING,
+        HOLD,
+        ENDED,
+        RESTORED,
+        DiskRecords.KIND,
+        Suspensions.KIND);
   }
 
   public List<StoredTarget> targets() {
@@ -265,6 +279,11 @@ public final class BackupRecords {
         .get(SCHEDULE, SINGLETON_KEY)
         .map(Row::value)
         .orElse(new BackupSchedule(BackupInterval.OFF, Optional.of(SnapshotRetention.DEFAULT)));
+  }
+
+  /// Whether an administrator has declared that no backup is wanted.
+  boolean optedOut() {
+    return records.get(OPT_OUT, SINGLETON_KEY).filter(row -> row.value().optedOut()).isPresent();
   }
 
   /// The time between two scheduled backups; absent without a schedule.

@@ -64,6 +64,10 @@ public record SnapshotIds(
         expected, unsettled, minus(expected, minus(expected, ids)), damaged, held);
   }
 
+  public SnapshotIds withExpected(List<String> ids) {
+    return new SnapshotIds(plus(expected, ids), unsettled, missing, damaged, held);
+  }
+
   public SnapshotIds withSnapshotsOfOtherStore(List<String> ids) {
     return new SnapshotIds(expected, unsettled, missing, damaged, plus(held, ids));
   }

@@ -117,13 +117,13 @@ public final class Accounts {
             rules);
     this.accessKeys = new AccessKeys(parts, accountLookup, limits, policies);
     this.temporaryKeys = new TemporaryKeys(parts, accountLookup);
-    this.disabledCapabilities = new DisabledCapabilities(parts, accountLookup);
     this.users = new Users(parts, accountLookup, credentials);
     this.attached =
         new AttachedPolicies(
             parts,
             accountLookup,
             new NamedPolicies(records, accountLookup, parts.audit(), policies));
+    this.disabledCapabilities = new DisabledCapabilities(parts, accountLookup, attached);
     this.root = new RootAccount(parts, accountLookup, users, accessKeys);
     var groups = new Groups(parts.records(), accountLookup, parts.audit());
     var externalAccounts = new ExternalAccounts(parts, accountLookup, users, groups);

@@ -49,7 +49,7 @@ record ExternalAccounts(
   /// @throws MillraceException UNAUTHENTICATED
   Account admit(ExternalPerson person, GroupRules rules, String address) {
     var link = ExternalLink.to(person.issuer(), person.subject(), parts.clock().currentMillis());
-    if (rules.admits(person)) {
+    if (rules.admitsNew(person)) {
       createUnlessLinked(person, link);
     }
     Optional<Account> account = syncAccount(link, person, rules);
@@ -65,7 +65,10 @@ record ExternalAccounts(
 
   private static String whyRefused(ExternalPerson person, GroupRules rules, boolean hasAccount) {
     if (rules.admits(person)) {
-      return "your account is disabled";
+      return hasAccount
+          ? "your account is disabled"
+          : "you have no account, and %s.users names neither a group nor 'everyone'"
+              .formatted(person.issuer().equals(ExternalPerson.LDAP) ? "ldap" : "oidc");
     }
     return (hasAccount ? "your account is suspended, because " : "")
         + (person.enabled()

@@ -29,9 +29,15 @@ public interface PermissionCheck {
     }
   }
 
-  /// Requires [Right#DELETE] for a call that destroys versions or makes them expire. An
-  /// administrator can withhold this ability separately.
+  /// Requires [Right#DELETE] for a call that destroys versions or makes them expire. The caller
+  /// also needs the `destroy` capability in that bucket.
   default void requireDestroy(Caller caller, BucketName bucket, String key) {
+    require(caller, Right.DELETE, bucket, key);
+  }
+
+  /// Like [#requireDestroy], for a change that loses nobody else's history: a move within a bucket,
+  /// or the cleanup of the caller's own runs. It needs no grant in other people's buckets.
+  default void requireDestroyNotWithheld(Caller caller, BucketName bucket, String key) {
     require(caller, Right.DELETE, bucket, key);
   }
 }

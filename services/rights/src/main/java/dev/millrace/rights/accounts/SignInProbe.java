@@ -65,7 +65,7 @@ final class SignInProbe {
       ldap.requireReadable();
       addFinding(/* ok= */ true, "connected to " + ldap.describe());
       ldap.warnings().forEach(warning -> addFinding(/* ok= */ false, warning));
-      noteAudience(settings.ldapGroups(), "everyone in the directory");
+      noteAudience(settings.ldapGroups(), SignInKey.LDAP_USERS, "everyone in the directory");
       user.ifPresent(name ->
           ldap.byName(name)
               .ifPresentOrElse(
@@ -83,7 +83,11 @@ final class SignInProbe {
   private void describe(LdapDirectory.Found found) {
     GroupRules rules = settings.ldapGroups();
     ExternalPerson person = found.person();
-    if (!rules.admits(person)) {
+    boolean hasAccount =
+        accounts.stream()
+            .flatMap(account -> account.external().stream())
+            .anyMatch(link -> link.ldap() && found.subjects().contains(link.subject()));
+    if (!(hasAccount ? rules.admits(person) : rules.admitsNew(person))) {
       addFinding(
           /* ok= */ false,
           found.dn()
@@ -110,7 +114,8 @@ final class SignInProbe {
         "the provider "
             + provider.issuer()
             + " is reachable, publishes signing keys and did not reject the client");
-    noteAudience(settings.openIdGroups(), "everyone whom the provider lets in");
+    noteAudience(
+        settings.openIdGroups(), SignInKey.OIDC_USERS, "everyone whom the provider lets in");
     // Report each other OpenID issuer to which enabled accounts are still linked.
     accounts.stream()
         .filter(Account::enabled)
@@ -125,17 +130,25 @@ final class SignInProbe {
                     .formatted(old, old)));
   }
 
-  /// Reports who may sign in. If no user groups are configured, everyone may.
+  /// Reports who may sign in.
   ///
-  /// @param everyone the phrase to use in that case
-  private void noteAudience(GroupRules rules, String everyone) {
+  /// @param everyone the phrase to use if everyone may
+  private void noteAudience(GroupRules rules, SignInKey setting, String everyone) {
+    if (!settings.has(setting)) {
+      findings.add(
+          new SignInFinding(
+              /* ok= */ true,
+              "only existing accounts and the administrator groups may sign in: to admit others, set %s to a group or to 'everyone'"
+                  .formatted(setting.path()),
+              /* warning= */ Optional.of(true)));
+      return;
+    }
     String groups =
         Stream.concat(rules.users().stream(), rules.administrators().stream())
             .distinct()
             .collect(Collectors.joining("; "));
     addFinding(
-        /* ok= */ true,
-        (rules.users().isEmpty() ? everyone : "members of " + groups) + " may sign in");
+        /* ok= */ true, (rules.everyone() ? everyone : "members of " + groups) + " may sign in");
   }
 
   private void attempt(Runnable step) {

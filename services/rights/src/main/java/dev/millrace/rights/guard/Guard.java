@@ -2,7 +2,6 @@ package dev.millrace.rights.guard;
 
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.IdSource;
-import dev.millrace.base.LruMap;
 import dev.millrace.base.MillraceException;
 import dev.millrace.client.Admin;
 import dev.millrace.client.Files;
@@ -23,17 +22,16 @@ import dev.millrace.model.JobSandbox;
 import dev.millrace.net.Catalog;
 import dev.millrace.records.DeltaLogReader;
 import dev.millrace.records.Handlers;
+import dev.millrace.records.Records;
 import dev.millrace.records.UncheckedVersionLookup;
 import dev.millrace.records.audit.Audit;
 import dev.millrace.rights.accounts.DenyCheck;
-import dev.millrace.rights.accounts.DisabledCapabilities;
+import dev.millrace.rights.accounts.DestroyCheck;
 import dev.millrace.rights.accounts.PermissionCheck;
 import dev.millrace.rights.quotas.StoredQuotas;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /// Enforces permissions by giving each caller a view of the files, jobs and administration that it
@@ -49,11 +47,7 @@ import java.util.function.Supplier;
 /// which allows only queries. An access key that is restricted by an S3 policy (`caller.policy()`)
 /// gets no access to jobs.
 public final class Guard implements PermissionCheck {
-  private static final int MAX_IDEMPOTENCY_KEYS = 20_000;
-
-  /// The job id chosen for each combination of account, credential and idempotency key.
-  private final LruMap<List<String>, JobId> idsByKey = new LruMap<>(MAX_IDEMPOTENCY_KEYS);
-
+  private final IdempotencyKeys idempotencyKeys;
   private final Millrace backend;
   private final UncheckedVersionLookup versions;
   private final DeltaLogReader deltaLogs;
@@ -64,25 +58,24 @@ public final class Guard implements PermissionCheck {
   private final KeptOutputs keptOutputs;
   private final AuditDetailsLookup detailsLookup;
   private final DenyCheck denials;
-  private final Predicate<Caller> mayDestroy;
+  private final DestroyCheck destroyCheck;
 
   /// @param backend the implementation, which performs no checks
-  /// @param mayDestroy whether a caller may permanently delete versions, which an administrator can
-  ///   disable
   public Guard(
       Millrace backend,
       Catalog catalog,
       Audit audit,
       IdSource ids,
       DenyCheck denials,
-      Predicate<Caller> mayDestroy) {
-    this.mayDestroy = mayDestroy;
+      DestroyCheck destroyCheck) {
+    this.destroyCheck = destroyCheck;
     this.denials = denials;
     this.backend = backend;
     this.versions = new UncheckedVersionLookup(catalog);
     this.deltaLogs = new DeltaLogReader(versions, backend);
     this.audit = audit;
     this.ids = ids;
+    this.idempotencyKeys = new IdempotencyKeys(new Records(catalog));
     this.detailsLookup = new AuditDetailsLookup(catalog);
     this.quotas = new StoredQuotas(catalog);
     this.owners = new JobOwners(backend::jobs);
@@ -106,7 +99,13 @@ public final class Guard implements PermissionCheck {
   @Override
   public void requireDestroy(Caller caller, BucketName bucket, String key) {
     require(caller, Right.DELETE, bucket, key);
-    requireDestroy(caller, bucket, key, /* isRealVersion= */ () -> true);
+    requireDestroy(caller, bucket, key, Optional.of(bucket), /* isRealVersion= */ () -> true);
+  }
+
+  @Override
+  public void requireDestroyNotWithheld(Caller caller, BucketName bucket, String key) {
+    require(caller, Right.DELETE, bucket, key);
+    requireDestroy(caller, bucket, key, Optional.empty(), /* isRealVersion= */ () -> true);
   }
 
   public DeltaLogReader deltaLogs() {
@@ -121,12 +120,19 @@ public final class Guard implements PermissionCheck {
   /// system buckets, which hold the inputs and results of an account's own jobs, or to delete
   /// markers.
   ///
+  /// @param historyOf the bucket for [DestroyCheck#refusalToDestroy]
   /// @param isRealVersion false for a delete marker. It is called only if the answer matters
   private void requireDestroy(
-      Caller caller, BucketName bucket, String key, BooleanSupplier isRealVersion) {
-    if (!bucket.system() && !mayDestroy.test(caller) && isRealVersion.getAsBoolean()) {
+      Caller caller,
+      BucketName bucket,
+      String key,
+      Optional<BucketName> historyOf,
+      BooleanSupplier isRealVersion) {
+    Optional<MillraceException> refusal =
+        bucket.system() ? Optional.empty() : destroyCheck.refusalToDestroy(caller, historyOf);
+    if (refusal.isPresent() && isRealVersion.getAsBoolean()) {
       audit.recordDenial(caller, Capability.DESTROY.word(), bucket + "/" + key);
-      throw DisabledCapabilities.refusal(Capability.DESTROY);
+      throw refusal.get();
     }
   }
 
@@ -148,6 +154,7 @@ public final class Guard implements PermissionCheck {
                         caller,
                         ref.bucket(),
                         ref.key().value(),
+                        Optional.of(ref.bucket()),
                         () -> !detailsLookup.isMarker(ref))),
         trail(caller),
         detailsLookup);
@@ -170,9 +177,10 @@ public final class Guard implements PermissionCheck {
   /// idempotency key. The balancer (job scheduler) accepts an ID only once, even if the first
   /// request is still in progress.
   public Jobs idempotentJobs(Caller caller, String key) {
+    Permission.SIGNED_IN.check(caller, "jobs");
     JobId id =
-        idsByKey.putIfAbsent(
-            List.of(caller.id(), String.valueOf(caller.credential()), key),
+        idempotencyKeys.idOf(
+            String.join("\0", caller.id(), String.valueOf(caller.credential()), key),
             caller.limit().isEmpty()
                 ? new JobId(ids.timeOrdered())
                 : LimitedJobs.withTokenMark(ids.timeOrdered(), caller));

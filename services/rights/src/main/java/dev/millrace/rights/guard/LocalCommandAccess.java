@@ -12,6 +12,7 @@ import dev.millrace.model.KeyScope;
 import dev.millrace.net.Catalog;
 import dev.millrace.records.Records;
 import dev.millrace.records.audit.Audit;
+import dev.millrace.rights.accounts.DestroyCheck;
 
 /// The `Millrace` API for a CLI command that has opened the data directory (the "home") itself,
 /// with no server running. It audits file and job operations as a running node does for the home's
@@ -27,7 +28,7 @@ public final class LocalCommandAccess implements Millrace {
     this.audit = Audit.shortLived(new Records(catalog), clock, ids);
     // No policy restricts someone who has direct access to the data directory. The two lambdas
     // say that no `Deny` statement applies, and that versions may be permanently deleted.
-    this.guard = new Guard(node, catalog, audit, ids, (_, _, _) -> false, _ -> true);
+    this.guard = new Guard(node, catalog, audit, ids, (_, _, _) -> false, DestroyCheck.NONE);
   }
 
   @Override

@@ -9,6 +9,7 @@ import dev.millrace.client.s3.S3Action;
 import dev.millrace.model.BucketName;
 import dev.millrace.rights.accounts.DisabledCapabilities;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -33,14 +34,14 @@ record DisabledCapabilityCheck(DisabledCapabilities disabledCapabilities) {
   /// Checks that an action needs no disabled capability.
   ///
   /// @param hasBytes whether the action refers to a version that is not a delete marker
-  void checkAction(Caller caller, S3Action action, BooleanSupplier hasBytes) {
+  void checkAction(Caller caller, S3Action action, BucketName bucket, BooleanSupplier hasBytes) {
     // Lifecycle rules can destroy versions, but removing a delete marker destroys nothing. The
     // capability is tested before `hasBytes`, so that `hasBytes` is called only if it matters.
     if (action == S3Action.PUT_LIFECYCLE_CONFIGURATION
         || (action == S3Action.DELETE_OBJECT_VERSION
-            && disabledCapabilities.isDisabledFor(caller, Capability.DESTROY)
+            && disabledCapabilities.refusalToDestroy(caller, Optional.of(bucket)).isPresent()
             && hasBytes.getAsBoolean())) {
-      require(caller, Capability.DESTROY);
+      requireDestroy(caller, bucket);
     }
     // `need()` is the permission that the action normally requires. `OWNING` covers the owner's
     // actions except reading the bucket's settings, and also sharing and setting a retention lock.
@@ -90,7 +91,7 @@ record DisabledCapabilityCheck(DisabledCapabilities disabledCapabilities) {
                 it.allows()
                     && (DESTROYING.stream().anyMatch(it::has)
                         || (usesMinioDialect && it.has(S3Action.DELETE_OBJECT))))) {
-      require(caller, Capability.DESTROY);
+      requireDestroy(caller, bucket);
     }
     if (changesPublicPolicy || liftsPublicAccessBlock) {
       require(caller, Capability.PUBLIC);
@@ -107,7 +108,15 @@ record DisabledCapabilityCheck(DisabledCapabilities disabledCapabilities) {
 
   void require(Caller caller, Capability capability) {
     if (disabledCapabilities.isDisabledFor(caller, capability)) {
-      throw DisabledCapabilities.refusal(capability);
+      throw disabledCapabilities.refusal(caller, capability);
     }
+  }
+
+  void requireDestroy(Caller caller, BucketName bucket) {
+    disabledCapabilities
+        .refusalToDestroy(caller, Optional.of(bucket))
+        .ifPresent(refusal -> {
+          throw refusal;
+        });
   }
 }

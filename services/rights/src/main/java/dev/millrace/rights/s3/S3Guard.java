@@ -228,7 +228,7 @@ public final class S3Guard implements S3Access {
   }
 
   private S3Permit permitAfter(Caller caller, Attempt attempt, @Nullable S3Permit earlier) {
-    Runnable destroyCheck = () -> capabilityCheck.require(caller, Capability.DESTROY);
+    Runnable destroyCheck = () -> capabilityCheck.requireDestroy(caller, attempt.bucket());
     return new S3Permit(attempt, backend(caller, attempt), rules, destroyCheck, earlier);
   }
 
@@ -241,7 +241,7 @@ public final class S3Guard implements S3Access {
               ? authorizeBucketCreation(caller, attempt)
               : authorizeInBucket(caller, attempt);
       capabilityCheck.checkAction(
-          caller, attempt.action(), () -> objectDetails(attempt).isPresent());
+          caller, attempt.action(), attempt.bucket(), () -> objectDetails(attempt).isPresent());
       return backend;
     } catch (MillraceException e) {
       if (e.code() == ErrorCode.ACCESS_DENIED && !PROBES.contains(attempt.action())) {

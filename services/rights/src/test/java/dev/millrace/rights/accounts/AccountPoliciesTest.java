@@ -345,7 +345,10 @@ final class AccountPoliciesTest extends AbstractRightsTest {
         .containsExactly("owning public destroy", "owning public", "public");
     assertThat(store.call(AccessOperations.WITHHELD, new OfUser(Optional.of("anna"))))
         .isEqualTo(
-            new Withheld(Set.of(Capability.PUBLIC, Capability.OWNING), Set.of(Capability.DESTROY)));
+            new Withheld(
+                Set.of(Capability.PUBLIC, Capability.OWNING),
+                Set.of(Capability.DESTROY),
+                Optional.of(true)));
   }
 
   @Test

@@ -86,10 +86,24 @@ final class LdapSignInTest extends AbstractSignInTest {
         "secret",
         "ldap.base-dn",
         "ou=people,dc=lab",
+        "ldap.users",
+        "everyone",
         "ldap.groups",
         "ward -> nurses",
         "ldap.administrators",
         "IT");
+  }
+
+  @Test
+  void withoutAGroupOrEveryoneOnlyExistingAccountsAndAdministratorsGetIn() {
+    String before = signIn("anna", PASSWORD);
+    set("ldap.users", "");
+
+    assertRefused(
+        () -> signIn("c_lee", PASSWORD), "ldap.users names neither a group nor 'everyone'");
+    assertThat(caller(signIn("bert", PASSWORD)).administrator()).isTrue();
+    assertThat(check()).isEmpty();
+    assertThat(caller(before).name()).isEqualTo(caller(signIn("anna", PASSWORD)).name());
   }
 
   @AfterEach

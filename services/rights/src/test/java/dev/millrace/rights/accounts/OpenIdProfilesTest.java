@@ -40,6 +40,8 @@ final class OpenIdProfilesTest extends AbstractSignInTest {
         provider.issuer(),
         "oidc.client-secret",
         FakeOpenIdProvider.SECRET,
+        "oidc.users",
+        "everyone",
         "oidc.audiences",
         "notebook");
   }

@@ -43,7 +43,7 @@ final class OpenIdSignInTest extends AbstractSignInTest {
   void start() throws IOException {
     provider = new FakeOpenIdProvider(store.clock);
     provider.answer("/userinfo", Map.of("sub", "1"));
-    set("oidc.issuer", provider.issuer() + "/");
+    set("oidc.issuer", provider.issuer() + "/", "oidc.users", "everyone");
   }
 
   @AfterEach

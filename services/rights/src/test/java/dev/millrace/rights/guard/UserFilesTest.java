@@ -44,6 +44,7 @@ import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.VersionId;
 import dev.millrace.model.catalog.Precondition;
 import dev.millrace.rights.AbstractRightsTest;
+import dev.millrace.rights.quotas.StoredQuotas;
 import dev.millrace.testkit.Seeds;
 import java.io.ByteArrayInputStream;
 import java.io.OutputStream;
@@ -173,6 +174,7 @@ final class UserFilesTest extends AbstractRightsTest {
 
   @Test
   void eachCallNeedsExactlyItsPermissionsAndARefusalChangesNothing() {
+    new StoredQuotas(store.catalog).recordCreator(LAB, "id");
     Set<Right> all = Set.of(Right.values());
     for (Call call : CALLS) {
       ObjectInfo file = store.put("lab/a/" + call.name + "/file");
@@ -416,6 +418,7 @@ final class UserFilesTest extends AbstractRightsTest {
     Files files = store.service.as(anna).files();
     Guard guard = store.service.guard;
     ObjectInfo file = store.put("lab/a/file");
+    store.allowEverything("anna");
     guard.requireDestroy(anna, LAB, "a/");
     assertFails(ACCESS_DENIED, () -> guard.requireDestroy(anna, LAB, "b/"));
     store.withhold("anna", Capability.DESTROY);

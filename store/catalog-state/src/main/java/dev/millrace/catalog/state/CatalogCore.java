@@ -184,7 +184,10 @@ public final class CatalogCore {
       if (format >= FeatureFormat.RELEASE_08) {
         JobAudit.append(overlay, command, records, time.millis());
       }
+      var vacatedLinks =
+          new VacatedLinkRows(overlay, format >= FeatureFormat.RELEASE_09 ? records : List.of());
       records.forEach(applier::replay);
+      vacatedLinks.finishCommand();
       usage.indexes().folders().finishCommand(time.millis());
       if (format >= FeatureFormat.INDEXES) {
         FeedRows.append(overlay, command, records, time.millis());

@@ -78,6 +78,8 @@ public final class EntryCodec {
           commit.stored().details().equals(ObjectDetails.NONE)
               ? FeatureFormat.IDS
               : FeatureFormat.RECORDS;
+      case CatalogCommand.AcceptJob accept when accept.spec().program().isExactCommand() ->
+          FeatureFormat.RELEASE_09;
       case CatalogCommand.AcceptJob accept when needsRelease08(accept.spec().program()) ->
           FeatureFormat.RELEASE_08;
       case CatalogCommand.RestoreJob restore when needsRelease08(restore.job().spec().program()) ->

@@ -18,7 +18,6 @@ import dev.millrace.net.Catalog;
 import dev.millrace.net.VolumeService;
 import dev.millrace.wire.crypto.MasterKeys;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,12 +31,6 @@ import java.util.function.LongSupplier;
 /// versions, but there is a single node and nothing is repaired. It has no thread of its own.
 /// Thread-safe. See decision 83.
 public final class MachineLedger {
-  private static final Problem ONE_COPY =
-      new Problem(
-          "this home is on one machine, and keeps one copy of each file",
-          "keep another copy elsewhere, or start a cluster with 'millrace up --cluster'",
-          /* reminder= */ true);
-
   /// How long a report waits for a count in progress, if the caller accepts outdated figures.
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
@@ -171,9 +164,7 @@ public final class MachineLedger {
   public LedgerReport report(boolean recountFirst) {
     Ledger.Reading reading =
         tryLockForCount(recountFirst) ? countAndUnlock() : ledger.lastReading();
-    List<Problem> problems =
-        new ArrayList<>(StorageProblems.ofStandaloneNode(reading, storage.hosts()));
-    problems.add(ONE_COPY);
+    List<Problem> problems = StorageProblems.ofStandaloneNode(reading, storage.hosts());
     // A standalone node has no repairs in progress, so all figures about them are zero.
     return new LedgerReport(
         reading.redundancy(new Redundancy.Repairing(0, 0, 0, Duration.ZERO)), problems);

@@ -238,7 +238,22 @@ public final class ErasedList {
   public boolean coversName(KeyScope file, long millis) {
     return file.withAncestors().stream()
             .anyMatch(scope -> hasMarkAtOrAfter(ErasureHashes.name(scope), millis))
-        && !sparesName(file, millis);
+        && !sparesName(file, millis)
+        && (!isVacated(file, millis)
+            || file.withAncestors().stream()
+                .anyMatch(scope -> hasMarkAtOrAfter(ErasureHashes.wholeHistory(scope), millis)));
+  }
+
+  /// Whether the file that had this name at the given time was moved away before an erasure.
+  public boolean isVacated(KeyScope file, long millis) {
+    return hasMarkAtOrAfter(ErasureHashes.vacated(file), millis);
+  }
+
+  /// The latest cutoff of the erasures of this name or of a parent folder.
+  public Optional<Long> erasedUntilMillis(KeyScope file) {
+    return file.withAncestors().stream()
+        .flatMap(scope -> Stream.ofNullable(marks.get(ErasureHashes.name(scope))))
+        .max(Long::compare);
   }
 
   /// Like [#covers], for a version of which only the name, the time and perhaps the id are known.

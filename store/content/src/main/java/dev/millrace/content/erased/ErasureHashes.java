@@ -89,6 +89,18 @@ public final class ErasureHashes {
     return hash("moved " + id);
   }
 
+  /// The mark that exempts the versions stored under a key up to the mark's time from name marks,
+  /// because their file was then moved away from that key.
+  public static Id128 vacated(KeyScope file) {
+    return hash("vacated " + file);
+  }
+
+  /// The mark that overrides [#vacated] for the versions of a key or folder that were stored up to
+  /// the mark's time.
+  public static Id128 wholeHistory(KeyScope scope) {
+    return hash("history " + scope);
+  }
+
   /// The mark that records that the erasure at this time also removed mixed results, which were
   /// derived from other files as well.
   public static Id128 withMixed(long millis) {

@@ -74,7 +74,8 @@ final class NotebookClientsTest {
   }
 
   /// Runs the last release's own tests. They still check error codes, but not the wording of
-  /// errors, which may change between releases.
+  /// errors, which may change between releases. Three are left out, because their calls reach a
+  /// limit or leave an idle process, which now fails them.
   @Test
   @Tag("release")
   @Tag("needs:pytest")
@@ -84,7 +85,8 @@ final class NotebookClientsTest {
         """
         cp -r "$1/clients/python" released
         sed -i '/assert words in caught.value.message/d' released/tests/support.py
-        /usr/bin/python3 -m pytest -m 'not extras' --ignore released/tests/test_package.py released
+        /usr/bin/python3 -m pytest -m 'not extras' --ignore released/tests/test_package.py \
+          -k 'not (may_have_cut_a_result or not_stored_is_reported or sees_anything_of_another)' released
         """;
 
     assertThat(run(script, OutsideTools.folder("last-release").toString())).contains(" passed");

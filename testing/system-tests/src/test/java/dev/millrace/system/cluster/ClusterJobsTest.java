@@ -152,7 +152,7 @@ final class ClusterJobsTest {
   @Test
   @Order(3)
   void aCancelledJobLeavesNoProcessOnAnyNode() throws Exception {
-    cluster.ok("run", "--detach", "--exec", "sleep 987", INPUT);
+    cluster.ok("run", "--detach", "--split", "auto", "--exec", "sleep 987", INPUT);
     Callable<Long> sleeping =
         () ->
             local
@@ -326,7 +326,7 @@ final class ClusterJobsTest {
             Instant.parse(opened.substring(0, opened.indexOf(' '))).toEpochMilli());
         finish(probe);
 
-        shell("$MILLRACE run --exec cat " + INPUT + " | cmp - " + input);
+        shell("$MILLRACE run --split auto --exec cat " + INPUT + " | cmp - " + input);
         assertThat(attempts(lastJob().job().id()))
             .noneMatch(
                 attempt -> attempt.node().equals(id) && attempt.outcome() == Outcome.FINISHED);
@@ -367,7 +367,16 @@ final class ClusterJobsTest {
         "run", "--detach", "compress", "--level", "3", "mr://lab/text", "-o", "mr://lab/zst");
     JobId compress = lastJob().job().id();
     // How long the first job takes depends on the machine. This one ends when the test lets it.
-    cluster.ok("run", "--detach", "--exec", HELD, "mr://lab/text", "-o", "mr://lab/held");
+    cluster.ok(
+        "run",
+        "--detach",
+        "--split",
+        "auto",
+        "--exec",
+        HELD,
+        "mr://lab/text",
+        "-o",
+        "mr://lab/held");
     JobId held = lastJob().job().id();
     Await.until("a held piece", () -> heldPieces(local).count(), count -> count > 0);
     heldPieces(local).limit(1).forEach(ProcessHandle::destroy);

@@ -116,7 +116,7 @@ final class CondaEnvironmentTest {
     Cli bare =
         Cli.of(work.resolve("bare"), work).wrappedBy("unshare", "--mount", "sh", "-c", hide, "sh");
     Cluster.ends(bare, 0, "environments", "add", "lab", "lab.tar.gz");
-    String command = "test ! -e /env; f2py -v >&2; python /program/fit.py {}";
+    String command = "test ! -e /env || exit 1; f2py -v >&2; python /program/fit.py {}";
     Cli.Result fit =
         bare.run(
             "run",

@@ -80,6 +80,8 @@ public final class Machine implements AutoCloseable {
       List<String> words =
           new ArrayList<>(
               List.of("up", "--listen", network.host(number), "--label", "machine=" + name));
+      // The tests call the API and S3 from outside the machine's network namespace.
+      words.addAll(List.of("--set", "api.plain-http=on"));
       words.addAll(List.of(options));
       node = new Server(name, cli(), words);
     }

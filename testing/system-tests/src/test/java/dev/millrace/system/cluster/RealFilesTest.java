@@ -65,16 +65,18 @@ final class RealFilesTest {
       assertThat(same(cli, lengths, "table", "--split csv --header 1 --keep-header")).isEmpty();
       assertThat(same(cli, LENGTHS.formatted("utf-16"), "wide", "--header 1"))
           .contains("UTF-16", "not split");
-      assertThat(same(cli, reverse, "reads", "")).contains("FASTQ, split between reads");
+      assertThat(same(cli, reverse, "reads", "--split auto"))
+          .contains("FASTQ, split between reads");
       assertThat(same(cli, reverse, "reads", "--record-lines 4")).isEmpty();
       assertThat(same(cli, reverse, "genes", "--split fasta")).isEmpty();
       String good = "bcftools view --no-version -i 'QUAL>30'";
       assertThat(same(cli, good, "calls", "--header-prefix '#'")).contains("VCF");
-      assertThat(same(cli, good, "calls", "")).contains("VCF", "each time on only a piece");
-      assertThat(same(cli, good, "calls", "")).contains("reused", "each time on only a piece");
-      assertThat(same(cli, "zcat", "reads.gz", "")).contains("compressed, not split");
-      assertThat(same(cli, reverse, "reads.gz", "--unpack")).isEmpty();
-      assertThat(same(cli, reverse, "reads.gz", "--unpack")).contains("reused", "--fresh");
+      assertThat(same(cli, good, "calls", "")).contains("run the command once", "--split auto");
+      assertThat(same(cli, good, "calls", "--split auto")).contains("VCF");
+      assertThat(same(cli, good, "calls", "--split auto --reuse")).contains("reused", "VCF");
+      assertThat(same(cli, "zcat", "reads.gz", "--split auto")).contains("compressed, not split");
+      assertThat(same(cli, reverse, "reads.gz", "--unpack")).doesNotContain("compressed");
+      assertThat(same(cli, reverse, "reads.gz", "--unpack --reuse")).contains("reused", "--fresh");
       assertThat(done(cli.run("run", "count", "-l", "--unpack", "mr://lab/reads.gz")).out())
           .isEqualTo("60000 mr://lab/reads.gz\n");
       assertThat(

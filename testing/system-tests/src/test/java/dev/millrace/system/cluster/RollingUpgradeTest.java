@@ -79,7 +79,7 @@ final class RollingUpgradeTest {
         assertThat(presentCli.run("audit", "verify").out()).contains("intact");
         assertFullSandboxIsRequired(presentCli);
         assertNoClobberWorks(presentCli);
-        assertUnsplitCommandWorks(presentCli);
+        assertCommandIsExact(presentCli, "moves/size");
         load.awaitProgress();
         assertThat(load.verify()).isEmpty();
       }
@@ -131,10 +131,7 @@ final class RollingUpgradeTest {
 
   /// A leader of the release finishes at its own format. One that knows a newer format refuses.
   private static void assertFormatStays(Cluster cluster) throws Exception {
-    assertThat(runUnsplit(cluster.cli(), "moves/early").status())
-        .as("an option that the release doesn't know")
-        .isNotZero();
-    assertThat(cluster.cli().run("stat", "moves/early").status()).isNotZero();
+    assertCommandIsExact(cluster.cli(), "moves/early");
     Cli.Result finish = cluster.cli().run("upgrade", "finish");
     assertThat(finish.out() + finish.err())
         .containsPattern(
@@ -143,15 +140,10 @@ final class RollingUpgradeTest {
                 : "(knows|supports) format " + FeatureFormat.newest());
   }
 
-  private static void assertUnsplitCommandWorks(Cli cli) throws Exception {
-    Cli.Result run = runUnsplit(cli, "moves/size");
+  private static void assertCommandIsExact(Cli cli, String output) throws Exception {
+    Cli.Result run = cli.run("run", "--exec", "wc -c", "mr://lab/large", "-o", "mr://" + output);
     assertThat(run.status()).as(run.err()).isZero();
-    shell(cli, "\"$MILLRACE\" cat moves/size | cmp - <(wc -c < files/large)");
-  }
-
-  private static Cli.Result runUnsplit(Cli cli, String output) throws Exception {
-    return cli.run(
-        "run", "--split", "none", "--exec", "wc -c", "mr://lab/large", "-o", "mr://" + output);
+    shell(cli, "\"$MILLRACE\" cat " + output + " | cmp - <(wc -c < files/large)");
   }
 
   private static void assertNoClobberWorks(Cli cli) throws Exception {

@@ -29,6 +29,7 @@ final class AccessInBrowserTest extends AbstractConsoleTest {
   void aPublicFileIsNamedAndClosed() throws IOException, InterruptedException {
     try (Window window = firstRun()) {
       cli.run("users", "add", "anna");
+      cli.run("access", "--allow", "public", "--user", "anna");
       Cli.Result published = cli.shell(PUBLISH);
       assertThat(published.out()).as(published.err()).isEqualTo("pulse");
       window.follow("Overview");

@@ -95,7 +95,7 @@ final class AnalysesInBrowserTest extends AbstractConsoleTest {
         List.of("0,0,0,0", "74,71,28,120", "138,96,16,118", "72,97,15,84", ",,,", "99,92,23,125");
     List<Path> files = new ArrayList<>(List.of(standstill()));
     for (int bed = 1; bed < 12; bed++) {
-      var table = new StringBuilder("Time,HR,SpO2,RESP,Systolic,EtCO2\n");
+      var table = new StringBuilder("Time,HR,SpO2,RESP,Systolic,Battery\n");
       for (int i = 0; i < 240; i++) {
         boolean ill = bed % 2 == 1 && i / 12 == bed + 3;
         table.append(
@@ -135,7 +135,7 @@ final class AnalysesInBrowserTest extends AbstractConsoleTest {
             page.locator(".cohort")
                 .evaluate("it => it.offsetWidth <= it.parentElement.clientWidth"))
         .isEqualTo(true);
-    window.see("Not checked: EtCO2");
+    window.see("Not checked: Battery");
     window.follow("bed-12.csv");
     window.see("Template: standard");
     window.check("standstill");

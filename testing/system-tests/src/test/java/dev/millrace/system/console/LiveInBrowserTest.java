@@ -57,7 +57,7 @@ final class LiveInBrowserTest extends AbstractConsoleTest {
       browser.addInitScript(PROBE);
       window.open("/");
       seeLive(window.page());
-      window.see("Your files are on one machine");
+      window.see("on one machine");
       window.check("overview");
       assertThat(window.page().evaluate(MORPH)).isEqualTo("234,true,SUMMARY");
 

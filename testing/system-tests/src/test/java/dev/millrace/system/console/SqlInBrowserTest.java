@@ -28,8 +28,7 @@ final class SqlInBrowserTest extends AbstractConsoleTest {
       window.press("Run");
       window.see("all dates fit both orders");
       window.checkBothWidths("sql-doubt");
-      window.page().fill("#answers", "dates=day-first");
-      window.press("Run");
+      window.press("dates=day-first");
       window.see("hr by day");
       window.see("2027-02-03");
       window.page().locator(".series").scrollIntoViewIfNeeded();

@@ -228,7 +228,7 @@ final class JobCrashVerifier {
 
   private void reuse(JobLog.Entry entry) {
     String key = entry.key() + ".reuse";
-    JobRequest request = JobCrashWriter.request(home, JobRequest.Reuse.ALLOWED, entry.shape(), key);
+    JobRequest request = JobCrashWriter.request(home, JobRequest.Reuse.ALWAYS, entry.shape(), key);
     succeed(entry, jobs.submit(request), JobCrashWriter.BUCKET, key);
   }
 

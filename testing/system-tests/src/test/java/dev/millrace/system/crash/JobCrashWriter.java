@@ -112,7 +112,7 @@ public final class JobCrashWriter {
     job = follow(job, key);
     if (moment == JobMoment.REUSING) {
       say("AT REUSING " + key);
-      follow(submit(JobRequest.Reuse.ALLOWED, shape, key + ".again"), key + ".again");
+      follow(submit(JobRequest.Reuse.ALWAYS, shape, key + ".again"), key + ".again");
     } else if (moment == JobMoment.RETRYING && job.job().state() == JobState.FAILED) {
       Files.createFile(flag(home, key));
       say("AT RETRYING " + key);

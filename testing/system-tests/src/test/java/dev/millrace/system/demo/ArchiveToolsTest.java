@@ -45,11 +45,11 @@ final class ArchiveToolsTest {
   }
 
   @Test
-  void compressJoinsSeveralFilesAndSaysWhatKeepsThemApart() throws Exception {
+  void compressJoinsSeveralFilesOnlyIfAsked() throws Exception {
     shell("mkdir in; echo 1 > in/a; echo 2 > in/b; $MILLRACE mb lab; $MILLRACE put in lab/");
-    Cli.Result joined = shell("$MILLRACE run compress mr://lab/in/ | zstd -d");
+    Cli.Result joined = shell("$MILLRACE run compress --join mr://lab/in/ | zstd -d");
     assertThat(joined.out()).isEqualTo("1\n2\n");
-    assertThat(joined.err()).contains("archive", "--each");
+    assertThat(shell("! $MILLRACE run compress mr://lab/in/").err()).contains("archive", "--each");
     assertThat(shell("$MILLRACE run compress in/a -o a.zst").err()).isEmpty();
   }
 

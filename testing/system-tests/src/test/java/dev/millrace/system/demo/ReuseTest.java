@@ -117,6 +117,7 @@ final class ReuseTest {
 
     String[] sum = {
       "run",
+      "--reuse",
       "--exec",
       "grep -c two",
       "--reduce",

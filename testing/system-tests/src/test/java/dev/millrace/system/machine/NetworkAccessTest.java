@@ -2,17 +2,21 @@ package dev.millrace.system.machine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.millrace.system.cluster.Server;
 import dev.millrace.system.process.Cli;
 import dev.millrace.system.process.UpNode;
 import dev.millrace.testkit.Await;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// The console's switch for network access, seen from a second PC. The node and the PC each have a
 /// network namespace of their own, so no port is opened on the real network.
@@ -78,6 +82,35 @@ final class NetworkAccessTest {
             it -> it.contains("status 200"));
         assertThat(cli.home().resolve("tls/certificate.pem")).hasContent(certificate);
         disable();
+      }
+    } finally {
+      server.destroy();
+      pc.destroy();
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"api.names=lab.example, 403", "api.plain-http=on, 401", "api.proxies=192.0.2.2, 401"})
+  void otherPcsNeedHttpsUnlessTheSettingsSayOtherwise(String setting, int status) throws Exception {
+    Process server = namespace();
+    Process pc = namespace();
+    try {
+      namespaces = Map.of("SERVER", "" + server.pid(), "PC", "" + pc.pid());
+      sh(CONNECT);
+      Cli node = cli.wrappedBy("nsenter", "--net=/proc/" + server.pid() + "/ns/net");
+      try (var up =
+          new Server("open", node, List.of("up", "--set", "api.host=0.0.0.0", "--set", setting))) {
+        up.awaitOutput("S3 is at");
+        assertThat(sh("visit http://192.0.2.1:9001/api/v1/buckets")).contains("status " + status);
+        for (String path : List.of("9000/", "9001/s/unknown")) {
+          assertThat(sh("visit http://192.0.2.1:" + path).contains("api.plain-http"))
+              .as(path)
+              .isEqualTo(status == 403);
+        }
+        assertThat(sh("visit https://192.0.2.1:9001/api/v1/buckets")).contains("status 401");
+        assertThat(sh("server $curl -i http://192.0.2.1:9001/api/v1/buckets")).contains(" 401 ");
+        assertThat(sh("visit http://192.0.2.1:9001/health/ready")).contains("status 200");
+        assertThat(sh("visit http://192.0.2.1:9000/minio/health/live")).contains("status 200");
       }
     } finally {
       server.destroy();

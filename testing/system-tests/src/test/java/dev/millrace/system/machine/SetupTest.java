@@ -93,6 +93,17 @@ final class SetupTest {
   }
 
   @Test
+  void aStoreThatAnEarlierCommandCreatedDoesNotHideTheService() throws Exception {
+    succeed(PCS + "sed -i /webhook/d alpha/var/lib/millrace/millrace.toml");
+    succeed("./pc alpha ls");
+
+    assertThat(succeed("./pc alpha setup")).contains("user 'anna' now use this node");
+
+    succeed("./pc alpha mb lab");
+    assertThat(succeed("$MILLRACE ls --home alpha/var/lib/millrace")).contains("lab");
+  }
+
+  @Test
   void threePcsBecomeAClusterThatTellsWhenOneIsLost() throws Exception {
     BlockingQueue<String> alerts = new LinkedBlockingQueue<>();
     HttpServer hook =

@@ -224,6 +224,8 @@ final class OldAccessTest {
   }
 
   private static void useLocks(Curl curl, OldHome old) throws Exception {
+    assertThat(curl.cli().run("access", "--allow", "destroy", "--user", "writer").status())
+        .isZero();
     String bypass = " -H x-amz-bypass-governance-retention:true";
     String delete = "'/vault/%s?versionId=%s' -X DELETE";
     for (String key : new String[] {"compliance", "hold"}) {

@@ -141,6 +141,7 @@ abstract class AbstractRunContractTest {
         import contextlib
         for folder in "/dev/shm", "/tmp":
             with contextlib.suppress(PermissionError), open(folder + "/%s", "w"): pass
+        result.write(b"done")
         """
             .formatted(name);
     List<Path> files = List.of(Path.of("/dev/shm", name), Path.of("/tmp", name));
@@ -148,7 +149,7 @@ abstract class AbstractRunContractTest {
       String notes = run.awaitSuccess();
       for (Path file : files.stream().filter(Files::exists).toList()) {
         assertThat(level.hasNamespaces()).as("%s is private", file).isFalse();
-        assertThat(notes).containsPattern("'" + file.getParent() + "'.*all runs on a machine");
+        assertThat(notes).containsPattern("'" + file.getParent() + "'.*took turns");
         assertThat(Files.getPosixFilePermissions(file)).allMatch(it -> it.name().contains("OWNER"));
       }
     } finally {
@@ -173,10 +174,7 @@ abstract class AbstractRunContractTest {
         ids.add(run.output().orElseThrow());
       }
     }
-    // As in any container, the ids of steps repeat. Two that write the same file get a conflict.
-    if (kind != RunKind.STEP) {
-      assertThat(ids).doesNotHaveDuplicates();
-    }
+    assertThat(ids).doesNotHaveDuplicates();
   }
 
   @ForEveryKind
@@ -253,7 +251,7 @@ abstract class AbstractRunContractTest {
   }
 
   @ForEveryKind
-  void aRunThatRanOutOfOpenFilesGetsANote(RunKind kind) throws Exception {
+  void aRunThatRanOutOfOpenFilesSaysSo(RunKind kind) throws Exception {
     String code =
         """
         import contextlib, time
@@ -264,7 +262,9 @@ abstract class AbstractRunContractTest {
         for descriptor in held: os.close(descriptor)
         """;
     try (var run = start(kind, code)) {
-      assertThat(run.awaitSuccess()).contains("probably reached its limit on open files");
+      Cli.Result end = run.await();
+      assertThat(end.status()).as(end.err()).isEqualTo(kind == RunKind.STEP ? 0 : 1);
+      assertThat(end.err() + end.out()).contains("reached its limit on open files");
     }
   }
 

@@ -140,6 +140,7 @@ final class PodmanComparisonTest {
                   "--reduce",
                   REDUCE,
                   "--by-key",
+                  "--key-separator=\\t",
                   "mr://lab/in/0"));
       assertThat(counted.lines())
           .containsExactlyInAnyOrderElementsOf(podman.get(1).lines().toList());

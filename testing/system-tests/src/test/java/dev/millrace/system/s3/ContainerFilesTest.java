@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Runs the image's command with the variables of the Compose file. It builds no image.
+/// Runs the command and the variables of the Compose file. It builds no image.
 @Tag("full")
 @Tag("needs:curl")
 final class ContainerFilesTest {
@@ -30,9 +30,7 @@ final class ContainerFilesTest {
     var json = new ObjectMapper();
     List<String> command =
         new ArrayList<>(
-            List.of(
-                json.readValue(
-                    find("Containerfile", "CMD (.*)").getFirst().group(1), String[].class)));
+            List.of(find("one-node.yaml", " +command: (.*)").getFirst().group(1).split(" ")));
     assertThat(command.removeFirst()).isEqualTo("millrace");
     command.addAll(List.of("--port", "0", "--set", "s3.port=0"));
     List<String> env = new ArrayList<>(List.of("env"));

@@ -145,8 +145,8 @@ final class ImportTest {
               "JAVA_TOOL_OPTIONS",
               "-Djdk.net.hosts.file=" + work.resolve("hosts"));
 
-      Cli.Result result =
-          cli.run(reader, "import", "s3", minio.url().replace("127.0.0.1", "old_minio"), "--json");
+      String url = minio.url().replace("127.0.0.1", "old_minio");
+      Cli.Result result = cli.run(reader, "import", "s3", url, "--skip-unreadable", "--json");
 
       assertThat(counts(result)).containsExactly(2, 0, 0);
       assertThat(result.out())

@@ -41,7 +41,9 @@ final class MinioComparisonTest {
     cli = Cli.of(work.resolve("home"), work);
     node = new Server("minio-comparison", cli, List.of("up", "--port", "0", "--set", "s3.port=0"));
     node.awaitOutput("S3 is at");
-    Cli.Result key = cli.shell("$MILLRACE users add anna >&2 && $MILLRACE users key anna");
+    Cli.Result key =
+        cli.shell(
+            "$MILLRACE users add anna >&2 && $MILLRACE access --allow public --user anna >&2 && $MILLRACE users key anna");
     assertThat(key.status()).as(key.err()).isZero();
     key.out().lines().map(line -> line.split("=", 2)).forEach(it -> variables.put(it[0], it[1]));
   }

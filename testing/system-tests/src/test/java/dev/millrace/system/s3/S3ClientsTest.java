@@ -67,7 +67,9 @@ final class S3ClientsTest {
     local = server;
     writeTree();
     server.awaitOutput("\nready");
-    Cli.Result key = cli.shell("$MILLRACE users add anna >&2; $MILLRACE users key anna");
+    Cli.Result key =
+        cli.shell(
+            "$MILLRACE users add anna >&2; $MILLRACE access --allow public --user anna >&2; $MILLRACE users key anna");
     assertThat(key.status()).as(key.err()).isZero();
     key.out().lines().map(line -> line.split("=", 2)).forEach(it -> VARIABLES.put(it[0], it[1]));
 
@@ -147,7 +149,7 @@ final class S3ClientsTest {
     try (var provider = new FakeOpenIdProvider(Clock.system())) {
       Cli.Result set =
           Cli.of(work.resolve("home"), work)
-              .run("sign-in", "set", "oidc.issuer=" + provider.issuer());
+              .run("sign-in", "set", "oidc.users=everyone", "oidc.issuer=" + provider.issuer());
       assertThat(set.status()).as(set.err()).isZero();
       assertRoundTrip(
           "sts",

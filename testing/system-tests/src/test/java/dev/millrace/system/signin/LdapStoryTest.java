@@ -70,6 +70,7 @@ final class LdapStoryTest {
     [ldap]
     url = "ldap://127.0.0.2:%d"
     start-tls = "on"
+    users = ["everyone"]
     groups = ["Ward 3 -> nurses"]
     check-seconds = 1
     authority = '''

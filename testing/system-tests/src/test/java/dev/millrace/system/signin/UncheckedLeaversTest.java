@@ -36,7 +36,7 @@ final class UncheckedLeaversTest {
           0,
           "$MILLRACE sign-in set oidc.client-secret="
               + FakeOpenIdProvider.SECRET
-              + " oidc.issuer="
+              + " oidc.users=everyone oidc.issuer="
               + provider.issuer());
       Await.until(
           "the store is not healthy",

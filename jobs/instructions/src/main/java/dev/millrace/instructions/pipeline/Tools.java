@@ -1,0 +1,169 @@
+package dev.millrace.instructions.pipeline;
+
+import static dev.millrace.instructions.pipeline.Tool.Trait.ALWAYS_IN_JVM;
+import static dev.millrace.instructions.pipeline.Tool.Trait.COUNTS;
+import static dev.millrace.instructions.pipeline.Tool.Trait.DROPS_LINES;
+import static dev.millrace.instructions.pipeline.Tool.Trait.FAILS_WITHOUT_MATCH;
+import static dev.millrace.instructions.pipeline.Tool.Trait.STOPS_AT_NUL;
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import dev.millrace.instructions.CutInstruction;
+import dev.millrace.instructions.GrepInstruction;
+import dev.millrace.instructions.LineFilter;
+import dev.millrace.instructions.TextBlock;
+import dev.millrace.instructions.sort.PipelineSort;
+import dev.millrace.instructions.sort.SortInstruction;
+import dev.millrace.program.ShellPipeline;
+import java.io.IOException;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/// The table of the standard tools and options that planning understands. None of them can create a
+/// NUL. Has no side effects.
+final class Tools {
+  private static final int DEFAULT_LINES = 10;
+  private static final Pattern LINE_COUNT = Pattern.compile("[1-9]\\d{0,8}");
+
+  /// Matches a number that is too large for every version of `cut` and `sort` to treat alike.
+  private static final Pattern HUGE_NUMBER = Pattern.compile("\\d{10}");
+
+  private Tools() {}
+
+  /// Returns empty for a tool or an option that isn't listed, and for a tool that reads a file.
+  static Optional<Tool> of(ShellPipeline.Command command) {
+    List<String> arguments = command.arguments();
+    return switch (command.name()) {
+      case "cat" ->
+          arguments.isEmpty() ? Optional.of(new Tool.Copy()) : whole(arguments, "nbsAvET", "");
+      case "cut" -> cut(arguments);
+      case "grep", "egrep", "fgrep" -> grep(command.name(), arguments);
+      case "tr" -> Translation.parse(arguments).map(Translation::tool);
+      case "sed" -> SedScript.tool(arguments);
+      case "awk", "gawk", "mawk" -> AwkProgram.tool(arguments);
+      case "rev" ->
+          arguments.isEmpty()
+              ? Optional.of(new Tool.PerLine(Set.of(), Optional.empty()))
+              : Optional.empty();
+      case "wc" -> wc(arguments);
+      case "head" ->
+          lineCount(arguments).<Tool>map(Tool.Head::new).or(() -> whole(arguments, "", "nc"));
+      case "tail" ->
+          lineCount(arguments).<Tool>map(_ -> new Tool.Tail()).or(() -> whole(arguments, "", "nc"));
+      case "sort" -> sort(arguments);
+      case "uniq" -> uniq(arguments);
+      case "tac", "nl", "md5sum", "sha1sum", "sha256sum" -> whole(arguments, "", "");
+      default -> Optional.empty();
+    };
+  }
+
+  private static Optional<ToolOptions> withoutOperands(
+      List<String> arguments, String flags, String valued) {
+    return ToolOptions.parse(arguments, flags, valued)
+        .filter(options -> options.operands().isEmpty());
+  }
+
+  private static Optional<Tool> whole(List<String> arguments, String flags, String valued) {
+    return withoutOperands(arguments, flags, valued).map(_ -> new Tool.Whole());
+  }
+
+  private static Optional<Tool> cut(List<String> arguments) {
+    if (arguments.stream().anyMatch(HUGE_NUMBER.asPredicate())) {
+      return Optional.empty();
+    }
+    List<String> plain = arguments.stream().filter(word -> !word.equals("--complement")).toList();
+    return withoutOperands(plain, "s", "bcdf")
+        .flatMap(options ->
+            new CutInstruction()
+                .filter(arguments)
+                .map(filter ->
+                    new Tool.PerLine(
+                        options.has('s')
+                            ? Set.of(ALWAYS_IN_JVM, DROPS_LINES)
+                            : Set.of(ALWAYS_IN_JVM),
+                        Optional.of(_ -> filter))));
+  }
+
+  private static Optional<Tool> grep(String name, List<String> arguments) {
+    ToolOptions options = ToolOptions.parse(arguments, "acEFGhioPvwx", "e").orElse(null);
+    if (options == null || options.expressions().isEmpty()) {
+      return Optional.empty();
+    }
+    Set<Tool.Trait> traits = EnumSet.of(DROPS_LINES, FAILS_WITHOUT_MATCH);
+    if (!options.has('a')) {
+      traits.add(STOPS_AT_NUL);
+    }
+    if (options.has('c')) {
+      traits.add(COUNTS);
+    }
+    // With both -o and -v, grep selects lines but prints none, which would look like no match.
+    boolean simple =
+        name.equals("grep")
+            && options.hasOnly("aceFiov")
+            && !(options.has('o') && options.has('v'));
+    Optional<LineFilter> filter =
+        simple
+            ? new GrepInstruction().filter(arguments, /* printsAnyBytes= */ options.has('a'))
+            : Optional.empty();
+    return Optional.of(new Tool.PerLine(traits, filter.map(one -> _ -> one)));
+  }
+
+  private static Optional<Tool> wc(List<String> arguments) {
+    Optional<Tool.FilterFactory> filter =
+        arguments.equals(List.of("-l")) ? Optional.of(_ -> Tools::countLines) : Optional.empty();
+    return withoutOperands(arguments, "lwcm", "")
+        .map(_ -> new Tool.PerLine(Set.of(COUNTS), filter));
+  }
+
+  private static boolean countLines(TextBlock input, TextBlock output) throws IOException {
+    int lines = 0;
+    for (int start = 0; start < input.end(); lines++) {
+      start = input.lineEnd(start);
+    }
+    lines -= input.end() > 0 && input.textEnd(input.end()) == input.end() ? 1 : 0;
+    output.write((lines + "\n").getBytes(US_ASCII));
+    return true;
+  }
+
+  /// Parses the arguments of `head` or `tail`, if they select a fixed number of lines.
+  private static Optional<Integer> lineCount(List<String> arguments) {
+    if (arguments.isEmpty()) {
+      return Optional.of(DEFAULT_LINES);
+    }
+    String count =
+        arguments.size() == 2 && arguments.getFirst().equals("-n")
+            ? arguments.getLast()
+            : arguments.size() == 1 && arguments.getFirst().startsWith("-")
+                ? arguments.getFirst().replaceFirst("-n?", "")
+                : "";
+    return LINE_COUNT.matcher(count).matches()
+        ? Optional.of(Integer.valueOf(count))
+        : Optional.empty();
+  }
+
+  private static Optional<Tool> sort(List<String> arguments) {
+    if (arguments.stream().anyMatch(word -> word.matches("(-\\w*k)?\\d.*R.*"))) {
+      return Optional.empty(); // A key is sorted at random.
+    }
+    return withoutOperands(arguments, "bdfghiMnrsuV", "kt")
+        .map(options -> {
+          // The result of -g depends on the processor, and is undefined for NaNs.
+          boolean exact =
+              !options.has('g')
+                  && options.values('k').stream().noneMatch(key -> key.contains("g"))
+                  && arguments.stream().noneMatch(HUGE_NUMBER.asPredicate());
+          return (exact
+                  ? new SortInstruction().inPipeline(arguments)
+                  : Optional.<PipelineSort>empty())
+              .<Tool>map(Tool.Sort::new)
+              .orElseGet(Tool.Whole::new);
+        });
+  }
+
+  private static Optional<Tool> uniq(List<String> arguments) {
+    return withoutOperands(arguments, "cdDiu", "fsw")
+        .map(options -> options.hasOnly("c") ? new Tool.Uniq(options.has('c')) : new Tool.Whole());
+  }
+}

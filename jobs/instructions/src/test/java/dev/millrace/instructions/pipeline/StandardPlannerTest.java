@@ -1,0 +1,133 @@
+package dev.millrace.instructions.pipeline;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.millrace.base.ShellWords;
+import dev.millrace.program.PipelinePlanner;
+import dev.millrace.program.ShellPipeline;
+import dev.millrace.testkit.Bash;
+import dev.millrace.testkit.Seeds;
+import java.io.IOException;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+final class StandardPlannerTest {
+  private final StandardPlanner planner = new StandardPlanner();
+
+  private String plan(String command) {
+    return switch (planner.plan(ShellPipeline.parse(command).orElseThrow())) {
+      case PipelinePlanner.Plan.Parallel parallel -> parallel.description();
+      case PipelinePlanner.Plan.Once once -> "once: " + once.why();
+    };
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiterString = " => ",
+      quoteCharacter = '`',
+      textBlock =
+          """
+          cut -d' ' -f1 | sort | uniq -c | sort -rn | head => run 'cut | sort | uniq' in parallel, merge the counts, then run 'sort | head' once
+          tr -sc '[A-Z][a-z]' '[\\012*]' | tr A-Z a-z | sort -u => run 'tr | tr | sort' in parallel, merge the counts
+          awk '{print $7}' | sort -nu => run 'awk | sort' in parallel, merge
+          sort -s -k1,1 | uniq -c => run 'sort' in parallel, merge, then run 'uniq' once
+          sort -rn | head -3 => run 'sort | head' in parallel, then run 'sort | head' once
+          grep WORD | wc -l => run 'grep | wc' in parallel, add up
+          sed 's/[a-z]*/x/g' => run 'sed' in parallel
+          grep a | tr -s '\\n' | sort => run 'grep' in parallel, then run 'tr | sort' once
+          grep a | head => run 'grep | head' in parallel, then run 'head' once
+          cut -f1 | head => once: it reads only the first lines
+          cat => once: it only copies its input
+          tail -n +2 | sort => once: 'tail' needs the whole input
+          xz => once: this use of 'xz' may need the whole input
+          """)
+  void plans(String command, String expected) {
+    assertThat(plan(command)).isEqualTo(expected);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "date",
+        "grep a file",
+        "grep -f patterns",
+        "grep a -r",
+        "cat -",
+        "sort -R",
+        "sort -k1,1R",
+        "sort -o out",
+        "sed 's/a/b/w out'",
+        "sed 's/a/date/e'",
+        "sed 's//b/'",
+        "sed 's/a/\\x00/'",
+        "sed 's/[/]/;d/'",
+        "sed -i s/a/b/",
+        "sed h",
+        "awk '{print > \"out\"}'",
+        "awk '{print | \"sort\"}'",
+        "awk '{print rand()}'",
+        "awk '{print $1; x++}'",
+        "awk '/a/,/b/'",
+        "awk '{print $1 / 2; n = 1 / 2}'",
+        "awk '{print \"\\0\"}'",
+        "awk '{print}' file",
+        "awk -v RS= '{print}'",
+        "tr a '\\000'",
+        "tr é e",
+        "tr z-a x",
+        "tr a",
+        "tr '[=a=]' b"
+      })
+  void whatIsInDoubtRunsOnceAndIsNotReused(String command) {
+    assertThat(plan(command)).startsWith("once");
+    assertThat(planner.dependsOnlyOnInput(ShellPipeline.parse(command).orElseThrow())).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "a $X", "a \"$X\"", "a `b`", "a *", "a [x]", "a {b,c}", "a ~", "a > f", "a; b", "a && b",
+            "a || b",
+        "a |& b", "a &", "(a)", "! a", "time a", "X=1 a", "a\nb", "a |", "a 'b", "a \\", "# a"
+      })
+  void theGrammarRefusesAllElse(String command) {
+    assertThat(ShellPipeline.parse(command)).isEmpty();
+  }
+
+  @Test
+  void theGrammarReadsWordsAsBashDoes() throws IOException {
+    var random = new SplittableRandom(Seeds.seed("StandardPlannerTest"));
+    List<String> parts =
+        List.of(
+            "a", " ", " ", "'", "\"", "\\", "\\\n", "#", "$", "$'\\t'", "'|'", "é", "=", "!", "\t",
+            "\"$\"");
+    var script = new StringBuilder();
+    var expected = new StringBuilder();
+    for (int round = 0; round < 3000; round++) {
+      String command =
+          Stream.generate(() -> parts.get(random.nextInt(parts.size())))
+              .limit(random.nextInt(8))
+              .collect(Collectors.joining("", "printf '%s\\0' x ", ""));
+      ShellPipeline.parse(command)
+          .filter(pipeline -> pipeline.commands().size() == 1)
+          .ifPresent(pipeline -> {
+            ShellPipeline.Command only = pipeline.commands().getFirst();
+            for (String text : List.of(command, only.text())) {
+              script.append("eval ").append(ShellWords.quoted(text)).append('\n');
+              only.words().stream().skip(2).forEach(word -> expected.append(word).append('\0'));
+            }
+          });
+    }
+    assertThat(expected).hasSizeGreaterThan(3000);
+    assertThat(Bash.run("bash", script.toString().getBytes(UTF_8)).output())
+        .asString(UTF_8)
+        .isEqualTo(expected.toString());
+  }
+}

@@ -1,0 +1,5 @@
+/// Tests.
+@NullMarked
+package dev.millrace.instructions.pipeline;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,45 @@
+package dev.millrace.program;
+
+import java.io.IOException;
+import java.io.OutputStream;
+
+/// What a worker does for a planned pipeline (see [PipelinePlanner]): it reads the input as the
+/// command would receive it, and runs the real tools in the job's sandbox. Thread-safe.
+public interface PipelineHost {
+  /// Supplies a command's standard input.
+  interface Feed {
+    /// Writes the whole input. This may be called on another thread than the task's.
+    void writeTo(OutputStream stdin) throws IOException;
+  }
+
+  /// The call that runs the whole command once.
+  Call unsplit();
+
+  /// Like running [#unsplit], for inputs as they are stored, which may have to be unpacked.
+  void runUnsplit(PieceInput stored, OutputStream output, TaskContext context) throws IOException;
+
+  /// Writes a piece. A text file's last line gets a line feed if another file follows.
+  ///
+  /// @return whether the piece ended with a line feed of its own, so that its bytes don't depend on
+  ///   the inputs after it
+  boolean feed(PieceInput input, OutputStream target, TaskContext context) throws IOException;
+
+  /// Runs the end of the pipeline, whose exit status is the job's.
+  void runRest(String command, Feed feed, OutputStream output, TaskContext context);
+
+  /// Runs the start of the pipeline on one piece, and returns its exit status.
+  ///
+  /// @throws dev.millrace.base.MillraceException PROGRAM_FAILED if a stage fails, unless that is
+  ///   the last stage and its status is 1
+  int runPrefix(String command, Feed feed, OutputStream output, TaskContext context);
+
+  /// Returns the output of a script that examines the standard tools. It is cached until they
+  /// change.
+  String probeTools(String script, TaskContext context);
+
+  /// Fails the task if it has taken longer than the job allows.
+  void checkTime(TaskContext context);
+
+  /// Fails as the whole command would, if its last stage is a `grep` that has found nothing.
+  void requireNoMatchAccepted();
+}

@@ -1,0 +1,204 @@
+package dev.millrace.sql.csv;
+
+import dev.millrace.sql.Answers;
+import dev.millrace.sql.Answers.Question;
+import dev.millrace.sql.ColumnCheck;
+import dev.millrace.sql.plan.Usage;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/// Derives the [ColumnCheck]s of one table column from the surveys of its files.
+///
+/// @param files the files that have the column
+/// @param tallies the column's cells in each of those files
+record CsvChecks(TableColumn column, List<FileSurvey> files, List<CellTally> tallies) {
+  /// Matches a timestamp in UTC.
+  private static final String IN_UTC = Cells.ISO_TIMESTAMP + "(?:Z|[-+]00(?::?00)?)";
+
+  /// @param variable see [DirectScan#patternVariable]
+  /// @param severalTables whether the query may match the column with one of another table
+  List<ColumnCheck> checks(String variable, boolean severalTables, Runnable cancellationCheck) {
+    List<ColumnCheck> checks = new ArrayList<>();
+    boolean sampled = !files.stream().allMatch(FileSurvey::scannedAllRows);
+    CellType type = column.question().isPresent() ? CellType.UNKNOWN : column.type();
+    if (type == CellType.TIMESTAMPTZ) {
+      Optional<MixedColumn.Cell> local =
+          tallies.stream().flatMap(it -> it.firstWithOffset().stream()).findFirst();
+      if (local.isPresent()) {
+        checks.addAll(
+            zoneChecks(
+                column.name(),
+                place(local.get()),
+                tallies.stream().anyMatch(CellTally::hasFractionalOffsets),
+                /* hasLocalTimes= */ true));
+      } else if (sampled) {
+        checks.add(
+            new ColumnCheck.LaterRows(
+                column.name(), Set.of(Usage.LOCAL_TIME, Usage.UTC_BUCKET), variable, IN_UTC));
+      }
+    }
+    if (isAnswered(Question.COLUMN)) {
+      return checks;
+    }
+    if (type == CellType.VARCHAR) {
+      orderQuestion()
+          .ifPresent(text ->
+              checks.add(new ColumnCheck.Established(column.name(), Set.of(Usage.ORDER), text)));
+    }
+    long styles =
+        tallies.stream()
+            .mapToLong(CellTally::spellingStyles)
+            .reduce(NumberSpellings.ALL_STYLES, (a, b) -> a & b);
+    if (type == CellType.DOUBLE && (styles == 0 || sampled || severalTables)) {
+      checks.add(new NumberSpellings(column, files, styles, variable, cancellationCheck));
+    }
+    if (type == CellType.VARCHAR
+        && severalTables
+        && tallies.stream().anyMatch(CellTally::hasAmounts)) {
+      checks.add(new NumberSpellings(column, files, /* styles= */ 0, variable, cancellationCheck));
+    }
+    dateNumberQuestion()
+        .ifPresent(text ->
+            checks.add(new ColumnCheck.Established(column.name(), Set.of(Usage.DATE), text)));
+    return checks;
+  }
+
+  private boolean isAnswered(Question question) {
+    return files.stream().allMatch(it -> it.file().answer(question, column.name()).isPresent());
+  }
+
+  /// The question to ask if a query takes this numeric column for dates.
+  Optional<String> dateNumberQuestion() {
+    if (!column.type().numeric() || isAnswered(Question.COLUMN) || !hasDateNumbers()) {
+      return Optional.empty();
+    }
+    return examples()
+        .findFirst()
+        .map(CellTally.Example::cell)
+        .map(cell ->
+            "%s: column %s: the query expects a date, but %s: add --answer %s"
+                .formatted(
+                    cell.file(),
+                    column.name(),
+                    DateNumbers.describe(cell),
+                    dateAnswer(column.name())));
+  }
+
+  private boolean hasDateNumbers() {
+    return tallies.stream()
+        .filter(it -> it.count(CellType.DOUBLE) > 0)
+        .allMatch(it -> it.dateNumbers().arePlausible());
+  }
+
+  /// The question to ask if a query sorts this text column, whose cells are mostly numbers or
+  /// dates.
+  private Optional<String> orderQuestion() {
+    boolean amounts = CellTally.areMostlyAmounts(tallies) && !CellTally.sortLikeNumbers(tallies);
+    boolean dates =
+        amounts
+            ? hasDateNumbers() && tallies.stream().anyMatch(it -> it.count(CellType.TIMESTAMP) > 0)
+            : MixedColumn.of(column.name(), tallies)
+                .filter(it -> it.type().equals("TIMESTAMP"))
+                .isPresent();
+    boolean datesAreText =
+        files.stream()
+            .anyMatch(
+                it -> it.file().answer(Question.DATES, column.name()).equals(Optional.of("text")));
+    if (dates ? datesAreText : !amounts) {
+      return Optional.empty();
+    }
+    // Show a cell that the answer would turn into NULL, or else one that it would change.
+    CellType usual = dates ? CellType.TIMESTAMP : CellType.DOUBLE;
+    Stream<MixedColumn.Cell> outliers =
+        examples()
+            .filter(it -> it.kind() != usual)
+            .map(CellTally.Example::cell)
+            .sorted(Comparator.comparing(it -> Amount.parse(it.value()) != null));
+    return Stream.of(
+            outliers,
+            tallies.stream().flatMap(it -> it.firstMarker().stream()),
+            examples().map(CellTally.Example::cell))
+        .flatMap(cells -> cells)
+        .findFirst()
+        .map(cell -> orderQuestion(column.name(), place(cell), dates));
+  }
+
+  /// Returns this column with a question if the user's answer would mix different units in it.
+  TableColumn withUnitsChecked() {
+    Map<String, MixedColumn.Cell> units = new LinkedHashMap<>();
+    tallies.forEach(it -> it.units().forEach(units::putIfAbsent));
+    if (units.size() < 2) {
+      return column;
+    }
+    List<MixedColumn.Cell> cells = List.copyOf(units.values());
+    String question =
+        "%s, but in %s, %s: convert the cells to one unit, or add --answer %s"
+            .formatted(
+                place(cells.getFirst()),
+                cells.get(1).file(),
+                cells.get(1).describe(),
+                Answers.forColumn(Question.COLUMN, column.name(), "text"));
+    return new TableColumn(
+        column.name(), column.type(), column.files(), column.mixed(), Optional.of(question));
+  }
+
+  private Stream<CellTally.Example> examples() {
+    return tallies.stream().flatMap(it -> it.examples().stream());
+  }
+
+  private String place(MixedColumn.Cell cell) {
+    return "%s: column %s: %s".formatted(cell.file(), column.name(), cell.describe());
+  }
+
+  /// Words the question about sorting a text column.
+  ///
+  /// @param place the file, the column and a cell
+  static String orderQuestion(String column, String place, boolean dates) {
+    return "%s, so the column is text, and the query would %s: add --answer %s or %s (compare them as text)"
+        .formatted(
+            place,
+            dates ? "not compare its cells by date" : "put 120 before 99",
+            dates ? dateAnswer(column) : numberAnswer(column),
+            Answers.forColumn(Question.COLUMN, column, "text"));
+  }
+
+  static String numberAnswer(String column) {
+    return Answers.forColumn(Question.COLUMN, column, "number")
+        + " (read numbers without $, % or units, and other cells as NULL)";
+  }
+
+  static String dateAnswer(String column) {
+    return Answers.forColumn(Question.COLUMN, column, "date")
+        + " (read dates and spreadsheet date numbers, and other cells as NULL)";
+  }
+
+  /// Returns the checks for a column of timestamps that aren't in UTC.
+  ///
+  /// @param place the file, the column and a cell
+  /// @param fractional whether some offset isn't a whole number of hours
+  /// @param hasLocalTimes whether the column can also be read as the local times that it shows
+  static List<ColumnCheck> zoneChecks(
+      String column, String place, boolean fractional, boolean hasLocalTimes) {
+    String asWritten =
+        hasLocalTimes
+            ? "zone=as-written (use the local time in each cell, without its offset) or "
+            : "";
+    return List.of(
+        new ColumnCheck.Established(
+            column,
+            fractional ? Set.of(Usage.LOCAL_TIME, Usage.LOCAL_MINUTE) : Set.of(Usage.LOCAL_TIME),
+            "%s, whose day and hour depend on the time zone: start the query with a zone, as in set timezone = 'Europe/Berlin'; or add --answer %szone=UTC"
+                .formatted(place, asWritten)),
+        new ColumnCheck.Established(
+            column,
+            Set.of(Usage.UTC_BUCKET),
+            "%s, and time_bucket ignores the query's time zone: pass the zone as its third argument, or use date_trunc"
+                .formatted(place)));
+  }
+}

@@ -1,0 +1,188 @@
+package dev.millrace.sql.job;
+
+import static java.util.stream.Collectors.joining;
+
+import com.fasterxml.jackson.core.JacksonException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import dev.millrace.base.ByteUnits;
+import dev.millrace.sql.Column;
+import dev.millrace.sql.ColumnCheck;
+import dev.millrace.sql.SqlQuotes;
+import dev.millrace.sql.engine.Engine;
+import dev.millrace.sql.plan.ColumnUse;
+import dev.millrace.sql.plan.ColumnUse.Origin;
+import dev.millrace.sql.plan.PlanReader;
+import dev.millrace.sql.plan.Usage;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Stops a statement with a question if it uses a column in a way that one of the column's
+/// [ColumnCheck]s affects. A query whose columns have no checks costs nothing here. Not
+/// thread-safe.
+///
+/// DuckDB can't serialize a plan that reads CSV. While a statement is planned, each view is
+/// therefore hidden behind an empty temporary table with the same name and columns.
+final class ColumnChecks {
+  private static final String PLAN_FILE = Engine.SCRATCH + "plan";
+  private static final int MAX_PLAN_BYTES = (int) (16 * ByteUnits.MIB);
+
+  /// Defers the loading of Jackson until a query needs its plan read.
+  private static final class Json {
+    static final ObjectMapper MAPPER = new ObjectMapper();
+  }
+
+  private final Engine engine;
+  private final Map<String, List<Column>> views = new LinkedHashMap<>();
+  private final Map<Origin, List<ColumnCheck>> checks = new LinkedHashMap<>();
+  private Optional<String> zone = Optional.empty();
+  private @Nullable PlanReader reader;
+
+  /// Whether an earlier statement may have copied rows from the views.
+  private boolean rowsWereRead;
+
+  ColumnChecks(Engine engine) {
+    this.engine = engine;
+  }
+
+  /// Registers the view for a file name, folder or pattern.
+  void add(String table, List<Column> columns, List<ColumnCheck> ofColumns) {
+    views.put(table, columns);
+    for (ColumnCheck check : ofColumns) {
+      checks
+          .computeIfAbsent(
+              new Origin(table, check.column().toLowerCase(Locale.ROOT)), _ -> new ArrayList<>())
+          .add(check);
+    }
+  }
+
+  /// Sets the query's time zone to the one in the user's answer.
+  void setZone(String name) throws IOException {
+    engine.execute("SET TimeZone = " + SqlQuotes.string(name));
+    zone = Optional.of(name);
+  }
+
+  /// Checks a statement just before it runs. Call this for each statement in turn.
+  ///
+  /// @param sql the whole query
+  /// @throws dev.millrace.base.MillraceException BAD_INPUT with the question
+  void require(String statement, String sql) throws IOException {
+    if (checks.values().stream()
+        .flatMap(List::stream)
+        .flatMap(check -> check.usages().stream())
+        .distinct()
+        .noneMatch(usage -> usage.mayOccurIn(sql))) {
+      return;
+    }
+    for (ColumnUse use : uses(statement)) {
+      List<ColumnCheck> together =
+          use.columns().stream().flatMap(column -> checksOf(column, use.usage())).toList();
+      for (Origin column : use.columns()) {
+        for (ColumnCheck check : checksOf(column, use.usage()).toList()) {
+          Optional<String> question =
+              check.question(together, (variable, pattern) -> guard(column, variable, pattern));
+          if (question.isPresent()) {
+            throw EngineErrors.question(question.get());
+          }
+        }
+      }
+    }
+    rowsWereRead |= !statement.matches("(?is)set\\b.*|create\\s+(?:view|macro)\\b.*");
+  }
+
+  private Stream<ColumnCheck> checksOf(Origin column, Usage usage) {
+    return checks.getOrDefault(column, List.of()).stream()
+        .filter(check -> check.usages().contains(usage));
+  }
+
+  private void guard(Origin column, String variable, String pattern) throws IOException {
+    engine.execute(
+        "SET VARIABLE %s = %s"
+            .formatted(SqlQuotes.identifier(variable), SqlQuotes.string(pattern)));
+    if (rowsWereRead) {
+      engine.execute(
+          "SELECT count(%s)::VARCHAR, '' FROM %s"
+              .formatted(
+                  SqlQuotes.identifier(column.column()), SqlQuotes.identifier(column.table())));
+    }
+  }
+
+  private List<ColumnUse> uses(String statement) throws IOException {
+    if (reader == null) {
+      reader = new PlanReader(views.keySet(), zone);
+    }
+    PlanReader plans = reader;
+    JsonNode result = plan(statement);
+    if (result.path("error_type").asText().matches("binder|catalog|parser")) {
+      // Running the statement will report the mistake.
+      return List.of();
+    }
+    return plans
+        .read(result.path("plans").path(0))
+        .orElseGet(() -> presumedUses(statement, plans.hasZone()));
+  }
+
+  /// Returns the result of `json_serialize_plan`, or a missing node if it is too large.
+  private JsonNode plan(String statement) throws IOException {
+    var create = new StringBuilder();
+    var drop = new StringBuilder();
+    views.forEach((table, columns) -> {
+      String name = SqlQuotes.identifier(table);
+      String declared =
+          columns.stream()
+              .map(column -> SqlQuotes.identifier(column.name()) + " " + column.type())
+              .collect(joining(", "));
+      create.append("CREATE TEMP TABLE %s (%s); ".formatted(name, declared));
+      drop.append("; DROP TABLE temp.main.").append(name);
+    });
+    engine.execute(
+        "%sCOPY (SELECT encode(json_serialize_plan(%s, optimize := false)::VARCHAR)) TO '%s' (FORMAT blob)%s"
+            .formatted(create, SqlQuotes.string(statement), PLAN_FILE, drop));
+    var bytes =
+        new ByteArrayOutputStream() {
+          @Override
+          public synchronized void write(byte[] block, int offset, int length) {
+            super.write(block, offset, Math.min(length, MAX_PLAN_BYTES - size()));
+          }
+        };
+    engine.read(PLAN_FILE, bytes);
+    try {
+      return Json.MAPPER.readTree(bytes.toByteArray());
+    } catch (JacksonException _) {
+      return MissingNode.getInstance();
+    }
+  }
+
+  /// Presumes the worst of a statement that has no plan, such as a `PIVOT`: each column that it
+  /// names counts as sorted, grouped and divided into days, unless it is only added up or
+  /// converted.
+  private List<ColumnUse> presumedUses(String statement, boolean hasZone) {
+    Set<Origin> named = new LinkedHashSet<>();
+    for (Origin column : checks.keySet()) {
+      String mention =
+          "(?iu)(?<!(?:sum|avg|count|try_cast)\\(\"?)(?<!\\w)%s(?!\\w)"
+              .formatted(Pattern.quote(column.column()));
+      if (Pattern.compile(mention).matcher(statement).find()) {
+        named.add(column);
+      }
+    }
+    List<ColumnUse> uses = new ArrayList<>(List.of(new ColumnUse(Usage.EQUALITY, named)));
+    uses.add(new ColumnUse(Usage.ORDER, named));
+    if (!hasZone) {
+      uses.add(new ColumnUse(Usage.LOCAL_TIME, named));
+    }
+    return uses;
+  }
+}

@@ -1,0 +1,106 @@
+package dev.millrace.worker.executable;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.ErrorInfo;
+import dev.millrace.base.Failures;
+import dev.millrace.base.MillraceException;
+import dev.millrace.model.ProgramSettings;
+import dev.millrace.program.Call;
+import dev.millrace.program.PieceInput;
+import dev.millrace.program.PipelineHost;
+import dev.millrace.program.TaskContext;
+import dev.millrace.worker.cut.InputCutter;
+import dev.millrace.worker.cut.InputSlice;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+
+/// Runs the parts of a planned pipeline that need the real tools, in the job's sandbox.
+///
+/// @param unsplit runs the whole command
+/// @param unsplitWithUnpacking does the same for inputs as they are stored
+/// @param cutter doesn't cut, and only tells text from other inputs
+record SandboxedPipelineHost(
+    ExecutableCall unsplit,
+    Call unsplitWithUnpacking,
+    InputCutter cutter,
+    Shell shell,
+    ProgramSettings settings)
+    implements PipelineHost {
+  /// The folders on the sandbox's `PATH`. Installing or updating a tool changes a folder's time.
+  private static final List<Path> TOOL_FOLDERS =
+      Stream.of("/usr/local/bin", "/usr/bin", "/etc/alternatives").map(Path::of).toList();
+
+  /// The latest probe's output for each locale.
+  private static final Map<Map<String, String>, Probe> PROBES = new ConcurrentHashMap<>();
+
+  private record Probe(List<Long> folderTimes, String output) {}
+
+  @Override
+  public void runUnsplit(PieceInput stored, OutputStream output, TaskContext context)
+      throws IOException {
+    var _ = unsplitWithUnpacking.run(stored, output, context);
+  }
+
+  @Override
+  public boolean feed(PieceInput input, OutputStream target, TaskContext context)
+      throws IOException {
+    List<InputSlice> slices =
+        input.segments().stream().map(segment -> cutter.slice(input, segment, context)).toList();
+    var feed = new PieceFeed(input, slices, context.inputCount() - 1, context.buffer());
+    feed.writeTo(target);
+    return feed.endedWithLineFeed();
+  }
+
+  @Override
+  public void runRest(String command, Feed feed, OutputStream output, TaskContext context) {
+    shell.run(command, /* input= */ "", feed::writeTo, output, context);
+  }
+
+  @Override
+  public int runPrefix(String command, Feed feed, OutputStream output, TaskContext context) {
+    return shell.runPart(command, feed::writeTo, output, context);
+  }
+
+  @Override
+  public String probeTools(String script, TaskContext context) {
+    List<Long> times = TOOL_FOLDERS.stream().map(folder -> folder.toFile().lastModified()).toList();
+    Probe probe = PROBES.get(settings.environment());
+    if (probe == null || !probe.folderTimes().equals(times)) {
+      var output = new ByteArrayOutputStream();
+      // A tool that is missing or fails shows in the output.
+      Failures.tolerating(
+          ErrorCode.PROGRAM_FAILED, () -> shell.runPart(script, _ -> {}, output, context));
+      probe = new Probe(times, output.toString(ISO_8859_1));
+      PROBES.put(settings.environment(), probe);
+    }
+    return probe.output();
+  }
+
+  @Override
+  public void checkTime(TaskContext context) {
+    long limitMillis = shell.requestedLimits(context).times(context.limitFactor()).timeMillis();
+    if (context.elapsedMillis() > limitMillis) {
+      throw new MillraceException(
+              ErrorCode.LIMIT_HIT,
+              "program: it took longer than " + limitMillis + " ms: allow more with --time")
+          .with(ErrorInfo.REASON, "time-limit");
+    }
+  }
+
+  @Override
+  public void requireNoMatchAccepted() {
+    if (!settings.accepts(1)) {
+      throw RunFailures.programError("program", "exit code 1", RunFailures.NO_MATCH_REMEDY)
+          .with(ErrorInfo.REASON, "exit-code")
+          .with("exitCode", 1);
+    }
+  }
+}
