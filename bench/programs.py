@@ -130,7 +130,7 @@ class ProgramBench:
         programs = {
             "`compress`": instruction("compress"),
             "`grep the`": instruction("grep", "the"),
-            "`--exec 'tr a-z A-Z'`": {"command": "tr a-z A-Z"},
+            "`--exec 'tr a-z A-Z' --split auto`": {"command": "tr a-z A-Z", "cut": {"format": "auto"}},
         }
         for name, program in programs.items():
             say(f"first output: {name}")
@@ -145,7 +145,7 @@ class ProgramBench:
         programs = {
             "`compress --level 9`": instruction("compress", "--level", "9"),
             "`sort`": instruction("sort"),
-            "`--exec 'gzip -5'`": {"command": "gzip -5"},
+            "`--exec 'gzip -5' --split auto`": {"command": "gzip -5", "cut": {"format": "auto"}},
         }
         for name, program in programs.items():
             say(f"eta: {name}")

@@ -164,7 +164,8 @@ class Millrace(Store):
     def up(self, number: int, *options: str) -> None:
         """Starts a node on a machine behind a line."""
         place = ["--listen", self.host(number), "--label", f"machine=m{number}"]
-        self.spawn(number, self.launcher, "up", *place, *options)
+        # All stores are measured over plain HTTP.
+        self.spawn(number, self.launcher, "up", *place, "--set", "api.plain-http=on", *options)
 
     def found(self) -> None:
         self.up(1, "--cluster")

@@ -233,7 +233,13 @@ def call(node: Node, case: Case) -> dict[str, Result]:
     """Runs an instruction. Packed bytes depend on the pieces and the time, so their content is compared."""
     name, *arguments = shlex.split(case.inputs[0].rpartition(" | ")[2])
     place = {"split": f"out/{uuid.uuid4()}/", "compress": f"out/{uuid.uuid4()}"}.get(name, "")
-    progress = node.run(instruction(name, *arguments), case.files, place)
+    try:
+        progress = node.run(instruction(name, *arguments), case.files, place)
+    except Refused as refusal:
+        # Since release 0.9.0, `compress` needs this option for several files. Earlier releases don't have it.
+        if "--join" not in str(refusal):
+            raise
+        progress = node.run(instruction(name, *arguments, "--join"), case.files, place)
     output: object
     if name in ("split", "archive"):
         files = dict(node.folder(place)) if place else members(".zip", node.output(progress))
