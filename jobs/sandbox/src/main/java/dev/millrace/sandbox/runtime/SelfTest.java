@@ -86,8 +86,9 @@ final class SelfTest {
 
   /// A script that needs 256 MiB, because `tail` keeps that one long line in memory. Here and in
   /// the next script, `sleep` leaves time for a limit that is enforced by polling to take effect.
+  /// It is skipped if the kernel has killed `tail`, because the test would then wait for a poll.
   private static final String EAT_MEMORY =
-      "{ head -c 256M /dev/zero; sleep 20; } | tail -n 1 > /dev/null";
+      "{ head -c 256M /dev/zero && sleep 20; } | tail -n 1 > /dev/null";
 
   private static final String FILL_SCRATCH = "head -c 2M /dev/zero > fill; sleep 20";
   private static final String FORK =
@@ -139,16 +140,17 @@ final class SelfTest {
   SandboxReport run(List<Property> lacking) {
     long startMillis = startMillis();
     // The CPU test's program starts first, and runs alongside the other tests.
-    try (RunningProgram cpuTestProgram = start.start(request(CPU_TEST_LIMITS, BURN_CPU))) {
+    try (SupervisedProcess cpuTestProgram = start.start(request(CPU_TEST_LIMITS, BURN_CPU))) {
       List<Property> found = new ArrayList<>(lacking);
       found.addAll(
           switch (start) {
             case BubblewrapStarter bubblewrap -> testIsolation(bubblewrap, startMillis);
             case LandlockStarter launched -> testIsolation(launched);
           });
+      Property cpuLimit = testCpuLimit(cpuTestProgram);
       found.add(testMemoryLimit());
       found.add(testProcessLimit(startMillis));
-      found.add(testCpuLimit(cpuTestProgram));
+      found.add(cpuLimit);
       found.add(testKill());
       if (start instanceof BubblewrapStarter bubblewrap && new SandboxReport(found).complete()) {
         found.add(testReuse(bubblewrap));
@@ -429,20 +431,25 @@ final class SelfTest {
             outcome.end());
   }
 
-  private Property testCpuLimit(RunningProgram cpuTestProgram) {
-    SandboxEnd end = cpuTestProgram.await();
-    long throttled =
-        cpuTestProgram instanceof SupervisedProcess supervised ? supervised.throttledPeriods() : 0;
+  /// Waits until the program has been throttled, or has ended. It is then killed, because it would
+  /// need a second to finish within its quota.
+  private Property testCpuLimit(SupervisedProcess cpuTestProgram) {
+    while (cpuTestProgram.throttledPeriods() == 0 && !cpuTestProgram.hasEnded()) {
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
+    }
+    long throttled = cpuTestProgram.throttledPeriods();
     String tried = "keep two processors busy where 3 % of one are allowed";
-    return throttled > 0
-        ? Property.held(
-            IsolationProperty.PROCESSOR_LIMIT.title(),
-            tried + ": held back " + throttled + " times")
-        : limitNotEnforced(
-            IsolationProperty.PROCESSOR_LIMIT,
-            Controller.CPU,
-            tried + ", and it ended with " + end,
-            end);
+    if (throttled > 0) {
+      cpuTestProgram.kill();
+      return Property.held(
+          IsolationProperty.PROCESSOR_LIMIT.title(), tried + ": held back " + throttled + " times");
+    }
+    SandboxEnd end = cpuTestProgram.await();
+    return limitNotEnforced(
+        IsolationProperty.PROCESSOR_LIMIT,
+        Controller.CPU,
+        tried + ", and it ended with " + end,
+        end);
   }
 
   /// Reports a limit whose test failed. The limit counts as optional only if it is the CPU limit

@@ -502,6 +502,11 @@ public final class SupervisedProcess implements RunningProgram {
     return closed;
   }
 
+  /// Whether [#await] would return at once.
+  public boolean hasEnded() {
+    return end.isDone();
+  }
+
   @Override
   public void close() {
     synchronized (this) {
