@@ -141,9 +141,11 @@ final class RollingUpgradeTest {
   }
 
   private static void assertCommandIsExact(Cli cli, String output) throws Exception {
-    Cli.Result run = cli.run("run", "--exec", "wc -c", "mr://lab/large", "-o", "mr://" + output);
+    shell(cli, "seq 2000000 | \"$MILLRACE\" put - " + output + ".in");
+    Cli.Result run =
+        cli.run("run", "--exec", "wc -l", "mr://" + output + ".in", "-o", "mr://" + output);
     assertThat(run.status()).as(run.err()).isZero();
-    shell(cli, "\"$MILLRACE\" cat " + output + " | cmp - <(wc -c < files/large)");
+    assertThat(Cluster.ends(cli, 0, "cat", output)).isEqualTo("2000000\n");
   }
 
   private static void assertNoClobberWorks(Cli cli) throws Exception {
