@@ -2,6 +2,7 @@ package dev.millrace.node.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.millrace.base.ErrorCode;
 import dev.millrace.client.Jobs;
 import dev.millrace.client.Jobs.JobRequest;
 import dev.millrace.client.Jobs.PrefixInput;
@@ -77,7 +78,7 @@ final class JobAuditTest {
 
       assertThat(job.state()).isEqualTo(JobState.FAILED);
       assertThat(AuditHistory.of(lab.asHome(), "data/out/a")).containsExactly("anna put");
-      assertThat(AuditHistory.of(lab.asHome(), "data/out/b")).isEmpty();
+      Lab.assertFails(ErrorCode.NO_SUCH_RECORD, () -> AuditHistory.of(lab.asHome(), "data/out/b"));
     }
   }
 

@@ -204,6 +204,7 @@ final class RouteRightsTest {
           "GET /links?all=true",
           "GET /links/{link}",
           "POST /links/{link} {'limit':1}",
+          "POST /links/{link}/resume",
           "DELETE /links/{link}",
           "GET /why/{bucket}?key={key}",
           "POST /kept-versions/{bucket} {'key':'{key}','untilMillis':1}",

@@ -3,12 +3,18 @@ package dev.millrace.node.console;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.millrace.base.Clock;
+import dev.millrace.client.PublicLinks;
 import dev.millrace.client.operation.LinkOperations;
 import dev.millrace.client.operation.LinkOperations.CreateLink;
 import dev.millrace.model.BucketName;
+import dev.millrace.model.ListRequest;
 import dev.millrace.node.console.ConsoleUser.Answer;
+import dev.millrace.testkit.SettableClock;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.SequenceInputStream;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.Base64;
@@ -28,12 +34,13 @@ final class ShareLinksTest {
   private static final String NAME = "<b>\"x\"\r\n&.html";
 
   @TempDir Path home;
+  private final SettableClock clock = new SettableClock(Clock.system().currentMillis());
   private ConsoleNode console;
   private ConsoleUser stranger;
 
   @BeforeEach
   void start() {
-    console = new ConsoleNode(home);
+    console = new ConsoleNode(home, clock);
     stranger = console.stranger();
     console.node().files().createBucket(LAB, Optional.empty());
     console.put("lab", "ward/scans/" + NAME, "0123456789");
@@ -101,6 +108,78 @@ final class ShareLinksTest {
     Answer file = stranger.get(scans.one("a.file").attr("href"), unlocked);
     assertThat(stranger.get(file.one("a.button:contains(Download)").attr("href"), unlocked).body())
         .isEqualTo("0123456789");
+  }
+
+  @Test
+  void aLinkStopsWhenItsExpiryPasses() {
+    String url = share("ward/", 0, "") + "?download=1";
+    clock.advanceMillis(LinkOperations.USUAL_LIFE_MILLIS - 1000);
+    assertThat(stranger.get(url).status()).isEqualTo(200);
+    clock.advanceMillis(2000);
+    assertThat(stranger.get(url).status()).isEqualTo(410);
+    assertThat(stranger.get(url, BROWSER).text()).contains("expired").doesNotContain("ward");
+  }
+
+  private String uploadLink() {
+    var request =
+        new LinkOperations.CreateUploadLink(
+            LAB, "ward/", 9, 999, Optional.empty(), Optional.empty());
+    return URI.create(
+            console.node().call(LinkOperations.CREATE_UPLOAD_LINK, request).url().orElseThrow())
+        .getPath();
+  }
+
+  @Test
+  void anUploadLinkNeverNamesItsFolder() {
+    String url = uploadLink();
+    for (String query :
+        List.of("", "?plan=0", "?download=1", "?path=scans/&plan=0", "/page", "/thumbnail")) {
+      for (Answer answer : List.of(stranger.get(url + query), stranger.get(url + query, BROWSER))) {
+        assertThat(answer.text() + answer.response().headers()).as(query).doesNotContain("ward");
+      }
+    }
+  }
+
+  @Test
+  void filesOfTheSameNameAreAllStoredEvenIfTheyArriveAtOnce() {
+    String first = uploadLink();
+    String second = uploadLink();
+    InputStream slow =
+        new SequenceInputStream(
+            new InputStream() {
+              @Override
+              public int read() {
+                assertThat(stranger.put(second + "/a.txt", "fast").status()).isEqualTo(201);
+                return -1;
+              }
+
+              @Override
+              public int read(byte[] bytes, int offset, int length) {
+                return read();
+              }
+            },
+            new ByteArrayInputStream("slow".getBytes(UTF_8)));
+    console
+        .node()
+        .service()
+        .links()
+        .open(
+            first.substring(first.lastIndexOf('/') + 1),
+            new PublicLinks.Visitor("", Optional.empty(), Optional.empty()))
+        .inbox()
+        .orElseThrow()
+        .add("a.txt", 4, slow);
+    stranger.put(first + "/scans", "like a folder");
+    stranger.put(first + "?folder=a.txt/&name=b", "like a file");
+
+    assertThat(console.node().files().list(ListRequest.all(LAB, "ward/")).entries())
+        .map(it -> it.key().value())
+        .containsExactlyInAnyOrder(
+            "ward/a.txt",
+            "ward/a (2).txt",
+            "ward/a.txt (2)/b",
+            "ward/scans (2)",
+            "ward/scans/" + NAME);
   }
 
   private static String basic(String password) {

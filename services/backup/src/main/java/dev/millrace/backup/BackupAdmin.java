@@ -277,7 +277,7 @@ public final class BackupAdmin {
     catalogRecords.requireFormat(
         request.find().isPresent() ? FeatureFormat.RELEASE_05 : FeatureFormat.MOVES);
     SnapshotFolder folder = master.folder(request);
-    audit.record(caller, "read-backup", request.target() + " " + request.folder().orElse(""));
+    audit.record(caller, "list-backup", request.target() + " " + request.folder().orElse(""));
     return folder;
   }
 
@@ -301,7 +301,7 @@ public final class BackupAdmin {
     BackupTask task = scheduler.start(request);
     audit.record(
         caller,
-        files.dryRun() ? "read-backup" : "get-backup",
+        files.dryRun() ? "list-backup" : "get-backup",
         "%s %s %s%s"
             .formatted(
                 request.target(), files.from(), files.to(), files.replace() ? " replace" : ""));

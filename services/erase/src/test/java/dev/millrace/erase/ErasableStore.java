@@ -142,6 +142,7 @@ final class ErasableStore extends MemoryEngine {
                 this::jobs,
                 guard,
                 _ -> Optional.empty(),
+                _ -> Optional.empty(),
                 audit,
                 new Passwords(random),
                 keys,

@@ -166,7 +166,6 @@ public final class FrontendService implements Access, AutoCloseable {
     var throttle = new PasswordThrottle(parts.clock());
     Supplier<String> publicUrl = () -> parts.publicUrl().get().orElse("");
     this.audit = new Audit(records, duties, parts.ids());
-    new AuditReader(records, audit).addTo(handlers, exports);
     new AuditExpiry(records, audit, parts.clock()).addTo(handlers);
     this.guard = newGuard(parts);
     guard.addTo(handlers);
@@ -194,6 +193,7 @@ public final class FrontendService implements Access, AutoCloseable {
             publicUrl,
             () -> s3Endpoint,
             accessRules);
+    new AuditReader(records, audit, accounts::nameOf).addTo(handlers, exports);
     this.s3 = new S3Guard(this, accounts, accessRules, addEvents(parts), audit, parts.clock());
     s3.addTo(handlers);
     addAccessReviews(parts, records, accessRules);
@@ -206,6 +206,7 @@ public final class FrontendService implements Access, AutoCloseable {
                 engine::jobs,
                 guard,
                 accounts::callerWithoutShares,
+                accounts::idOf,
                 audit,
                 passwords,
                 parts.keys(),

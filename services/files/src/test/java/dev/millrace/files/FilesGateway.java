@@ -68,7 +68,7 @@ public final class FilesGateway implements Access {
     var throttle = new PasswordThrottle(clock);
     var rules = new AccessRules(catalog, clock);
     audit = Audit.shortLived(records, clock, store.ids);
-    new AuditReader(records, audit).addTo(handlers, exports);
+    new AuditReader(records, audit, _ -> Optional.empty()).addTo(handlers, exports);
     accounts =
         new Accounts(
             new Accounts.Parts(
@@ -99,6 +99,7 @@ public final class FilesGateway implements Access {
                 store::jobs,
                 guard,
                 accounts::callerWithoutShares,
+                accounts::idOf,
                 audit,
                 passwords,
                 store.keys,

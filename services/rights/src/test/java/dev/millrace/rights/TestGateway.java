@@ -53,7 +53,7 @@ public final class TestGateway implements Access {
     var records = new Records(store.catalog);
     var exports = new Exports(records, handlers);
     audit = Audit.shortLived(records, store.clock, store.ids);
-    new AuditReader(records, audit).addTo(handlers, exports);
+    new AuditReader(records, audit, _ -> Optional.empty()).addTo(handlers, exports);
     new AuditExpiry(records, audit, store.clock).addTo(handlers);
     rules = new AccessRules(store.catalog, store.clock);
     parts =

@@ -323,6 +323,14 @@ public final class FileLinks {
     }
   }
 
+  /// Resumes a suspended link, whichever files it then serves.
+  void resumeAnyway(Row<StoredLink> row) {
+    StoredLink link = row.value();
+    records.change(
+        StoredLink.KIND.replace(row, link.with(link.target().withSuspension(Optional.empty()))),
+        StoredLink.VACATED.delete(vacatedKey(row.key())));
+  }
+
   /// Returns whether a vacated name has files again, and only ones that it had before.
   private boolean isRestored(KeyScope name, VacatedLink vacated) {
     return versions

@@ -106,10 +106,12 @@ final class LinkAccess implements PublicLinks.OpenLink {
     String fullPath = target.bucket() + "/" + target.path();
     String name = target.folder() ? fullPath.substring(0, fullPath.length() - 1) : fullPath;
     // The sharer is left out if it is the built-in administrator. The name shown defaults to the
-    // last segment of the shared path.
+    // last segment of the shared path. An upload link hides it, because it may be a patient's.
     return new About(
         link.userId().equals(Caller.HOME.id()) ? Optional.empty() : Optional.of(link.userName()),
-        target.name().orElse(name.substring(name.lastIndexOf('/') + 1)),
+        link.uploads().isPresent()
+            ? "upload"
+            : target.name().orElse(name.substring(name.lastIndexOf('/') + 1)),
         target.folder(),
         link.terms().expiresMillis(),
         link.terms().limit(),

@@ -14,6 +14,7 @@ import dev.millrace.records.audit.Audit;
 import dev.millrace.records.move.Move;
 import dev.millrace.records.move.MoveParticipant;
 import dev.millrace.records.move.MovedKey;
+import dev.millrace.rights.accounts.GrantMoves;
 import dev.millrace.sharing.FileLinks.FileLink;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -72,6 +73,12 @@ public final class LinkMoves implements MoveParticipant {
     }
     List<Effect> effects = new ArrayList<>();
     changes.forEach((change, items) -> effects.add(change.effect(items)));
+    changes.entrySet().stream()
+        .filter(it -> it.getKey().outcome() == Outcome.FOLLOWS)
+        .flatMap(it -> it.getValue().getFirst().recipient().stream())
+        .distinct()
+        .forEach(to ->
+            effects.add(new Effect(Effect.PERSON, Outcome.FOLLOWS, to.name() + " keeps access.")));
     effects.addAll(changesOfAccess(move));
     return effects;
   }
@@ -124,15 +131,13 @@ public final class LinkMoves implements MoveParticipant {
   }
 
   /// Returns whether the grant that lets the link's creator share the files moves together with
-  /// them. `leaveRights()` is true if the user chose to leave permissions with the old names.
+  /// them.
   private boolean sharePermissionMovesToo(Move move, StoredLink link) {
     KeyScope scope = link.target().scope();
-    return !move.leaveRights()
-        && links.parts().callers().apply(link.userId()).stream()
-            .flatMap(creator -> creator.grants().stream())
-            .filter(grant -> grant.allows(Right.SHARE, scope.bucket(), scope.path()))
-            .anyMatch(
-                grant -> move.newNameOf(new KeyScope(scope.bucket(), grant.prefix())).isPresent());
+    return links.parts().callers().apply(link.userId()).stream()
+        .flatMap(creator -> creator.grants().stream())
+        .filter(grant -> grant.allows(Right.SHARE, scope.bucket(), scope.path()))
+        .anyMatch(grant -> GrantMoves.movesAlong(move, grant, versions));
   }
 
   private static Effect effect(Outcome outcome, StoredLink link, String what) {

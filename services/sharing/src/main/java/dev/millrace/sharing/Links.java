@@ -55,6 +55,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -82,6 +83,7 @@ public final class Links {
   /// @param jobs the job interface, without permission checks
   /// @param callers returns an account's current identity and permissions, by account id. The
   ///   permissions exclude what others have shared with the account
+  /// @param accountIds returns the id of the account that now has a name
   /// @param publicUrl this gateway's URL, without a trailing slash
   public record Parts(
       Catalog catalog,
@@ -89,6 +91,7 @@ public final class Links {
       Supplier<Jobs> jobs,
       PermissionCheck rights,
       Function<String, Optional<Caller>> callers,
+      Function<String, Optional<String>> accountIds,
       Audit audit,
       Passwords passwords,
       MasterKeys keys,
@@ -100,6 +103,7 @@ public final class Links {
   private final FileLinks fileLinks;
   private final SecureRandom random;
   private final ContendedUpdates updates = new ContendedUpdates();
+  private final Set<KeyScope> uploading = ConcurrentHashMap.newKeySet();
 
   public Links(Parts parts, SecureRandom random) {
     this.parts = parts;
@@ -134,6 +138,7 @@ public final class Links {
     handlers.add(
         LinkOperations.GET_LINK, (caller, it) -> view(caller, requireVisible(caller, it.id())));
     handlers.add(LinkOperations.CHANGE_LINK, this::change);
+    handlers.add(LinkOperations.RESUME_LINK, (caller, it) -> resume(caller, it.id()));
     handlers.addAction(LinkOperations.REVOKE_LINK, (caller, it) -> revoke(caller, it.id()));
     // Export a bundle only once, by its head. An anonymous caller's view omits the secret URL.
     exports.add(
@@ -144,6 +149,11 @@ public final class Links {
             row.value().hasRole(BundleRole.MEMBER)
                 ? List.of()
                 : List.of(view(Caller.anonymous(""), row)));
+  }
+
+  /// The keys of the files that visitors are uploading through this gateway.
+  Set<KeyScope> uploading() {
+    return uploading;
   }
 
   Parts parts() {
@@ -453,16 +463,7 @@ public final class Links {
   }
 
   private Link change(Caller caller, ChangeLink request) {
-    Row<StoredLink> visible = requireVisible(caller, request.id());
-    StoredLink current = visible.value();
-    if (!current.userId().equals(caller.id())) {
-      throw new MillraceException(
-          ErrorCode.ACCESS_DENIED,
-          "link " + request.id() + ": only its creator can change it: revoke it instead");
-    }
-    members(visible)
-        .map(Row::value)
-        .forEach(it -> requireRights(caller, it.target().scope(), it.rights()));
+    StoredLink current = requireChangeable(caller, request.id()).value();
     // A share with an account has no terms, a bundle's member takes them from the head, and an
     // upload link can't have a download limit.
     if (current.recipient().isPresent()
@@ -496,6 +497,37 @@ public final class Links {
               KIND.replace(row, link),
               parts.audit().entryAsChange(caller, "change-link", link.auditSubject(row.key(), "")));
           return view(caller, new Row<>(row.key(), row.revision(), link));
+        });
+  }
+
+  /// Finds a link that the caller created, and would still be allowed to create.
+  private Row<StoredLink> requireChangeable(Caller caller, String id) {
+    Row<StoredLink> row = requireVisible(caller, id);
+    if (!row.value().userId().equals(caller.id())) {
+      throw new MillraceException(
+          ErrorCode.ACCESS_DENIED,
+          "link " + id + ": only its creator can change it: revoke it instead");
+    }
+    members(row)
+        .map(Row::value)
+        .forEach(it -> requireRights(caller, it.target().scope(), it.rights()));
+    return row;
+  }
+
+  private Link resume(Caller caller, String id) {
+    return update(
+        id,
+        () -> {
+          Row<StoredLink> row = requireChangeable(caller, id);
+          StoredLink link = row.value();
+          if (!link.target().folder() || link.role().isPresent()) {
+            throw invalid(
+                "link " + id + ": only a link to one folder can be resumed: create a new link");
+          }
+          requireExisting(link.target(), link.worksWhenEmpty());
+          fileLinks.resumeAnyway(row);
+          parts.audit().record(caller, "resume-link", link.auditSubject(id, ""));
+          return view(caller, requireVisible(caller, id));
         });
   }
 
@@ -539,7 +571,7 @@ public final class Links {
                 && link.recipient().isEmpty())
             ? url(link)
             : Optional.empty(),
-        link.userName(),
+        accountName(link.userId(), link.userName()),
         target.bucket(),
         target.path(),
         target.version(),
@@ -552,7 +584,7 @@ public final class Links {
         link.terms().passwordHash().isPresent(),
         deleted,
         link.rights(),
-        link.recipient().map(StoredLink.Recipient::name),
+        link.recipient().map(to -> accountName(to.id(), to.name())),
         link.uploads(),
         target.bucket().equals(BucketName.RESULTS) ? target.name() : Optional.empty(),
         items.stream()
@@ -561,6 +593,13 @@ public final class Links {
             .toList(),
         link.arrivals().map(UploadVisitors::senders).orElse(List.of()),
         items.stream().map(Row::key).toList());
+  }
+
+  /// Marks the name of a removed account, because a new account may have that name.
+  private String accountName(String id, String name) {
+    return id.equals(Caller.HOME.id()) || parts.accountIds().apply(name).equals(Optional.of(id))
+        ? name
+        : "(removed account " + name + ")";
   }
 
   /// Returns a link's URL, or empty if the master key that wrapped its token has been removed from

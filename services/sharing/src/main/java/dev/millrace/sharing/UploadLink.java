@@ -15,7 +15,6 @@ import dev.millrace.client.operation.LinkOperations.Allowance;
 import dev.millrace.content.QuotaCheck;
 import dev.millrace.model.KeyPaths;
 import dev.millrace.model.KeyScope;
-import dev.millrace.model.ListRequest;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.catalog.Precondition;
 import dev.millrace.model.quota.StorageUse;
@@ -175,7 +174,15 @@ record UploadLink(
     requireValidNames(folder, name, sender);
     requireRoom(sizeBytes);
     ObjectKey key =
-        LinkErrors.hidingNames(() -> unusedKey(claimFolder(folder, sender + "\0" + batch) + name));
+        LinkErrors.hidingNames(() -> reserveKey(claimFolder(folder, sender + "\0" + batch) + name));
+    try {
+      store(key, sender, sizeBytes, body);
+    } finally {
+      links.uploading().remove(KeyScope.of(target.bucket(), key));
+    }
+  }
+
+  private void store(ObjectKey key, String sender, long sizeBytes, InputStream body) {
     var put =
         new Files.PutRequest(
             target.bucket(),
@@ -259,19 +266,24 @@ record UploadLink(
   /// Returns the first of `top` and its numbered variants that this upload has already claimed, or
   /// that is neither claimed nor in use.
   private String firstClaimableName(String top, String upload, UploadVisitors visitors) {
-    var versions = new UncheckedVersionLookup(links.parts().catalog());
     for (int number = 1; ; number++) {
       String name = KeyPaths.numbered(top, number);
-      var scope = new KeyScope(target.bucket(), target.path() + name);
       if (visitors.hasFolder(upload, name)
           || (!visitors.isClaimed(name)
-              && versions
-                  .list(scope, /* allVersions= */ true, /* after= */ Optional.empty())
-                  .findAny()
-                  .isEmpty())) {
+              && isUnused(target.path() + name.substring(0, name.length() - 1)))) {
         return name;
       }
     }
+  }
+
+  /// Whether neither a file nor a folder has this name, not even a deleted one. A visitor's file
+  /// therefore never takes the place of a deleted one.
+  private boolean isUnused(String path) {
+    var versions = new UncheckedVersionLookup(links.parts().catalog());
+    return Stream.of(path, path + "/")
+        .map(it -> new KeyScope(target.bucket(), it))
+        .allMatch(
+            it -> versions.list(it, /* allVersions= */ true, Optional.empty()).findAny().isEmpty());
   }
 
   /// Changes the link's record of its recent visitors and their folders, which `StoredLink` calls
@@ -290,23 +302,26 @@ record UploadLink(
         });
   }
 
-  /// Returns the key for `name`, or for the first of its numbered variants, that has no versions at
-  /// all. A visitor's file therefore never takes the place of a deleted one.
-  private ObjectKey unusedKey(String name) {
+  /// Returns the key for `name`, or for the first of its numbered variants, that is unused and that
+  /// no other upload through this gateway has reserved. The caller releases the reservation. An
+  /// upload through another gateway may still take the key, and the visitor's page then tries
+  /// again.
+  private ObjectKey reserveKey(String name) {
     for (int number = 1; ; number++) {
       var key = new ObjectKey(KeyPaths.numbered(target.path() + name, number));
-      // If the key has any version, that is the first entry of the listing with the key as prefix.
-      var first =
-          new ListRequest(
-              target.bucket(),
-              key.value(),
-              /* delimiter= */ "",
-              /* allVersions= */ true,
-              /* after= */ Optional.empty(),
-              /* limit= */ 1);
-      if (links.parts().files().list(first).entries().stream()
-          .noneMatch(it -> it.key().equals(key))) {
-        return key;
+      KeyScope reservation = KeyScope.of(target.bucket(), key);
+      if (links.uploading().add(reservation)) {
+        boolean unused = false;
+        try {
+          unused = isUnused(key.value());
+        } finally {
+          if (!unused) {
+            links.uploading().remove(reservation);
+          }
+        }
+        if (unused) {
+          return key;
+        }
       }
     }
   }

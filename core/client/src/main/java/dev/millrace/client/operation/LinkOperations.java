@@ -345,6 +345,14 @@ public final class LinkOperations {
               Link.class,
               "Changes the expiry, limit or password of the caller's share link")
           .withPassword();
+  public static final Operation<LinkId, Link> RESUME_LINK =
+      Operation.of(
+          "resume-link",
+          "POST /links/{id}/resume",
+          SIGNED_IN,
+          LinkId.class,
+          Link.class,
+          "Makes the caller's suspended link to a folder share the files that are now in it");
   public static final Operation<LinkId, None> REVOKE_LINK =
       Operation.of(
           "revoke-link",
@@ -396,6 +404,7 @@ public final class LinkOperations {
           LIST_LINKS,
           GET_LINK,
           CHANGE_LINK,
+          RESUME_LINK,
           REVOKE_LINK,
           CREATE_UPLOAD_LINK,
           SHARE_WITH,

@@ -131,6 +131,9 @@ public final class MoveOperations {
     /// The subject for grants and policy statements.
     public static final String RIGHT = "right";
 
+    /// The subject of an effect that says whose access changes or stays.
+    public static final String PERSON = "person";
+
     /// Whether this effect is a permission moving with the files, which the caller can avoid by
     /// setting [Request#leaveRights].
     public boolean optional() {

@@ -2,6 +2,7 @@ package dev.millrace.records.audit;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.millrace.base.Bytes;
 import dev.millrace.client.access.Caller;
@@ -156,6 +157,7 @@ final class AuditChainTest {
     audit.record(Caller.HOME, "run", job + " from ward/bed-1/* to lab/out");
     audit.record(Caller.HOME, "download", job);
     assertThat(entries(Optional.of("ward/bed-1/ecg.csv"))).hasSize(2);
-    assertThat(entries(Optional.of("ward/bed-10/ecg.csv"))).isEmpty();
+    assertThatThrownBy(() -> entries(Optional.of("ward/bed-10/ecg.csv")))
+        .hasMessageContaining("the log has no entries for it");
   }
 }

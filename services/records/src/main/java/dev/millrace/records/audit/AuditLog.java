@@ -57,6 +57,16 @@ final class AuditLog {
     return batches.isEmpty() ? partsAfter(IN_CHAIN) : batches;
   }
 
+  /// Returns all entries, newest first. They are read as they are needed.
+  Stream<AuditEntry> entries() {
+    return Stream.iterate(
+            partsAfter(startCursor()),
+            parts -> !parts.isEmpty(),
+            parts -> partsAfter(parts.getLast().cursor()))
+        .flatMap(List::stream)
+        .flatMap(part -> part.entries().stream());
+  }
+
   private <T extends Record> Stream<Row<T>> rows(Kind<T> kind, String after) {
     return records
         .list(kind, "", Optional.of(after), AuditChain.MAX_BATCHES_PER_COMMAND)

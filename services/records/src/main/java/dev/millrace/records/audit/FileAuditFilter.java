@@ -42,6 +42,9 @@ import java.util.stream.Stream;
 /// entries instead of its target. Until a step has reported which files it opened, it counts as a
 /// reader of everything in its binds.
 final class FileAuditFilter {
+  /// The action of reading a backup, which may concern any file.
+  static final String READ_BACKUP = "read-backup";
+
   private static final int MAX_NAMES = 100_000;
   private static final Pattern VERSION = Pattern.compile("@([0-9a-f]{32})$");
 
@@ -123,12 +126,14 @@ final class FileAuditFilter {
   /// added to `copies`.
   private final FileNameHistory otherNames;
 
+  private final ErasedNames erasedNames;
+
   private int aliasCount;
 
   private FileAuditFilter(String file, UncheckedVersionLookup versions) {
     this.jobOutputs = new JobOutputs(versions);
     this.otherNames = new FileNameHistory(versions.catalog(), this::note);
-
+    this.erasedNames = new ErasedNames(file, otherNames::add);
     this.file = file;
     this.folder = file.endsWith("/") ? file : file + "/";
     this.mention =
@@ -160,22 +165,28 @@ final class FileAuditFilter {
         cursorsToReread.push(cursor);
       }
     }
+    auditFilter.erasedNames.followForward();
     cursorsToReread.forEach(cursor ->
         copyAndJobEntries(log.partsAfter(cursor)).reversed().forEach(auditFilter::followForward));
     copyAndJobEntries(newest).reversed().forEach(auditFilter::followForward);
     return auditFilter;
   }
 
-  /// Returns the entries for copies and jobs, newest first. Moves are left out, because
-  /// `otherNames` follows them.
+  /// Returns the entries for copies, moves, jobs and erasures, newest first.
   private static List<AuditEntry> copyAndJobEntries(List<AuditLog.Part> parts) {
     return parts.stream()
         .flatMap(part -> part.entries().stream())
-        .filter(
-            it -> it.target().isPresent() || it.action().equals(AuditEvent.RUN) || isPutByJob(it))
-        .filter(it -> !it.action().equals(AuditEvent.MOVE))
+        .filter(it ->
+            it.target().isPresent()
+                || it.action().equals(AuditEvent.RUN)
+                || isPutByJob(it)
+                || isMoveOrErasure(it))
         .sorted(Comparator.comparingLong(AuditEntry::timeMillis).reversed())
         .toList();
+  }
+
+  private static boolean isMoveOrErasure(AuditEntry entry) {
+    return entry.action().equals(AuditEvent.MOVE) || entry.action().equals(ErasedNames.ERASE);
   }
 
   private static boolean isPutByJob(AuditEntry entry) {
@@ -194,7 +205,9 @@ final class FileAuditFilter {
   /// If the entry is a copy to a traced name, traces its sources too, up to the time of the copy.
   /// Also learns which jobs are steps, and which of those have reported their inputs.
   private void followBack(AuditEntry entry) {
-    if (entry.action().equals(AuditEvent.RUN_BINDS)) {
+    if (isMoveOrErasure(entry)) {
+      erasedNames.followBack(entry);
+    } else if (entry.action().equals(AuditEvent.RUN_BINDS)) {
       jobOf(entry).ifPresent(steps::add);
     } else if (entry.action().equals(AuditEvent.RUN_INPUTS)) {
       jobOf(entry).ifPresent(jobsWithInputs::add);
@@ -215,6 +228,9 @@ final class FileAuditFilter {
   /// of a job, which is traced if its subject mentions the file. Otherwise, the target is traced if
   /// any of the entry's sources is.
   private void followForward(AuditEntry entry) {
+    if (isMoveOrErasure(entry)) {
+      return;
+    }
     Optional<String> step = jobOf(entry).filter(steps::contains);
     if (step.isPresent() && !entry.action().equals(AuditEvent.COPY)) {
       followStep(step.get(), entry);
@@ -383,11 +399,13 @@ final class FileAuditFilter {
   /// the file itself, and an empty `Optional` if the entry is unrelated. If there are several
   /// relations, the alphabetically first is chosen, so a direct match wins.
   private Optional<String> relation(AuditEntry entry) {
-    if (entry.action().equals("read-backup")) {
+    if (entry.action().equals(READ_BACKUP)) {
       return Optional.of("a backup, which may hold it");
     }
-    if (entry.action().equals(AuditEvent.MOVE)) {
-      return Stream.concat(entry.target().stream(), entry.sources().stream())
+    if (isMoveOrErasure(entry)) {
+      return (entry.action().equals(AuditEvent.MOVE)
+              ? Stream.concat(entry.target().stream(), entry.sources().stream())
+              : Stream.of(ErasedNames.targetOf(entry)))
           .flatMap(it ->
               viaNameOrFolder(it, entry)
                   .or(() -> otherNames.relationInFolder(it, entry.timeMillis()))
@@ -453,7 +471,10 @@ final class FileAuditFilter {
     if (isTracedPath(name.path) || isTracedPath(text)) {
       return Optional.of("");
     }
-    Optional<String> via = alias(copies, name.path, name, entry);
+    Optional<String> via =
+        Stream.concat(Stream.of(name.path), withFolders(name.path).skip(1).map(it -> it + "/"))
+            .flatMap(path -> alias(copies, path, name, entry).stream())
+            .findFirst();
     // A folder's summary file reveals the statistics of all analyses in it. That doesn't apply to a
     // file that is being uploaded, or to one recording's own report, which has the same name.
     if (via.isEmpty()

@@ -150,7 +150,11 @@ final class FileNameHistory {
   }
 
   private void addSpan(KeyScope name, String relation, long fromMillis, long toMillis) {
-    var span = new Span(name.toString(), relation, fromMillis, toMillis);
+    add(new Span(name.toString(), relation, fromMillis, toMillis));
+  }
+
+  /// Records a name, and reports it to the listener.
+  void add(Span span) {
     spans.computeIfAbsent(span.path(), _ -> new ArrayList<>()).add(span);
     listener.accept(span);
   }

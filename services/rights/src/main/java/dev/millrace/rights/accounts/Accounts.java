@@ -403,6 +403,18 @@ public final class Accounts {
     return accountLookup.find(name).map(Row::key);
   }
 
+  /// The name of the account with this name or e-mail address, in any letter case. The account may
+  /// be disabled.
+  public Optional<String> nameOf(String typed) {
+    return accountLookup
+        .bySignInName(typed)
+        .or(() ->
+            accountLookup.accounts().stream()
+                .filter(it -> it.email().filter(typed::equalsIgnoreCase).isPresent())
+                .findFirst())
+        .map(Account::name);
+  }
+
   /// Gives the caller all permissions on a bucket that it has just created.
   public void grantAll(Caller caller, Bucket bucket) {
     var _ = users.grantAll(caller, caller.name(), bucket);

@@ -92,7 +92,7 @@ public final class GrantMoves implements MoveParticipant {
           "The permission for %s to %s in %s"
               .formatted(holder, words(grant.rights()), Text.printable(grant.place()));
       effects.add(
-          blockingReason(move, grant)
+          blockingReason(move, grant, versions)
               .map(why ->
                   new Effect(
                       Effect.RIGHT,
@@ -111,9 +111,16 @@ public final class GrantMoves implements MoveParticipant {
         grants.stream().filter(it -> move.newNameOf(scope(it.grant())).isPresent()).toList());
   }
 
+  /// Whether a grant will move together with its folder.
+  public static boolean movesAlong(Move move, Grant grant, UncheckedVersionLookup versions) {
+    return move.newNameOf(scope(grant)).isPresent()
+        && blockingReason(move, grant, versions).isEmpty();
+  }
+
   /// Returns the reason why a grant on a moved folder, or on something inside it, must stay at the
   /// old path. Returns empty if the grant can move along.
-  private Optional<String> blockingReason(Move move, Grant grant) {
+  private static Optional<String> blockingReason(
+      Move move, Grant grant, UncheckedVersionLookup versions) {
     KeyScope to = move.newNameOf(scope(grant)).orElseThrow();
     if (move.leaveRights()) {
       return Optional.of("you chose to leave it");
@@ -160,14 +167,14 @@ public final class GrantMoves implements MoveParticipant {
     if (!gained.isEmpty()) {
       effects.add(
           new Effect(
-              "person",
+              Effect.PERSON,
               Outcome.GAINS,
               person.name() + " gains permission to " + words(gained) + "."));
     }
     if (!lost.isEmpty()) {
       effects.add(
           new Effect(
-              "person",
+              Effect.PERSON,
               Outcome.LOSES,
               person.name() + " loses permission to " + words(lost) + "."));
     }
@@ -240,7 +247,7 @@ public final class GrantMoves implements MoveParticipant {
         List<StoredGrant> next = new ArrayList<>(grants.apply(row.value()));
         List<StoredGrant> movingGrants =
             affected(move, next).stream()
-                .filter(it -> blockingReason(move, it.grant()).isEmpty())
+                .filter(it -> blockingReason(move, it.grant(), versions).isEmpty())
                 .toList();
         next.removeAll(movingGrants);
         List<RecordChange> changes = new ArrayList<>();

@@ -23,6 +23,8 @@ import dev.millrace.model.task.LogRequest;
 import dev.millrace.model.task.Resources;
 import dev.millrace.model.task.RunningTask;
 import dev.millrace.wire.catalog.AuditEvent;
+import java.io.FilterOutputStream;
+import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
 import java.util.List;
@@ -193,8 +195,32 @@ final class OwnedJobs implements Jobs {
 
   @Override
   public void output(JobId id, OutputStream sink) {
-    trail.recordAction("download", "job " + id);
-    jobs.output(id, sink);
+    // The download is recorded just before its first byte, because the output may be gone.
+    var audited =
+        new FilterOutputStream(sink) {
+          private boolean recorded;
+
+          void record() {
+            if (!recorded) {
+              recorded = true;
+              trail.recordAction("download", "job " + id);
+            }
+          }
+
+          @Override
+          public void write(int b) throws IOException {
+            record();
+            out.write(b);
+          }
+
+          @Override
+          public void write(byte[] bytes, int offset, int length) throws IOException {
+            record();
+            out.write(bytes, offset, length);
+          }
+        };
+    jobs.output(id, audited);
+    audited.record();
   }
 
   @Override

@@ -101,7 +101,7 @@ final class AccountsTest {
 
     Gateway() {
       var exports = new Exports(records, handlers);
-      new AuditReader(records, audit).addTo(handlers, exports);
+      new AuditReader(records, audit, _ -> Optional.empty()).addTo(handlers, exports);
       new AuditExpiry(records, audit, clock).addTo(handlers);
       accounts =
           new Accounts(
