@@ -125,7 +125,7 @@ final class ManyFilesTest {
     String unpack = "run --each decompress mr://lab/in/ -o mr://lab/out/";
 
     assertThat(run(1, unpack))
-        .contains("1 of 2 tasks failed", "fail together ('a.gz', 'b.gz')", "--exclude");
+        .contains("2 of 3 inputs failed", "fail together ('a.gz', 'b.gz')", "--exclude");
 
     run(0, unpack + " --exclude a.gz");
     assertThat(stored("out/")).isEqualTo(stored("raw/"));

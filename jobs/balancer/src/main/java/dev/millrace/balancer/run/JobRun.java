@@ -17,6 +17,7 @@ import dev.millrace.model.VolunteerWork;
 import dev.millrace.model.task.ReductionInput;
 import dev.millrace.model.task.TaskAttempt;
 import dev.millrace.program.Combine;
+import dev.millrace.program.InputLayout;
 import dev.millrace.program.Piece;
 import dev.millrace.program.RunNotes;
 import java.time.Duration;
@@ -25,6 +26,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 
 /// The state machine of one unfinished job. It has no threads or clock, and goes through these
@@ -76,6 +78,8 @@ public final class JobRun {
 
   private FailureRule rule = FailureRule.ONE_MACHINE;
   private boolean outputsLost;
+  private ToIntFunction<Piece> inputsIn = _ -> 1;
+  private long failedInputs; // those of the tasks that were set aside
   private int refusals; // CHUNK_GONE rejections since the last progress
 
   /// The stage shown to users. A reduction (see [#reducing]) is shown as part of the stage before.
@@ -261,6 +265,11 @@ public final class JobRun {
     return true;
   }
 
+  /// Lets the job's error count the inputs that failed, of which a task may have several.
+  public void countInputsOf(InputLayout layout) {
+    inputsIn = piece -> layout.groups().segments(piece).size();
+  }
+
   /// Handles a failed task by retrying it, setting it aside, or ending the job.
   ///
   /// @param how where and how the attempt failed
@@ -270,12 +279,13 @@ public final class JobRun {
       stage.updateHistory(piece.task(), history -> history.afterFailure(how));
       rule.pauseNanos(stage.history(piece.task()), how.kind())
           .ifPresentOrElse(
-              pause -> stage.waitAgain(piece, now + pause), () -> setAside(running, how, now));
+              pause -> stage.waitAgain(piece, now + pause),
+              () -> setAside(running, piece, how, now));
     }
     revision++;
   }
 
-  private void setAside(Phase.Running running, TaskFailure how, long now) {
+  private void setAside(Phase.Running running, Piece piece, TaskFailure how, long now) {
     // If a reduction fails for good (FINAL), as on unsorted lines, no single piece is at fault.
     boolean ofWholeJob = reducing() && how.kind() == FailureKind.FINAL;
     if (failures.size() < Job.FAILURES && !ofWholeJob) {
@@ -283,6 +293,7 @@ public final class JobRun {
       job = job.withFailures(failures);
     }
     stage.setAside();
+    failedInputs += inputsIn.applyAsInt(piece);
     if (FailureRule.endsJob(how.kind(), stage, job.spec().program().settings().each())) {
       stop(Optional.of(how.error()), now);
     } else {
@@ -449,7 +460,7 @@ public final class JobRun {
       return new CatalogAction.End(JobState.FAILED, why, List.copyOf(failures), false);
     }
     if (job.spec().program().settings().each()) {
-      ErrorMessage message = JobViews.inputsFailed(job, stage, why);
+      ErrorMessage message = JobViews.inputsFailed(job, stage, failedInputs, why);
       return new CatalogAction.End(
           JobState.FAILED, message, List.copyOf(failures), stage.finishedTasks() > 0);
     }

@@ -124,22 +124,25 @@ public final class JobViews {
   }
 
   /// Returns the error for a failed `--each` job, which runs its command once for each input. The
-  /// message speaks of "inputs" if each task had exactly one, and otherwise of "tasks".
-  static ErrorMessage inputsFailed(Job job, StageRun stage, ErrorMessage first) {
+  /// message counts inputs, of which a task may have several, unless inputs were split into tasks.
+  static ErrorMessage inputsFailed(Job job, StageRun stage, long failedInputs, ErrorMessage first) {
     // The spec also lists each input's companion files, such as its index. Count each group once.
     int inputs =
         job.spec().inputs().size() / job.spec().program().settings().companions().groupSize();
+    boolean whole = stage.tasks() <= inputs;
+    long failed = stage.tasks() < inputs ? Math.min(failedInputs, inputs) : stage.setAsideTasks();
     String text =
         "job %s: %s of %s %s failed, see 'millrace job %s': %s, then run it again%s"
             .formatted(
                 job.id(),
-                stage.setAsideTasks(),
-                stage.tasks(),
-                stage.tasks() == inputs ? "inputs" : "tasks",
+                failed,
+                whole ? inputs : stage.tasks(),
+                whole ? "inputs" : "tasks",
                 job.id(),
                 first.text(),
                 stage.finishedTasks() > 0 ? ": the completed outputs were stored" : "");
-    return withTaskCounts(first.reworded(text), stage);
+    ErrorMessage message = withTaskCounts(first.reworded(text), stage);
+    return whole ? message.with("failedInputs", failed).with("totalInputs", inputs) : message;
   }
 
   /// Returns the error for a failed job of which nothing is kept.

@@ -156,6 +156,7 @@ final class LiveJob {
     this.admitted = admitted;
     this.call = admitted.call();
     this.layout = admitted.layout();
+    run.countInputsOf(layout);
     this.programBytes = ProgramText.bytes(admitted.spec().program());
     this.nameBytes = nameBytes(admitted.spec());
     this.beganNanos = beganNanos;

@@ -16,6 +16,7 @@ import dev.millrace.client.operation.WorkflowOperations.Run;
 import dev.millrace.client.operation.WorkflowOperations.RunFilter;
 import dev.millrace.client.operation.WorkflowOperations.RunState;
 import dev.millrace.model.JobFilter;
+import dev.millrace.model.JobInfo;
 import dev.millrace.model.JobProgress;
 import dev.millrace.model.JobState;
 import dev.millrace.model.KeyPaths;
@@ -182,21 +183,26 @@ public record AccountAttentionItems(
                     : "it was interrupted, and can be resumed"));
   }
 
-  /// Lists the caller's recently failed jobs. Analyses are left out, because the attention list has
-  /// separate items for the recordings that they analyse. So are the steps of `runs`, whose engines
-  /// decide whether a failed step matters.
+  /// Lists the caller's recently failed jobs, unless they were corrected. Analyses are left out,
+  /// because the attention list has separate items for the recordings that they analyse. So are the
+  /// steps of `runs`, whose engines decide whether a failed step matters.
   private Stream<Item> jobs(Caller caller, Set<String> runs) {
-    return guard
-        .jobs(caller)
-        .list(JobFilter.ofOwner(Optional.of(caller.id())), Optional.empty(), SEARCHED_JOBS)
-        .entries()
-        .stream()
-        .map(JobProgress::job)
+    List<JobInfo> recent =
+        guard
+            .jobs(caller)
+            .list(JobFilter.ofOwner(Optional.of(caller.id())), Optional.empty(), SEARCHED_JOBS)
+            .entries()
+            .stream()
+            .map(JobProgress::job)
+            .toList();
+    var corrected = new CorrectedJobs(guard.jobs(caller), recent);
+    return recent.stream()
         .filter(job ->
             job.state() == JobState.FAILED
                 && !job.spec().program().isAnalysis()
                 && job.step().map(Step::run).filter(runs::contains).isEmpty()
-                && isRecent(job.endedMillis()))
+                && isRecent(job.endedMillis())
+                && !corrected.isCorrected(job))
         .map(job ->
             new Item(
                 "job-" + job.id() + "." + job.endedMillis(),
