@@ -24,7 +24,7 @@
               <td class="table__text">
                 @if(entry.who().startsWith("("))${entry.who()}@else<a href="/people/users/${entry.who()}">${entry.who()}</a>@endif
                 <span class="badge ${entry.by() == AccessOperations.Basis.PUBLIC && entry.suspended().isEmpty() ? "badge--warn" : ""}">${entry.by() == AccessOperations.Basis.RIGHT ? "permission" : entry.by().word()}</span>
-                can ${Right.words(entry.rights()).replace(",", ", ")} <b>${where}</b><br><span class="muted">${formats.text(entry.detail())}${entry.suspended().map(why -> ". Suspended: " + why).orElse("")}</span>
+                can ${Right.words(entry.rights()).replace(",", ", ")} <b>${where}</b><br><span class="muted">${formats.text(formats.endTimes(entry.detail()))}${entry.suspended().map(why -> ". Suspended: " + why).orElse("")}</span>
               </td>
               <td class="num">
                 @if(entry.id().isPresent())

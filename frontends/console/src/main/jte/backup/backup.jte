@@ -5,7 +5,7 @@
 @param dev.millrace.client.operation.BackupOperations.BackupStatus view
 @template.frame.layout(request = request, title = "Backup", content = @`
 <div class="page__body">
-  <div class="stack" id="backup-state">
+  <div class="stack" id="backup-state" data-live="/backup" data-topics="store" data-poll>
     <p class="status-line">${BackupPages.summary(view, request)} <span>${view.lastGoodMillis().isEmpty() ? "Fire, theft or a mistaken command could destroy every copy in this store." : "To restore, you need only the backup target and its recovery key."}</span></p>
     @if(view.paused().isPresent())
       @template.backup.paused(request = request, paused = view.paused().get())

@@ -1,3 +1,4 @@
+@import dev.millrace.console.frame.ButtonLabels
 @import dev.millrace.console.frame.Url
 @import dev.millrace.model.KeyPaths
 @param dev.millrace.console.frame.ConsoleRequest request
@@ -26,7 +27,7 @@
       </form>
     </div>
     @for(var failure : view.listing().failures())
-      <div class="notice notice--error"><p class="notice__text job-text">${failure}.</p></div>
+      <div class="notice notice--error"><p class="notice__text job-text">${ButtonLabels.of(failure)}.</p></div>
     @endfor
     @if(!find.isEmpty())
       <p class="muted" role="status">${!view.listing().last() ? "The search continues on the next page." : view.listing().failures().isEmpty() ? "Search complete." : "Some names could not be searched."}</p>

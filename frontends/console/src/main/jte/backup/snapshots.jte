@@ -1,9 +1,10 @@
+@import dev.millrace.console.frame.ButtonLabels
 @param dev.millrace.console.frame.ConsoleRequest request
 @param dev.millrace.client.operation.BackupOperations.SnapshotList view
 !{var formats = request.formats();}
 @template.frame.dialog(title = "Snapshots", content = @`
   @for(var failure : view.failures())
-    <p><b>Damaged:</b> ${failure}.</p>
+    <p><b>Damaged:</b> ${ButtonLabels.of(failure)}.</p>
   @endfor
   @if(view.snapshots().isEmpty())
     <p class="muted">This target has no snapshots.</p>

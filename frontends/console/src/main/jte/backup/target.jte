@@ -1,3 +1,4 @@
+@import dev.millrace.console.frame.ButtonLabels
 @import dev.millrace.console.backup.BackupPages
 @param dev.millrace.console.frame.ConsoleRequest request
 @param dev.millrace.client.operation.BackupOperations.TargetStatus target
@@ -22,7 +23,7 @@
     <p>${target.disks().isEmpty() ? "This target" : "Disk " + request.formats().name(disk)} still contains erased files. They remain recoverable until the next backup has run and any object lock has expired.</p>
   @endfor
   @if(target.failure().isPresent())
-    <p>Problem: ${target.failure().get()}.</p>
+    <p>Problem: ${ButtonLabels.of(target.failure().get())}.</p>
   @endif
   <div class="row">
     <button class="button" type="button" hx-post="${BackupPages.url("run", target.target())}">Back up now</button>

@@ -1,10 +1,11 @@
+@import dev.millrace.console.frame.ButtonLabels
 @param dev.millrace.console.frame.ConsoleRequest request
 @param dev.millrace.client.operation.BackupOperations.BackupTask task
 !{var name = dev.millrace.console.backup.BackupPages.name(task);}
 !{var formats = request.formats();}
 @if(task.report().isEmpty())
   <div class="card card--padded stack job-text">
-    <p hx-get="/backup" hx-trigger="every 2s" hx-select="#backup-state" hx-target="#backup-state" hx-swap="outerHTML" hx-push-url="false">A ${name} is running at ${formats.name(task.request().target())}: ${formats.size(task.doneBytes())}${task.totalBytes() > 0 ? " of about " + formats.size(task.totalBytes()) : " so far"}.</p>
+    <p>A ${name} is running at ${formats.name(task.request().target())}: ${formats.size(task.doneBytes())}${task.totalBytes() > 0 ? " of about " + formats.size(task.totalBytes()) : " so far"}.</p>
     <progress aria-label="Progress of the ${name}" max="${Math.max(1, task.totalBytes())}" value="${Math.min(task.doneBytes(), task.totalBytes())}"></progress>
     <div class="row"><button class="button" id="cancel-task" type="button" hx-post="/backup/tasks/${task.id()}/cancel">Cancel ${name}</button></div>
   </div>
@@ -19,7 +20,7 @@
         <p>The last ${name} of ${formats.name(task.request().target())} ${failures.isEmpty() ? "found no problems" : "failed"}.</p>
       @endif
       @for(var failure : failures)
-        <p>${failure}.</p>
+        <p>${ButtonLabels.of(failure)}.</p>
       @endfor
     </div>
   </div>

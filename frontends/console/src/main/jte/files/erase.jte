@@ -6,7 +6,7 @@
 !{var backedUp = erasure.remains().stream().anyMatch(it -> it.kind().equals("backup"));}
 !{var folder = view.selection().folder();}
 !{var name = request.formats().name(view.selection().firstName());}
-@template.frame.dialog(title = asks ? "Erase " + name + "?" : erasure.complete() ? "Erased " + name + (backedUp ? ", but not yet from the backups" : "") : "Some of " + name + " can still be read", action = asks ? folder.url("/erase") : null, submit = "Erase permanently", danger = true, next = asks ? null : folder.url(), content = @`
+@template.frame.dialog(title = asks ? "Erase " + name + "?" : erasure.complete() ? "Erased " + name + (backedUp ? ", but not yet from the backups" : "") : view.leftOnlyExcluded() ? "Erased " + name + ", except what you excluded" : "Some of " + name + " can still be read", action = asks ? folder.url("/erase") : null, submit = "Erase permanently", danger = true, next = asks ? null : folder.url(), content = @`
   @if(asks)
     @template.files.selected(view.selection())
     <input type="hidden" name="until" value="${erasure.storedUntilMillis()}">

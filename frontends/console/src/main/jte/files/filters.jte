@@ -2,7 +2,8 @@
 @param dev.millrace.console.frame.ConsoleRequest request
 @param dev.millrace.console.files.SearchPages.View view
 !{var search = view.search();}
-<form class="filters" action="/find" aria-label="Filters" autocomplete="off" data-filters>
+<button class="button narrow-only filters__toggle" type="button" aria-expanded="false" aria-controls="filters" data-toggle-filters>Filters</button>
+<form class="filters" id="filters" action="/find" aria-label="Filters" autocomplete="off" data-filters>
   @if(search.deleted())<input type="hidden" name="trash" value="1">@endif
   <input type="hidden" name="find" value="${search.words()}">
   <input type="hidden" name="near" value="${search.near()}">

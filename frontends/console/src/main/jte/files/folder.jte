@@ -18,6 +18,7 @@
       <div class="row browser__tools">
         @if(view.deleted())
           <a class="button button--quiet" href="${folder.url()}">@template.frame.icon("left")Back to folder</a>
+          <a class="button button--quiet" href="${folder.url("/storage")}">@template.frame.icon("space")Storage</a>
           @if(folder.allows(request.caller(), Right.DELETE))
             <button class="button button--quiet" type="button" hx-get="${folder.url("/empty-trash")}">@template.frame.icon("delete")Empty trash</button>
           @endif

@@ -26,7 +26,7 @@
       <h3>You don’t have permission to view these files</h3>
       <p>${folder.allows(request.caller(), Right.WRITE) ? "You can upload into this folder." : "Ask your administrator if you need access."}</p>
     @else
-      <h3>This folder is empty</h3>
+      <h3 data-empty>This folder is empty</h3>
       <p>${folder.allows(request.caller(), Right.WRITE) ? "Drop files or folders on this page, or choose Upload." : "Files appear here when someone uploads them."}</p>
     @endif
   </div>

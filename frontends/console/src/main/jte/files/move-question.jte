@@ -26,5 +26,6 @@
       <label class="choice"><input type="radio" name="rights" value="follow" checked><span>Move the permissions<small>They will apply to these files in their new location.</small></span></label>
       <label class="choice"><input type="radio" name="rights" value="stay"><span>Leave the permissions<small>They will apply to anything stored under the old name.</small></span></label>
     </div>
+    @template.files.moveItems(request = request, title = "If you leave the permissions", texts = view.consequencesOfLeaving())
   @endif
 `)

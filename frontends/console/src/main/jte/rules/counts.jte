@@ -1,3 +1,4 @@
+@import dev.millrace.console.frame.ButtonLabels
 @import dev.millrace.console.jobs.RulePages
 @param dev.millrace.console.frame.ConsoleRequest request
 @param dev.millrace.client.operation.RuleOperations.RuleStatus view
@@ -8,9 +9,9 @@
   <span>${formats.number(view.waiting())} waiting, ${formats.number(view.running())} running, ${formats.number(view.done())} done, ${formats.number(view.failed())} failed</span>
   @if(view.problem().isPresent())
     !{var problem = dev.millrace.console.frame.FailureText.of(view.problem().get(), view.errorInfo());}
-    <p>Problem: ${request.caller().administrator() && problem.advice().isEmpty() ? view.problem().get() + "." : problem.sentences()}</p>
+    <p>Problem: ${request.caller().administrator() && problem.advice().isEmpty() ? ButtonLabels.of(view.problem().get()) + "." : problem.sentences()}</p>
   @endif
   @if(view.note().isPresent())
-    <p class="muted">Note: ${view.note().get()}.</p>
+    <p class="muted">Note: ${ButtonLabels.of(view.note().get())}.</p>
   @endif
 </div>

@@ -7,11 +7,15 @@
 @template.frame.layout(request = request, title = details.rule().name(), above = java.util.List.of(new dev.millrace.console.frame.Breadcrumb("Rules", "/rules")), content = @`
 <div class="page__body">
   @template.rules.card(request = request, rule = details.rule())
-  <div class="row">
-    <button class="button" type="button" hx-post="${url}/${stopped ? "resume" : "pause"}">${stopped ? "Resume" : "Pause"}</button>
-    <button class="button" type="button" hx-post="${url}/retry">Retry</button>
-    <a class="button" href="${url}/edit">Edit</a>
-    <button class="button" type="button" hx-get="${url}/remove">Remove</button>
+  <div class="stack" id="rule-state" data-live="${url}" data-topics="jobs" data-poll>
+    <div class="row">
+      <button class="button" type="button" hx-post="${url}/${stopped ? "resume" : "pause"}">${stopped ? "Resume" : "Pause"}</button>
+      <button class="button" type="button" hx-post="${url}/retry">Retry</button>
+      <a class="button" href="${url}/edit">Edit</a>
+      <button class="button" type="button" hx-get="${url}/remove">Remove</button>
+    </div>
+    @template.rules.files(request = request, title = "Failed", bucket = details.definition().bucket(), files = details.failures())
+    @template.rules.files(request = request, title = "Waiting", bucket = details.definition().bucket(), files = details.incomplete())
   </div>
   @if(!view.accounts().isEmpty())
     <form class="card card--padded stack job-form" method="post" action="${url}/owner">
@@ -30,8 +34,6 @@
       <div class="row"><button class="button" type="submit">Change owner</button></div>
     </form>
   @endif
-  @template.rules.files(request = request, title = "Failed", bucket = details.definition().bucket(), files = details.failures())
-  @template.rules.files(request = request, title = "Waiting", bucket = details.definition().bucket(), files = details.incomplete())
   <div hidden hx-get="${url}/orphans" hx-trigger="load" hx-target="this" hx-swap="outerHTML" hx-push-url="false"></div>
 </div>
 `)

@@ -1,7 +1,8 @@
 @import dev.millrace.console.frame.Url
+@import dev.millrace.console.share.LinkPages
 @import dev.millrace.client.operation.LinkOperations.State
 @param dev.millrace.console.frame.ConsoleRequest request
-@param dev.millrace.console.share.LinkPages.View view
+@param LinkPages.View view
 !{var formats = request.formats();}
 @template.frame.layout(request = request, title = "Shared links", actions = @`
   @if(request.caller().administrator())
@@ -29,7 +30,7 @@
             !{var place = link.items().size() > 1 ? formats.text(link.describe()) : formats.name(link.resultName().orElse(link.describe()));}
               <tr>
                 <th scope="row">${place}<br><span class="muted small">${link.uploads().isPresent() ? "Upload link" : link.recipient().isPresent() ? "For " + link.recipient().get() + ", who can " + dev.millrace.client.access.Right.words(link.rights()).replace(",", ", ") : !link.items().isEmpty() ? "Multiple items" : link.folder() ? "Folder" : link.resultName().isPresent() ? "Job result" : link.version().isPresent() ? "Fixed version" : "Latest version"}${link.hasPassword() ? ", password-protected" : ""}${view.all() ? ", by " + link.user() : ""}</span>@if(!link.senders().isEmpty())<br><span class="small">From ${formats.name(String.join(", ", link.senders()))}</span>@endif@template.share.fileEnd(request, link, end)</th>
-                <td><span class="badge ${link.state() == State.ACTIVE ? "badge--ok" : "badge--warn"}">${switch (link.state()) { case ACTIVE -> "Active"; case EXPIRED -> "Expired"; case USED_UP -> "Limit reached"; case SUSPENDED -> !link.deleted() ? "No permission to share" : !link.items().isEmpty() ? "Files deleted" : link.folder() ? "Folder deleted" : "File deleted"; }}</span></td>
+                <td><span class="badge ${link.state() == State.ACTIVE ? "badge--ok" : "badge--warn"}">${LinkPages.status(request, link)}</span></td>
                 <td data-label="Expires">${end.map(it -> it.millis()).or(link::expiresMillis).map(formats::time).orElse("Never")}</td>
                 @if(link.uploads().isPresent())
                   !{var taken = link.uploads().get();}
@@ -42,6 +43,9 @@
                 <td class="num">
                   @if(!link.items().isEmpty())
                     <a class="button" href="/links/${link.id()}/files" aria-label="Show files in the link to ${place}">Show files</a>
+                  @endif
+                  @if(LinkPages.isResumable(request, link))
+                    <button class="button" type="button" hx-get="/links/${link.id()}/resume" aria-label="Resume the link to ${place}">Resume</button>
                   @endif
                   @if(link.url().isPresent())
                     <button class="button" type="button" hx-get="/links/${link.id()}" aria-label="Manage the link to ${place}">Manage</button>

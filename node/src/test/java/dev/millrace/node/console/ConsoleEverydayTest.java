@@ -424,8 +424,7 @@ final class ConsoleEverydayTest {
     assertThat(refused.text())
         .contains("4 B of 5 B", "Permanently delete some files")
         .doesNotContain("millrace");
-    assertThat(refused.html().select("a").eachText())
-        .containsExactly("Open trash", "View storage usage");
+    assertThat(refused.html().select("a").eachText()).containsExactly("Free up space");
     for (String url :
         List.of(
             "/files/full/view?file=b",

@@ -352,7 +352,7 @@ final class ConsoleFilesTest {
     Answer page = sender.get(sender.get("/files").one(".roots a[href*=inbox]").attr("href"));
     assertThat(page.text()).contains("You can upload into this folder").doesNotContain("secret");
     assertThat(sender.post(url("", "/existing"), "file", "inbox/secret").body())
-        .isEqualTo("[false]");
+        .endsWith("\"exists\":false}]");
   }
 
   @Test

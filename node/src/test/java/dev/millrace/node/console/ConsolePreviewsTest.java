@@ -40,7 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 final class ConsolePreviewsTest {
   /// Actions that move, copy, restore, replace or delete files through `ChangePreview`. Each needs
-  /// a test in this class, in `ConsoleJobsTest` or in `StoreModelTest`.
+  /// a test in this class, in `ConsoleJobsTest`, `ConsoleStatementsTest` or in `StoreModelTest`.
   private static final String PREVIEWED =
       """
       /files/{bucket}/copy /files/{bucket}/move /files/{bucket}/rename /files/{bucket}/restore
@@ -48,7 +48,7 @@ final class ConsolePreviewsTest {
       /files/{bucket}/existing /jobs/{id}/save /backup/files/restore /backup/files/restore/{id}
       /jobs /jobs/{id}/again /jobs/{id}/retry /jobs/{id}/automate /files/{bucket}/new-rule
       /rules/{name}/edit /rules/{name}/prune /rules/{name}/resume /rules/{name}/retry
-      /analyses/{bucket}/start /analyses/{bucket}/samples
+      /analyses/{bucket}/start /analyses/{bucket}/samples /files/{bucket}/old-versions
       """;
 
   /// Actions whose API operation has a binding preview of its own.
@@ -96,7 +96,7 @@ final class ConsolePreviewsTest {
       /settings/buckets/{bucket}/copies /settings/buckets/{bucket}/keep
       /settings/buckets/{bucket}/remove /settings/quotas/{bucket} /sign-in /sign-in/again
       /sign-out /settings/alerts /settings/alerts/reset /settings/alerts/test /watchers/{id}/remove
-      /files/{bucket}/rows /sql /sql/columns /sql/{id}/export
+      /links/{id}/resume /files/{bucket}/rows /sql /sql/columns /sql/{id}/export
       """;
 
   private static final AtomicInteger BUCKETS = new AtomicInteger();

@@ -36,7 +36,9 @@ final class ManageAccessTest {
   private static Answer add(String place, String who, String preset) {
     String dialog =
         admin.get(Url.of("/access", "place", place)).one("[hx-get^=/access/add]").attr("hx-get");
-    return admin.post(admin.get(dialog).one("form").attr("action"), "who", who, "preset", preset);
+    Answer answer =
+        admin.post(admin.get(dialog).one("form").attr("action"), "who", who, "preset", preset);
+    return answer.text().contains("Grant anyway") ? admin.submit(answer.one("form")) : answer;
   }
 
   private static String abilities(ConsoleUser user, String key) {

@@ -24,6 +24,7 @@ public record Quota(
   /// The fraction of a quota at which users are warned.
   public static final double NEARLY_FULL = 0.9;
 
+  private static final String OLD_VERSIONS = " (%s in old and deleted versions)";
   private static final String NEEDED_BYTES = "neededBytes";
   private static final String NEEDED_FILES = "neededFiles";
 
@@ -98,23 +99,30 @@ public record Quota(
   /// @throws MillraceException QUOTA_EXCEEDED
   public void require(QuotaScope scope, StorageUse use, StorageUse change) {
     if (exceeds(bytes, use.bytes(), change.bytes())) {
+      long oldBytes = use.bytes() - use.currentBytes() - use.uploadBytes();
       throw refusal(
               scope,
               use,
-              "%s of %s are used, so there is no space for another %s"
+              "%s of %s are used%s, so there is no space for another %s"
                   .formatted(
                       ByteUnits.format(use.bytes()),
                       ByteUnits.format(bytes.orElseThrow()),
+                      oldBytes > 0 ? OLD_VERSIONS.formatted(ByteUnits.format(oldBytes)) : "",
                       ByteUnits.format(change.bytes())))
           .with(NEEDED_BYTES, change.bytes())
           .with(NEEDED_FILES, 0);
     }
     if (exceeds(files, use.files(), change.files())) {
+      long oldFiles = use.files() - use.currentFiles();
       throw refusal(
               scope,
               use,
-              "%s of %s files are stored, so %s more can't be added"
-                  .formatted(use.files(), files.orElseThrow(), change.files()))
+              "%s of %s files are stored%s, so %s more can't be added"
+                  .formatted(
+                      use.files(),
+                      files.orElseThrow(),
+                      oldFiles > 0 ? OLD_VERSIONS.formatted(oldFiles) : "",
+                      change.files()))
           .with(NEEDED_BYTES, 0)
           .with(NEEDED_FILES, change.files());
     }

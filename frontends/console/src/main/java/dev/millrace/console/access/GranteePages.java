@@ -7,6 +7,7 @@ import dev.millrace.client.operation.AccessOperations;
 import dev.millrace.console.files.Folder;
 import dev.millrace.console.frame.Confirmation;
 import dev.millrace.console.frame.ConsoleRequest;
+import dev.millrace.console.frame.Form;
 import dev.millrace.console.frame.Routes;
 import dev.millrace.console.frame.Url;
 import dev.millrace.model.BucketName;
@@ -86,29 +87,41 @@ public final class GranteePages {
   /// replaces any previous preset. The box `share` adds the permission to share, and leaving it
   /// unchecked doesn't revoke that permission.
   private static void add(ConsoleRequest request) {
+    Form form = fieldsOfGrant(request);
     Target target =
         Target.of(
             request,
-            request
-                .query()
-                .optional("place")
-                .orElseGet(() -> request.form().required("place").strip()));
+            request.query().optional("place").orElseGet(() -> form.required("place").strip()));
     if (target.file().isPresent()) {
       throw invalid("This is a file. Enter a bucket or a folder, or share the file from Files");
     }
     Folder folder = target.folder();
-    Grantee grantee = Grantee.find(request, request.form().text("who"));
+    Grantee grantee = Grantee.find(request, form.text("who"));
     Preset preset =
         Stream.of(Preset.values())
-            .filter(it -> it.name().equals(request.form().text("preset")))
+            .filter(it -> it.name().equals(form.text("preset")))
             .findFirst()
             .orElseThrow(() -> invalid("Select Viewer or Editor"));
+    String again =
+        Url.of(
+            "/access/add",
+            "place",
+            folder.path(),
+            "who",
+            grantee.id(),
+            "preset",
+            preset.name(),
+            "share",
+            form.checked("share") ? "on" : "");
+    if (grantee.rightsOn(folder).isEmpty() && askIfMissing(request, folder, again)) {
+      return;
+    }
     // Revoke what an earlier preset granted beyond the new one, such as WRITE when an Editor
     // becomes a Viewer. SHARE is not part of any preset, so it is kept.
     Set<Right> rightsToRevoke = grantee.revocableRightsOn(folder);
     rightsToRevoke.removeIf(it -> it == Right.SHARE || preset.rights().contains(it));
     Set<Right> rights = EnumSet.copyOf(preset.rights());
-    if (request.form().checked("share")) {
+    if (form.checked("share")) {
       rights.add(Right.SHARE);
     }
     grantee.grant(request, folder, rights);
@@ -122,6 +135,32 @@ public final class GranteePages {
                     ? " Other permissions still allow changes here: check this list."
                     : ""),
         url(folder));
+  }
+
+  /// Asks before permissions are granted on a folder that doesn't exist, because its name may be
+  /// mistyped. Returns whether it has responded with that question.
+  ///
+  /// @param url the same request, with its fields in the query for [#fieldsOfGrant]
+  public static boolean askIfMissing(ConsoleRequest request, Folder folder, String url) {
+    var first = ListRequest.all(folder.bucket(), folder.prefix()).limitedTo(1);
+    if (request.query().checked("confirmed")
+        || folder.prefix().isEmpty()
+        || !request.files().list(first).entries().isEmpty()) {
+      return false;
+    }
+    new Confirmation(
+            "Grant access to a folder that doesn’t exist?",
+            "There is no folder %s. Check its spelling and letter case. If you continue, the permissions will apply to anything that is stored there later."
+                .formatted(request.formats().name(folder.path())),
+            Url.of(url, "confirmed", "on"),
+            "Grant anyway")
+        .showDialog(request);
+    return true;
+  }
+
+  /// The fields of a request that may have passed through [#askIfMissing].
+  public static Form fieldsOfGrant(ConsoleRequest request) {
+    return request.query().checked("confirmed") ? request.query() : request.form();
   }
 
   /// Returns whether a Viewer can still change files. Permissions are additive, so a role, a group

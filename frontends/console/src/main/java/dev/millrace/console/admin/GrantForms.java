@@ -7,6 +7,8 @@ import dev.millrace.client.operation.AccountOperations;
 import dev.millrace.client.operation.AccountOperations.Rights;
 import dev.millrace.client.operation.Operation;
 import dev.millrace.console.access.AccessPages;
+import dev.millrace.console.access.GranteePages;
+import dev.millrace.console.files.Folder;
 import dev.millrace.console.frame.ConsoleRequest;
 import dev.millrace.console.frame.Form;
 import dev.millrace.console.frame.Routes;
@@ -41,8 +43,21 @@ public final class GrantForms {
     routes.post(
         path + "{name}/grant",
         request -> {
-          request.call(grant, rights(request, request.form()));
-          request.done("Granted the permissions.", url.apply(request));
+          Rights rights = rights(request, GranteePages.fieldsOfGrant(request));
+          String again =
+              Url.of(
+                  url.apply(request) + "/grant",
+                  "bucket",
+                  rights.bucket(),
+                  "prefix",
+                  rights.prefix(),
+                  "right",
+                  Right.words(rights.rights()));
+          if (!GranteePages.askIfMissing(
+              request, new Folder(rights.bucket(), rights.prefix()), again)) {
+            request.call(grant, rights);
+            request.done("Granted the permissions.", url.apply(request));
+          }
         });
     routes.post(
         path + "{name}/revoke",

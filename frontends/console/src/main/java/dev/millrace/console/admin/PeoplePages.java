@@ -117,23 +117,23 @@ public final class PeoplePages {
     // Take the S3-only capabilities, such as creating buckets, away from the new user. The result
     // is a warning if that isn't possible yet, and otherwise empty.
     String withheldAccessNote = AccessPages.withholdS3Capabilities(request, user);
-    // An account without a password normally goes straight to the invitation dialog. That dialog
-    // has no place for the warning, so if there is one, the administrator sees it instead, and can
-    // send the invitation from the account's page.
-    if (!user.hasPassword() && withheldAccessNote.isEmpty()) {
-      PersonForms.invite(request, name);
-      return;
-    }
     // A new account normally gets its own bucket, with the same name. If it has no permissions
     // (`grants`), that bucket name was already taken.
-    request.done(
-        "Created the account "
-            + name
-            + (user.grants().isEmpty()
-                ? ". A bucket with this name already exists, and the account was not given access to it."
-                : " and its bucket.")
-            + withheldAccessNote,
-        url(name));
+    String warnings =
+        (user.grants().isEmpty()
+                ? " A bucket with this name already exists, and the account was not given access to it."
+                : "")
+            + withheldAccessNote;
+    if (user.hasPassword()) {
+      request.done(
+          "Created the account "
+              + name
+              + (user.grants().isEmpty() ? "." : " and its bucket.")
+              + warnings,
+          url(name));
+    } else {
+      PersonForms.invite(request, name, warnings);
+    }
   }
 
   private static void change(ConsoleRequest request) {

@@ -10,7 +10,12 @@ import dev.millrace.console.frame.Routes;
 import java.util.Optional;
 
 /// The forms on an account's page for the user's profile, invitation and second factor.
-final class PersonForms {
+public final class PersonForms {
+  /// The dialog with an invitation link.
+  ///
+  /// @param warnings sentences about the new account, or an empty string
+  public record Invitation(SignInOperations.InvitationLink link, String warnings) {}
+
   private PersonForms() {}
 
   /// Registers the routes of the forms.
@@ -18,7 +23,9 @@ final class PersonForms {
   /// @param accountPath the path template of an account's page
   static void addTo(Routes routes, String accountPath) {
     routes.post(accountPath + "/profile", PersonForms::setProfile);
-    routes.post(accountPath + "/invite", request -> invite(request, request.path("name")));
+    routes.post(
+        accountPath + "/invite",
+        request -> invite(request, request.path("name"), /* warnings= */ ""));
     routes.get(accountPath + "/second-factor", PersonForms::askToReset);
     routes.post(
         accountPath + "/second-factor",
@@ -32,8 +39,10 @@ final class PersonForms {
         });
   }
 
-  static void invite(ConsoleRequest request, String name) {
-    request.dialog("admin/invitation-link", request.call(SignInOperations.INVITE, new Named(name)));
+  static void invite(ConsoleRequest request, String name, String warnings) {
+    request.dialog(
+        "admin/invitation-link",
+        new Invitation(request.call(SignInOperations.INVITE, new Named(name)), warnings));
   }
 
   private static void setProfile(ConsoleRequest request) {

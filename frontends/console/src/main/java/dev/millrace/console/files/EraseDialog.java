@@ -12,8 +12,11 @@ import dev.millrace.console.frame.Form;
 import dev.millrace.console.frame.Routes;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.KeyScope;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /// Shows an administrator what erasing a file or a folder would destroy, and afterwards what
 /// remains. Unlike a deletion, an erasure is permanent, and can also destroy copies and results
@@ -22,11 +25,23 @@ public final class EraseDialog {
   /// The maximum number of entries in each of the dialog's lists.
   public static final int MAX_SHOWN = 500;
 
+  /// The kinds of remaining data that the store itself still serves.
+  private static final Set<String> READABLE_KINDS = Set.of("locked", "uncompared", "untraced");
+
   /// The contents of the erase dialog.
   ///
   /// @param nameInUse whether the path was selected in the trash but also contains files that
   ///   aren't deleted
   public record View(Selection selection, Erasure erasure, boolean nameInUse) {
+    /// Whether the erasure is incomplete only because the user excluded some files.
+    public boolean leftOnlyExcluded() {
+      Set<String> kinds =
+          erasure.remains().stream().map(EraseOperations.Remain::kind).collect(Collectors.toSet());
+      return erasure.apart().isEmpty()
+          && kinds.contains("excepted")
+          && Collections.disjoint(kinds, READABLE_KINDS);
+    }
+
     /// Returns the items to be destroyed: live files stored under other names if `liveElsewhere` is
     /// true, and all other items if not.
     public List<EraseOperations.Item> items(boolean liveElsewhere) {

@@ -52,6 +52,7 @@ public final class FileChanges {
     routes.post("/files/{bucket}/undelete", request -> new TrashRestore(request).run());
     MoveForm.addTo(routes);
     TrashPages.addTo(routes);
+    StoragePages.addTo(routes);
     EraseDialog.addTo(routes);
     MoveOrCopyFlow.addTo(routes);
   }

@@ -1,9 +1,12 @@
 package dev.millrace.console.files;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.text.Normalizer.Form.NFC;
+import static java.text.Normalizer.Form.NFD;
 
 import dev.millrace.base.ByteUnits;
 import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Failures;
 import dev.millrace.base.MillraceException;
 import dev.millrace.client.Files;
 import dev.millrace.client.access.Right;
@@ -17,6 +20,7 @@ import dev.millrace.http.Response;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.Listed;
 import dev.millrace.model.ObjectKey;
+import java.text.Normalizer;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -201,8 +205,9 @@ public final class FolderPages {
         request.problem(new MillraceException(code, request.form().text("message"))));
   }
 
-  /// Tells the upload script which of its files already exist, as a JSON array of booleans. The
-  /// response has two further headers:
+  /// Tells the upload script which of its files already exist, as a JSON array. Each element has
+  /// the boolean `exists`, and the `key` under which to store the file (see `existingSpelling`).
+  /// The response has two further headers:
   ///
   /// - `Millrace-Replaces` is true if the bucket keeps no earlier versions, so that an upload would
   ///   replace an existing file permanently.
@@ -214,9 +219,13 @@ public final class FolderPages {
     Optional<Long> cutoff = new ChangePreview(request).cutoff();
     String json =
         request.form().decoded("file").stream()
+            .map(key -> existingSpelling(files, bucket, key))
             .map(key ->
-                Listing.newest(files, bucket, key, /* includeDeleteMarkers= */ false).isPresent())
-            .map(String::valueOf)
+                "{\"key\":\"%s\",\"exists\":%s}"
+                    .formatted(
+                        Url.encode(key),
+                        Listing.newest(files, bucket, key, /* includeDeleteMarkers= */ false)
+                            .isPresent()))
             .collect(Collectors.joining(",", "[", "]"));
     var headers =
         Map.of(
@@ -227,5 +236,29 @@ public final class FolderPages {
             "Millrace-Replaces",
             Boolean.toString(FileChanges.keepsNoVersions(files, bucket)));
     request.exchange().respond(new Response(200, headers, json.getBytes(UTF_8)));
+  }
+
+  /// Gives each name in a path the Unicode form under which it is already stored, if any. macOS
+  /// writes `é` as two characters and Windows as one, and a list would show both forms alike.
+  private static String existingSpelling(Files files, BucketName bucket, String key) {
+    String path = "";
+    for (String name : key.split("(?<=/)", -1)) {
+      String parent = path;
+      List<String> forms =
+          Stream.of(name, Normalizer.normalize(name, NFC), Normalizer.normalize(name, NFD))
+              .distinct()
+              .map(parent::concat)
+              .toList();
+      path =
+          forms.stream()
+              .filter(it ->
+                  forms.size() > 1
+                      && Failures.emptyOn(
+                              Failures.USER_ERRORS, () -> Listing.exists(files, bucket, it))
+                          .orElse(false))
+              .findFirst()
+              .orElse(forms.getFirst());
+    }
+    return path;
   }
 }

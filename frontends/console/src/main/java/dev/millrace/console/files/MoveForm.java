@@ -17,10 +17,12 @@ import dev.millrace.console.frame.Routes;
 import dev.millrace.console.frame.Url;
 import dev.millrace.model.KeyPaths;
 import dev.millrace.model.KeyScope;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -36,14 +38,18 @@ import java.util.stream.Stream;
 /// - `conflicts`: what to do if a new name is taken: replace, skip, or keep both files.
 /// - `numbered`: the user chose to keep both, so names that are taken get a number.
 /// - `rights`: whether permissions stay with the old path.
+/// - `kept`: sentences about the colleagues who keep access, for the final message.
 /// - `part` and `move`: the index of the current part, and the id of its move while it is running.
 public final class MoveForm {
   /// The maximum number of entries in each of the dialog's lists.
   public static final int MAX_SHOWN = 100;
 
+  private static final int MAX_NAMED_PEOPLE = 5;
+
   /// The confirmation dialog for a move.
   ///
   /// @param fields the hidden fields that resubmit the original form
+  /// @param ifLeft the move's effects if the user chooses to leave the permissions
   /// @param outdated whether this dialog replaces a confirmed preview that is no longer accurate
   public record ConfirmationDialog(
       Selection selection,
@@ -51,19 +57,29 @@ public final class MoveForm {
       String action,
       Map<String, String> fields,
       Plan plan,
+      List<Effect> ifLeft,
       boolean outdated) {
     /// Describes the move's side effects that have one of these outcomes, such as someone gaining
-    /// access. Optional effects are left to [#rights].
+    /// access. Those that depend on the choice of permissions are left out.
     public List<String> texts(Outcome... outcomes) {
       return plan.effects().stream()
-          .filter(it -> List.of(outcomes).contains(it.outcome()) && !it.optional())
+          .filter(it -> List.of(outcomes).contains(it.outcome()) && ifLeft.contains(it))
           .map(Effect::text)
           .toList();
     }
 
-    /// Describes the permissions that can either follow the files or stay with the old path.
+    /// Describes the permissions that can either follow the files or stay with the old path, and
+    /// what else happens only if they follow.
     public List<String> rights() {
-      return plan.effects().stream().filter(Effect::optional).map(Effect::text).toList();
+      return plan.effects().stream().filter(it -> !ifLeft.contains(it)).map(Effect::text).toList();
+    }
+
+    /// Describes what else happens if the permissions stay, such as a link that stops working.
+    public List<String> consequencesOfLeaving() {
+      return ifLeft.stream()
+          .filter(it -> !plan.effects().contains(it) && !it.subject().equals(Effect.RIGHT))
+          .map(Effect::text)
+          .toList();
     }
   }
 
@@ -188,19 +204,11 @@ public final class MoveForm {
       String verb, List<List<Renamed>> parts, boolean offersReplace, boolean renumbers) {
     // The sum of the parts' plans, which starts as an empty plan.
     var all = new Plan(0, 0, false, 0, List.of(), List.of());
+    List<Effect> ifLeft = new ArrayList<>();
     for (List<Renamed> part : parts) {
-      // Leave out the user's choices in the dialog, so that the plan has the same lines as the one
-      // that the dialog showed, unless the files have changed.
-      Plan plan =
-          request.call(
-              MoveOperations.PLAN,
-              new Request(
-                  part,
-                  form.checked("join"),
-                  /* onConflict= */ Optional.empty(),
-                  /* leaveRights= */ false,
-                  /* joinHistories= */ false,
-                  cutoff()));
+      Plan plan = plan(part, /* leaveRights= */ false);
+      ifLeft.addAll(
+          (plan.effects().stream().anyMatch(Effect::optional) ? plan(part, true) : plan).effects());
       // Two cases are errors rather than questions: a merge of folders that the user hasn't agreed
       // to, and a rename to a name that is taken. Starting the part makes the store report them.
       if ((plan.merges() && !form.checked("join"))
@@ -219,6 +227,13 @@ public final class MoveForm {
               Stream.concat(all.effects().stream(), plan.effects().stream()).distinct().toList());
     }
     List<ChangePreview.Section> sections = sections(all);
+    fields.put(
+        "kept",
+        all.effects().stream()
+            .filter(it -> it.subject().equals(Effect.PERSON) && it.outcome() == Outcome.FOLLOWS)
+            .limit(MAX_NAMED_PEOPLE)
+            .map(it -> ". " + it.text().replaceFirst("\\.$", ""))
+            .collect(Collectors.joining()));
     if ((all.conflictCount() == 0 && !all.needsConsent())
         || (!renumbers && preview.hasConfirmedAll(sections))) {
       return Optional.of(start(parts.getFirst()));
@@ -231,8 +246,23 @@ public final class MoveForm {
             action,
             preview.dialogFields(sections, fields),
             all,
+            ifLeft.stream().distinct().toList(),
             preview.isConfirmed() && !renumbers));
     return Optional.empty();
+  }
+
+  /// Leaves out the user's choices in the dialog, so that the plan has the same lines as the one
+  /// that the dialog showed, unless the files have changed.
+  private Plan plan(List<Renamed> part, boolean leaveRights) {
+    return request.call(
+        MoveOperations.PLAN,
+        new Request(
+            part,
+            form.checked("join"),
+            /* onConflict= */ Optional.empty(),
+            leaveRights,
+            /* joinHistories= */ false,
+            cutoff()));
   }
 
   private static List<ChangePreview.Section> sections(Plan plan) {
@@ -272,7 +302,7 @@ public final class MoveForm {
   /// Adds the totals of earlier parts to the current part's progress, and records where the next
   /// request continues.
   private Progress combineProgress(Progress part, int index, int partCount) {
-    carryOver("conflicts", "rights", "confirmed", "problem", "cutoff");
+    carryOver("conflicts", "rights", "confirmed", "problem", "cutoff", "kept");
     lastPart = index == partCount - 1;
     fields.put("part", Integer.toString(part.done() ? index + 1 : index));
     fields.put("move", part.done() ? "" : part.id());
@@ -326,6 +356,7 @@ public final class MoveForm {
             + files
             + where
             + FileChanges.linkNote(request, progress.links(), progress.suspendedLinks())
+            + (form.text("rights").equals("stay") ? "" : fields.getOrDefault("kept", ""))
             + FileChanges.sentence(
                 request, progress.leftFiles(), "file", "was not moved", "were not moved")
             + progress.problem().map(why -> ". " + why).orElse(""),

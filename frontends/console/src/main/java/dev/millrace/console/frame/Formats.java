@@ -24,6 +24,9 @@ public final class Formats {
 
   private static final Pattern ID = Pattern.compile("\\b[0-9a-f]{26}([0-9a-f]{6})\\b");
 
+  private static final Pattern END_TIME =
+      Pattern.compile("(?<=, until )\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\dZ$");
+
   private final ZoneId zone;
   private final String suffix;
   private final LocalDate today;
@@ -44,6 +47,13 @@ public final class Formats {
   /// correct when printed.
   public String fullTime(long millis) {
     return DAY_AND_YEAR.format(at(millis)) + ", " + clock(millis);
+  }
+
+  /// Formats the times in a text from the API, such as that in `until 2026-01-08T16:40:00Z`.
+  public String endTimes(String text) {
+    return END_TIME
+        .matcher(text)
+        .replaceAll(it -> fullTime(Instant.parse(it.group()).toEpochMilli()));
   }
 
   /// Shortens each 32-digit ID in a text to its last 6 digits, which are enough to tell it from its

@@ -27,6 +27,7 @@ public final class OptionLabels {
           entry("ok-status", "Success exit codes"),
           entry("output-extension", "Output extension"),
           entry("reduce", "Reduce command"),
+          entry("split auto", "Automatically, by file format"),
           entry("split lines", "By line"),
           entry("split whole", "Once for each file"),
           entry("unpack", "Decompress gzip and zstd inputs first"),

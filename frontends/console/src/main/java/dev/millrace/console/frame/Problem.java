@@ -8,7 +8,6 @@ import dev.millrace.model.BucketName;
 import dev.millrace.model.KeyScope;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /// A failure, described in one or two sentences for a console user, who may not have access to a
 /// terminal.
@@ -26,7 +25,7 @@ public record Problem(
   public static Problem of(MillraceException failure) {
     int status = ErrorStatus.of(failure.code());
     String message = String.valueOf(failure.getMessage());
-    String text = text(failure.code(), OptionLabels.ofJob(message));
+    String text = text(failure.code(), OptionLabels.ofJob(ButtonLabels.of(message)));
     return switch (status) {
       case 401, 403 -> new Problem(status, "Access denied", text, "");
       case 404 -> new Problem(status, "Not found", text, "");
@@ -65,20 +64,19 @@ public record Problem(
         plain.heading,
         plain.text,
         hasTerminalAdvice && caller.administrator() ? message : plain.details,
-        caller.signedIn() ? buttons(failure.code(), caller, folder) : List.of());
+        caller.signedIn() ? buttons(failure.code(), folder) : List.of());
   }
 
-  private static List<Breadcrumb> buttons(
-      ErrorCode code, Caller caller, Optional<KeyScope> folder) {
+  private static List<Breadcrumb> buttons(ErrorCode code, Optional<KeyScope> folder) {
     return switch (code) {
       case QUOTA_EXCEEDED ->
-          Stream.concat(
-                  folder.map(it -> trash(it.bucket(), "")).stream(),
-                  Stream.of(
-                      caller.administrator()
-                          ? new Breadcrumb("Change quota", "/settings")
-                          : new Breadcrumb("View storage usage", "/account")))
-              .toList();
+          List.of(
+              folder
+                  .map(it ->
+                      new Breadcrumb(
+                          "Free up space",
+                          Url.of("/files/" + it.bucket() + "/storage", "folder", it.path())))
+                  .orElseGet(() -> new Breadcrumb("View storage usage", "/account")));
       case NO_SUCH_KEY, NO_SUCH_VERSION ->
           folder.map(it -> trash(it.bucket(), it.path())).stream().toList();
       case NO_SUCH_BUCKET -> List.of(new Breadcrumb("Go to Files", "/files"));

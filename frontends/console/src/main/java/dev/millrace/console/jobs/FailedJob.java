@@ -66,14 +66,15 @@ public record FailedJob(JobInfo job) {
   /// Returns a text such as `1 of 31 failed`, if the job has several tasks and has counted them. It
   /// mentions tasks unless each stands for one input file.
   public Optional<String> count(Formats formats) {
-    long tasks = number("tasks");
-    return tasks < 2
+    boolean ofInputs = number("totalInputs") > 0;
+    long all = number(ofInputs ? "totalInputs" : "tasks");
+    return all < 2
         ? Optional.empty()
         : Optional.of(
             "%s of %s %sfailed"
                 .formatted(
-                    formats.number(number("failedTasks")),
-                    formats.number(tasks),
+                    formats.number(number(ofInputs ? "failedInputs" : "failedTasks")),
+                    formats.number(all),
                     job.spec().program().settings().each() ? "" : "tasks "));
   }
 
@@ -107,9 +108,12 @@ public record FailedJob(JobInfo job) {
 
   /// The number of results that were stored. Only a job with one result for each file stores any.
   public long storedResults() {
-    return job.spec().program().settings().each() && !job.spec().outputBucket().system()
-        ? number("finishedTasks")
-        : 0;
+    if (!job.spec().program().settings().each() || job.spec().outputBucket().system()) {
+      return 0;
+    }
+    boolean allRan = number("finishedTasks") + number("failedTasks") == number("tasks");
+    return Math.max(
+        number("finishedTasks"), allRan ? number("totalInputs") - number("failedInputs") : 0);
   }
 
   public Folder outputFolder() {

@@ -175,7 +175,8 @@ public record JobSummary(JobProgress progress, Optional<AnalysisOperations.State
   public String plain(String message) {
     boolean query = job().spec().program().isQuery();
     return MessageSentences.withoutTerminal(
-        query ? OptionLabels.ofQuery(message) : OptionLabels.ofJob(message));
+            query ? OptionLabels.ofQuery(message) : OptionLabels.ofJob(message))
+        .replaceFirst("^plan: ", "Plan: ");
   }
 
   /// Returns why none of the job's tasks is running, if the job is waiting.

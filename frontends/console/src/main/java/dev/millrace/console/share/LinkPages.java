@@ -1,16 +1,19 @@
 package dev.millrace.console.share;
 
+import dev.millrace.base.Failures;
 import dev.millrace.base.MillraceException;
 import dev.millrace.client.operation.LinkOperations;
 import dev.millrace.client.operation.LinkOperations.ChangeLink;
 import dev.millrace.client.operation.LinkOperations.LinkId;
 import dev.millrace.client.operation.LinkOperations.Links;
 import dev.millrace.client.operation.LinkOperations.ListLinks;
+import dev.millrace.client.operation.LinkOperations.State;
 import dev.millrace.console.frame.Confirmation;
 import dev.millrace.console.frame.ConsoleRequest;
 import dev.millrace.console.frame.Form;
 import dev.millrace.console.frame.Routes;
 import dev.millrace.console.frame.Url;
+import dev.millrace.model.ListRequest;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
@@ -40,6 +43,13 @@ public final class LinkPages {
         });
     routes.get(PATH + "/{id}", request -> request.dialog("share/change", link(request)));
     routes.post(PATH + "/{id}", LinkPages::change);
+    routes.get(PATH + "/{id}/resume", LinkPages::askToResume);
+    routes.post(
+        PATH + "/{id}/resume",
+        request -> {
+          request.call(LinkOperations.RESUME_LINK, new LinkId(request.path("id")));
+          request.done("Resumed the link.", PATH);
+        });
     routes.post(PATH + "/{id}/keep", FileExpiry::extendRetention);
     routes.get(PATH + "/{id}/revoke", LinkPages::askToRevoke);
     routes.post(PATH + "/{id}/revoke", LinkPages::revoke);
@@ -76,14 +86,69 @@ public final class LinkPages {
   /// removes the password.
   private static void change(ConsoleRequest request) {
     Form form = request.form();
-    request.call(
-        LinkOperations.CHANGE_LINK,
-        new ChangeLink(
-            request.path("id"),
-            form.number("days").map(TimeUnit.DAYS::toMillis),
-            Optional.of(form.number("limit").orElse(0L)),
-            form.checked("no-password") ? Optional.of("") : form.optional("password")));
-    request.done("Updated the link.", PATH);
+    LinkOperations.Link link =
+        request.call(
+            LinkOperations.CHANGE_LINK,
+            new ChangeLink(
+                request.path("id"),
+                form.number("days").map(TimeUnit.DAYS::toMillis),
+                Optional.of(form.number("limit").orElse(0L)),
+                form.checked("no-password") ? Optional.of("") : form.optional("password")));
+    request.done(
+        link.state() == State.ACTIVE
+            ? "Updated the link."
+            : "Saved the settings, but the link doesn’t work. " + status(request, link) + ".",
+        PATH);
+  }
+
+  /// Says whether a link works, or why it doesn't.
+  public static String status(ConsoleRequest request, LinkOperations.Link link) {
+    return switch (link.state()) {
+      case ACTIVE -> "Active";
+      case EXPIRED -> "Expired";
+      case USED_UP -> "Limit reached";
+      case SUSPENDED -> {
+        if (!link.deleted()) {
+          yield "No permission to share";
+        } else if (!link.items().isEmpty()) {
+          yield "Files deleted";
+        } else if (!link.folder()) {
+          yield "File deleted";
+        } else if (hasFiles(request, link, /* allVersions= */ false)) {
+          yield "Suspended when its files were moved or deleted";
+        }
+        yield hasFiles(request, link, /* allVersions= */ true)
+            ? "Folder deleted"
+            : "Folder moved or deleted";
+      }
+    };
+  }
+
+  /// Whether the user can resume a link whose folder has files again.
+  public static boolean isResumable(ConsoleRequest request, LinkOperations.Link link) {
+    return link.deleted()
+        && link.folder()
+        && link.items().isEmpty()
+        && link.user().equals(request.caller().name())
+        && hasFiles(request, link, /* allVersions= */ false);
+  }
+
+  private static boolean hasFiles(
+      ConsoleRequest request, LinkOperations.Link link, boolean allVersions) {
+    var first = new ListRequest(link.bucket(), link.path(), "", allVersions, Optional.empty(), 1);
+    return Failures.emptyOn(Failures.USER_ERRORS, () -> request.files().list(first))
+        .filter(page -> !page.entries().isEmpty())
+        .isPresent();
+  }
+
+  private static void askToResume(ConsoleRequest request) {
+    new Confirmation(
+            "Resume this link?",
+            "It was suspended because its files were moved or deleted. It will apply to everything that is now in %s, which may include other files."
+                .formatted(request.formats().name(link(request).describe())),
+            PATH + "/" + Url.encode(request.path("id")) + "/resume",
+            "Resume link")
+        .showDialog(request);
   }
 
   private static void askToRevoke(ConsoleRequest request) {

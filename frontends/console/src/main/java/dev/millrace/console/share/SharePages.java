@@ -118,7 +118,7 @@ public final class SharePages {
           "share/upload",
           new SharePageContent.Upload(
               url(), sender(link), link.about(), link.inbox().get().allowance()));
-    } else if (planFrom.isPresent()) {
+    } else if (planFrom.isPresent() && link.inbox().isEmpty()) {
       String name = SharePageContent.name(link.about(), path);
       // The value of `plan` is the offset at which the download starts. A file's plan may let the
       // client read directly from the storage nodes. A folder's ZIP is built on the fly, so its

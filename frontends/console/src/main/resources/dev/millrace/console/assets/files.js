@@ -28,6 +28,16 @@ async function refresh() {
 
 document.addEventListener("uploaded", refresh);
 
+// The list is refreshed only when the uploads have ended.
+document.addEventListener("uploading", (event) => {
+  const place = destination();
+  /** @type {{bucket: string, key: string}[]} */
+  const transfers = /** @type {CustomEvent} */ (event).detail;
+  if (place && transfers.some(({ bucket, key }) => bucket === place.bucket && key.startsWith(place.folder))) {
+    document.querySelector("#listing [data-empty]")?.replaceChildren("Uploading to this folder…");
+  }
+});
+
 /** The folder on the screen, if the person may store files in it. */
 function destination() {
   const place = document.querySelector("[data-upload-bucket]");

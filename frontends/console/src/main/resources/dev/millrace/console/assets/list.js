@@ -81,7 +81,10 @@ on("htmx:afterSettle", "#details", (details) => {
   if (opening) {
     // The panel makes a grid narrower, and so longer.
     used?.scrollIntoView({ block: "nearest" });
-    details.focus({ preventScroll: getComputedStyle(details).position === "sticky" });
+    details.focus({ preventScroll: true });
+    if (getComputedStyle(details).position !== "sticky") {
+      details.scrollIntoView({ block: "start" });
+    }
   }
   opening = false;
 });

@@ -106,6 +106,8 @@ function isEdited(field) {
     : field instanceof HTMLInputElement && (field.value !== field.defaultValue || field.validity.badInput);
 }
 
+on("click", "[data-toggle-filters]", (button) => (button.ariaExpanded = String(button.ariaExpanded !== "true")));
+
 // Matches are hidden while they don't correspond to the filters. A partly typed date sends no input event.
 for (const type of ["input", "keyup"]) {
   on(type, "[data-filters]", (form) => {

@@ -45,5 +45,12 @@
       document.documentElement.append(warning);
     }
   });
+  // A relative address has no meaning in this frame, so it causes no request that could be blocked.
+  window.addEventListener("load", () => {
+    const parts = document.querySelectorAll(":is(script, img, iframe, embed, video, audio, source)[src], object[data]");
+    if ([...parts].some((part) => !/^\s*(data:|blob:|about:|$)/i.test(part.getAttribute("src") ?? part.getAttribute("data") ?? ""))) {
+      document.documentElement.append(warning);
+    }
+  });
   document.currentScript?.remove();
 }

@@ -9,6 +9,7 @@ import { Transfer } from "./tus.js";
 const CONCURRENT_UPLOADS = 4;
 const NAMES_PER_CHECK = 100;
 const DRAW_MILLIS = 500;
+const EMPTY_FOLDERS = "To include empty subfolders, drop the folder on this page instead.";
 
 /**
  * @typedef {object} Chosen
@@ -32,7 +33,8 @@ class Queue {
   /** @type {"add" | "replace" | "both" | "skip" | null} the answer for all names that exist */ answer = null;
   /** Aborts all requests, for a pause or for good. */ abort = new AbortController();
   /** Drops that are still being read. */ reading = 0;
-  /** @type {Set<string>} the keys of all files, so that no two get the same number */ keys = new Set();
+  /** @type {Map<string, string>} the keys of all files by their composed Unicode form, so that no two look alike */ keys = new Map();
+  /** Whether a folder came from the browser's dialog, which leaves out empty subfolders. */ choseFolder = false;
   checking = false;
   count = 0;
   stored = 0;
@@ -73,14 +75,15 @@ class Queue {
       const url = `${BASE_PATH}/files/${bucket}/existing`;
       const call = { method: "POST", url, headers: { "HX-Request": "true" }, body };
       const reply = await persist(signal, () => request(call, signal));
-      /** @type {boolean[]} */
-      const exists = JSON.parse(reply.responseText);
+      /** @type {{key: string, exists: boolean}[]} */
+      const stored = JSON.parse(reply.responseText);
       const effect = reply.getResponseHeader("Millrace-Replaces") === "true" ? "replace" : "add";
-      for (const { transfer } of items) {
+      for (const [i, { transfer }] of items.entries()) {
+        transfer.key = decodeURIComponent(stored[i].key);
         transfer.cutoff = effect === "replace" ? (reply.getResponseHeader("Millrace-Cutoff") ?? "") : "";
       }
       this.unchecked.splice(0, items.length);
-      items.forEach((item, i) => (exists[i] ? this.decide({ ...item, effect }, this.answer) : this.ready.push(item)));
+      items.forEach((item, i) => (stored[i].exists ? this.decide({ ...item, effect }, this.answer) : this.ready.push(item)));
     } catch (error) {
       if (!signal.aborted) {
         this.unchecked.splice(0, items.length).forEach((item) => this.fail(item, error));
@@ -114,8 +117,8 @@ class Queue {
     const number = taken.number + 1;
     const key = taken.key.replace(/(?<=[^/])\.\w{1,5}(\.gz|\.zst)?$|$/, ` (${number})$&`);
     const item = { path, transfer: new Transfer(transfer.file, transfer.bucket, key), taken: { ...taken, number } };
-    const free = !this.keys.has(key);
-    this.keys.add(key);
+    const free = !this.keys.has(key.normalize());
+    this.keys.set(key.normalize(), key);
     return free ? item : this.numbered(item);
   }
 
@@ -210,8 +213,12 @@ export async function upload(bucket, folder, chosen) {
     own.count++;
     if (file) {
       own.totalBytes += file.size;
-      own.keys.add(folder + path);
-      own.unchecked.push({ path, transfer: new Transfer(file, bucket, folder + path) });
+      own.choseFolder ||= Array.isArray(chosen) && file.webkitRelativePath !== "";
+      const key = folder + path;
+      const item = { path, transfer: new Transfer(file, bucket, key) };
+      const lookalike = own.keys.get(key.normalize()) ?? key;
+      own.keys.set(key.normalize(), lookalike);
+      own.unchecked.push(lookalike === key ? item : own.numbered(item));
     } else {
       own.failed.push({ path, why: "Your browser couldn’t read this item." });
     }
@@ -261,7 +268,7 @@ function draw() {
   tray.hidden = count === 0 || settled();
   const note = find(document, "#uploaded", HTMLElement);
   note.hidden = count === 0 || !settled();
-  find(note, "span", HTMLElement).textContent = title;
+  find(note, "span", HTMLElement).textContent = title + (queue.choseFolder ? `. ${EMPTY_FOLDERS}` : "");
   find(tray, "summary b", HTMLElement).textContent = title;
   find(document, "#tray-status", HTMLElement).textContent = busy || count === 0 ? "" : title;
   find(tray, ".tray__left", HTMLElement).textContent = [
@@ -282,6 +289,7 @@ function draw() {
       list.prepend(row);
     }
   }
+  document.dispatchEvent(new CustomEvent("uploading", { detail: [...queue.active.keys()].map((item) => item.transfer) }));
   const asked = existing[0]?.path;
   const replaces = existing[0]?.effect === "replace";
   drawQuestion(list, "existing", replaces ? undefined : asked, "This name already exists");

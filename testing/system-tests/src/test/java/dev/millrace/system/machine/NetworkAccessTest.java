@@ -133,6 +133,14 @@ final class NetworkAccessTest {
     assertThat(sh("visit https://192.0.2.1:9001/account")).contains("anna", "status 200");
     assertThat(sh("visit -X POST https://192.0.2.1:9001/network/disable")).contains("status 403");
 
+    sh("echo results | server \"$MILLRACE\" put - admin/report");
+    String shared =
+        sh("admin /files/admin/share -d file=report")
+            .replaceFirst("(?s).*value=\"(http[^\"]+)\".*", "$1");
+    assertThat(shared).startsWith("https://192.0.2.1:9001/s/");
+    assertThat(sh("pc $curl --cacert \"$MILLRACE_HOME/tls/certificate.pem\" " + shared))
+        .isEqualTo("results\n");
+
     assertThat(sh("visit https://192.0.2.1:9000/minio/health/live")).contains("status 200");
     assertThat(sh("visit http://192.0.2.1:9000/anna")).contains("only accepts HTTPS", "status 403");
     assertThat(sh("visit http://192.0.2.1:9001/api/v1/me")).contains("only accepts HTTPS");

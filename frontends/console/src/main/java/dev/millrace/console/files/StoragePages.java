@@ -1,0 +1,161 @@
+package dev.millrace.console.files;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Failures;
+import dev.millrace.client.access.Right;
+import dev.millrace.client.operation.QuotaOperations;
+import dev.millrace.client.operation.QuotaOperations.BucketUsage;
+import dev.millrace.client.operation.RetentionOperations;
+import dev.millrace.client.operation.RetentionOperations.OldVersion;
+import dev.millrace.console.frame.ConsoleRequest;
+import dev.millrace.console.frame.Routes;
+import dev.millrace.console.frame.Url;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.KeyHistory;
+import dev.millrace.model.ListPage;
+import dev.millrace.model.ListRequest;
+import dev.millrace.model.Listed;
+import dev.millrace.model.ObjectKey;
+import java.util.HashSet;
+import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/// The page that shows what fills a bucket's quota, and the action that permanently deletes the old
+/// versions in a folder. Versions in the trash are left to [TrashPages].
+public final class StoragePages {
+  /// How many files the page examines.
+  private static final int COUNTED_FILES = 20_000;
+
+  /// What takes up space in a folder.
+  ///
+  /// @param usage empty if the user may not read the whole bucket
+  /// @param old the sizes of the folder's old versions
+  /// @param trash the sizes of the versions in its trash
+  /// @param complete false if the folder has too many files to count them all
+  /// @param cutoff the catalog position before they were counted (see [ChangePreview])
+  public record View(
+      Folder folder,
+      Optional<BucketUsage> usage,
+      LongSummaryStatistics old,
+      LongSummaryStatistics trash,
+      boolean complete,
+      Optional<Long> cutoff) {}
+
+  private StoragePages() {}
+
+  static void addTo(Routes routes) {
+    routes.get("/files/{bucket}/storage", request -> request.page("files/storage", view(request)));
+    routes.get(
+        "/files/{bucket}/old-versions",
+        request -> request.dialog("files/old-versions", view(request)));
+    routes.post("/files/{bucket}/old-versions", StoragePages::deleteOldVersions);
+  }
+
+  private static View view(ConsoleRequest request) {
+    Folder folder = readable(request, Folder.of(request));
+    Optional<Long> cutoff = new ChangePreview(request).cutoff();
+    List<KeyHistory> files = histories(request, folder, "").limit(COUNTED_FILES).toList();
+    return new View(
+        folder,
+        Failures.emptyOn(
+            Failures.USER_ERRORS,
+            () ->
+                request.call(
+                    QuotaOperations.GET_BUCKET, new RetentionOperations.OfBucket(folder.bucket()))),
+        sizes(files.stream().flatMap(it -> oldVersions(it).stream())),
+        sizes(files.stream().flatMap(it -> it.trash().stream())),
+        files.size() < COUNTED_FILES,
+        cutoff);
+  }
+
+  /// A refused upload leads to the page of its bucket, of which the user may read only a folder.
+  private static Folder readable(ConsoleRequest request, Folder asked) {
+    return asked.allows(request.caller(), Right.READ)
+        ? asked
+        : FolderPages.rootsOf(request).stream()
+            .filter(it -> it.bucket().equals(asked.bucket()))
+            .findFirst()
+            .orElse(asked);
+  }
+
+  private static LongSummaryStatistics sizes(Stream<Listed> versions) {
+    return versions
+        .filter(it -> !it.deleteMarker())
+        .mapToLong(Listed::sizeBytes)
+        .summaryStatistics();
+  }
+
+  private static Stream<KeyHistory> histories(ConsoleRequest request, Folder folder, String after) {
+    ListRequest first = Listing.request(folder, "", /* allVersions= */ true, after);
+    return KeyHistory.of(
+        Stream.iterate(
+                Optional.of(request.files().list(first)),
+                Optional::isPresent,
+                page ->
+                    page.flatMap(ListPage::next).map(it -> request.files().list(first.from(it))))
+            .flatMap(page -> page.orElseThrow().entries().stream()));
+  }
+
+  /// Oldest first.
+  private static List<Listed> oldVersions(KeyHistory file) {
+    Set<Listed> trash = new HashSet<>(file.trash());
+    return file.entries().stream()
+        .skip(1)
+        .filter(it -> !it.deleteMarker() && !trash.contains(it))
+        .toList()
+        .reversed();
+  }
+
+  /// Handles one batch of files. It skips those that have changed since the dialog was shown.
+  private static void deleteOldVersions(ConsoleRequest request) {
+    Folder folder = Folder.of(request);
+    var preview = new ChangePreview(request);
+    String after = request.form().decoded("after").stream().findFirst().orElse("");
+    List<KeyHistory> batch = histories(request, folder, after).limit(Batch.ROWS).toList();
+    List<KeyHistory> files = batch.stream().filter(it -> !oldVersions(it).isEmpty()).toList();
+    Set<ObjectKey> changed =
+        preview.changedKeys(folder.bucket(), files.stream().map(KeyHistory::key));
+    long count = 0;
+    for (KeyHistory file : files) {
+      if (!changed.contains(file.key()) && destroy(request, folder.bucket(), file)) {
+        count++;
+      } else {
+        preview.skip(file.key());
+      }
+    }
+    Map<String, String> next =
+        batch.size() < Batch.ROWS
+            ? Map.of()
+            : Map.of("after", Url.encode(batch.getLast().key().value()));
+    if (!FileChanges.continueIfUnfinished(
+        request,
+        "/old-versions",
+        "Deleting old versions",
+        next,
+        count,
+        preview.nextFields(Map.of()))) {
+      preview.done(
+          "Permanently deleted the old versions of " + FileChanges.formatTotalFiles(request, count),
+          folder.url("/storage"));
+    }
+  }
+
+  /// Returns false if the file has changed meanwhile.
+  private static boolean destroy(ConsoleRequest request, BucketName bucket, KeyHistory file) {
+    return Failures.emptyOn(
+            ErrorCode.INPUT_CHANGED,
+            () -> {
+              for (Listed old : oldVersions(file)) {
+                request.call(
+                    RetentionOperations.DESTROY_OLD_VERSION,
+                    new OldVersion(bucket, file.key(), old.version(), file.newest().version()));
+              }
+              return file;
+            })
+        .isPresent();
+  }
+}
