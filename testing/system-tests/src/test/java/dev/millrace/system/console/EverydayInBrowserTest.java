@@ -284,8 +284,8 @@ final class EverydayInBrowserTest extends AbstractConsoleTest {
     window.see("Permanently delete some files");
     assertThat(window.page().innerText("#tray")).doesNotContain("millrace");
     window.checkBothWidths("quota");
-    window.follow("Open trash");
-    window.see("Trash in admin");
+    window.follow("Free up space");
+    window.see("What takes up space in admin/");
   }
 
   private static void keys(Window window, String... keys) {
