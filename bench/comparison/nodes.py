@@ -5,6 +5,7 @@ import dataclasses
 import http.client
 import json
 import os
+import re
 import subprocess
 import tempfile
 import time
@@ -123,7 +124,7 @@ def instruction(name: str, *arguments: str) -> dict[str, Any]:
 
 def environment(home: Path, java_options: str = "") -> dict[str, str]:
     """The caller's variables, without those that could lead a command to another store."""
-    kept = {name: value for name, value in os.environ.items() if not name.startswith("MILLRACE_")}
+    kept = {name: value for name, value in os.environ.items() if not re.match("MILLRACE_(?!TRAINING)", name)}
     options = f"{java_options} {os.environ.get('MILLRACE_JAVA_OPTS', '')}"
     return kept | {"MILLRACE_HOME": str(home), "MILLRACE_JAVA_OPTS": options}
 

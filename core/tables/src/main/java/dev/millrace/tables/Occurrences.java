@@ -26,6 +26,13 @@ public final class Occurrences {
 
   /// A phrase that quotes the first occurrence and its line number.
   public String describeFirst() {
-    return "line " + line + " has '" + text + "'";
+    return describe(line, text);
+  }
+
+  /// A phrase that quotes a cell.
+  ///
+  /// @param line 0 if the file has no lines to point to
+  public static String describe(long line, String cell) {
+    return (line == 0 ? "it" : "line " + line) + " has '" + cell + "'";
   }
 }

@@ -39,6 +39,9 @@ public final class Table {
 
   private final Set<String> knownKeys;
 
+  /// See [#filledDown].
+  private final List<Integer> filledColumns;
+
   /// Thrown when a header in the middle of the file has additional columns. [#withAllColumns]
   /// returns a table that includes them.
   public static final class MoreColumns extends RuntimeException {
@@ -53,6 +56,9 @@ public final class Table {
   public static final class Row {
     private final Rows.Line line;
     private final @Nullable Section section;
+
+    /// The row's cells, if some of them were taken from a row above.
+    private @Nullable List<String> filled;
 
     private Row(Rows.Line line, @Nullable Section section) {
       this.line = line;
@@ -71,7 +77,7 @@ public final class Table {
     /// Returns one cell for each column of the table, or null unless this is a data row that fits
     /// its header.
     public @Nullable List<String> cells() {
-      return section == null ? null : section.arrange(line.cells());
+      return section == null || filled != null ? filled : section.arrange(line.cells());
     }
 
     /// Whether this is a data row with more cells than its header allows.
@@ -86,7 +92,8 @@ public final class Table {
       TableStart start,
       HeaderHints hints,
       Section firstSection,
-      List<String> names) {
+      List<String> names,
+      List<Integer> filledColumns) {
     if (names.size() > MAX_COLUMNS) {
       throw new UnreadableTableException(
           file, "it has more than 4,096 columns", "remove those that are not needed");
@@ -99,6 +106,7 @@ public final class Table {
     this.names = names;
     this.keys = names.stream().map(hints::key).toList();
     this.knownKeys = Set.copyOf(keys);
+    this.filledColumns = filledColumns;
   }
 
   /// The table with the columns of its first header.
@@ -113,7 +121,24 @@ public final class Table {
       names.addFirst("");
     }
     names.addAll(Collections.nCopies(width - names.size(), ""));
-    return new Table(file, opener, start, hints, firstSection, List.copyOf(names));
+    return new Table(
+        file,
+        opener,
+        start,
+        hints,
+        firstSection,
+        List.copyOf(names),
+        /* filledColumns= */ List.of());
+  }
+
+  /// Returns this table with merged cells: a row that is empty in all of these columns takes their
+  /// cells from the row above.
+  public Table filledDown(List<Integer> columns) {
+    return new Table(file, opener, start, hints, firstSection, names, columns);
+  }
+
+  public boolean isFilledDown() {
+    return !filledColumns.isEmpty();
   }
 
   /// Detects R's row names: R writes each row's number before its cells, with no column name for
@@ -170,7 +195,8 @@ public final class Table {
                   start,
                   hints,
                   firstSection,
-                  Stream.concat(table.names.stream(), more.names.stream()).toList());
+                  Stream.concat(table.names.stream(), more.names.stream()).toList(),
+                  filledColumns);
         }
       }
     }
@@ -220,6 +246,10 @@ public final class Table {
     /// Whether the previous row was a header in the middle of the file.
     private boolean afterHeader;
 
+    /// The last row that had a cell in `filledColumns`, or null if the following rows may not be
+    /// its.
+    private @Nullable List<String> above;
+
     private Cursor(Rows rows, Runnable checkCancelled) {
       this.rows = rows;
       this.checkCancelled = checkCancelled;
@@ -243,7 +273,29 @@ public final class Table {
       if (afterHeader) {
         section = section(line);
       }
-      return new Row(line, afterHeader ? null : section);
+      var row = new Row(line, afterHeader ? null : section);
+      if (isFilledDown() && row.isData()) {
+        fillDown(row);
+      }
+      return row;
+    }
+
+    private void fillDown(Row row) {
+      List<String> cells = row.cells();
+      if (cells == null) {
+        // A damaged row may begin another block, unless it begins with the empty cells.
+        List<String> written = row.line.cells();
+        boolean continues =
+            filledColumns.stream().allMatch(i -> i < written.size() && written.get(i).isEmpty());
+        above = continues ? above : null;
+      } else if (!filledColumns.stream().allMatch(i -> cells.get(i).isEmpty())) {
+        above = cells;
+      } else if (above != null) {
+        row.filled = new ArrayList<>(cells);
+        for (int column : filledColumns) {
+          row.filled.set(column, above.get(column));
+        }
+      }
     }
 
     @Override

@@ -60,7 +60,12 @@ public final class TableFile {
                   .anyMatch(i -> head[i] == 0);
       throw binary ? notText(file) : e.inTable(file.name());
     }
-    if (text.chars().limit(BINARY_PROBE).anyMatch(c -> c == 0)) {
+    // Some exports pad their cells with NULs, but not their header.
+    if (text.stripLeading()
+        .chars()
+        .limit(BINARY_PROBE)
+        .takeWhile(c -> c != '\n')
+        .anyMatch(c -> c == 0)) {
       throw notText(file);
     }
     String separator = stated.separator().orElseGet(() -> String.valueOf(Separator.of(text)));
@@ -107,18 +112,26 @@ public final class TableFile {
         "save it as CSV in UTF-8 or as xlsx, or specify its encoding, such as utf-16le");
   }
 
+  /// Reads a whole text file, and fails at its first invalid byte.
+  ///
+  /// @throws AmbiguousFileException with the question about the encoding
+  /// @throws UnreadableTableException if no answer would help
+  public static void requireValidText(Source file, Optional<String> encoding) {
+    try (InputStream in = unpacked(file)) {
+      TextFile.check(in, encoding);
+    } catch (InvalidTextException e) {
+      throw e.inTable(file.name());
+    } catch (IOException _) {
+      throw damaged(file.name());
+    }
+  }
+
   /// Explains why reading a text file failed. If a byte is invalid, the file is read again to find
   /// the line.
   private static RuntimeException readError(
       Source file, Optional<String> encoding, IOException failure) {
     if (failure instanceof CharacterCodingException) {
-      try (InputStream in = unpacked(file)) {
-        TextFile.check(in, encoding);
-      } catch (InvalidTextException e) {
-        return e.inTable(file.name());
-      } catch (IOException _) {
-        return damaged(file.name());
-      }
+      requireValidText(file, encoding);
     }
     return damaged(file.name());
   }

@@ -19,18 +19,16 @@ import java.nio.CharBuffer;
 import java.nio.charset.Charset;
 import java.nio.charset.CharsetDecoder;
 import java.nio.charset.CoderResult;
-import java.nio.charset.CodingErrorAction;
 import java.util.Optional;
 import org.apache.commons.io.ByteOrderMark;
 import org.apache.commons.io.input.BOMInputStream;
-import org.apache.commons.io.output.WriterOutputStream;
 
 /// Turns the bytes of a user's file into text. Tables, previews and settings all use this class, so
 /// they agree on what a file says.
 ///
 /// The encoding is the one that a byte order mark declares, or else the one that the user has
 /// specified, or else UTF-8. Nothing is guessed from the contents, and an invalid byte causes an
-/// [InvalidTextException], except in a web page.
+/// [InvalidTextException].
 public final class TextFile {
   private static final int BUFFER_BYTES = 1 << 14;
 
@@ -61,7 +59,7 @@ public final class TextFile {
   public static String decode(byte[] bytes, Optional<String> encoding, boolean whole) {
     var text = new StringWriter();
     try {
-      copy(new ByteArrayInputStream(bytes), encoding, whole, text);
+      copy(new ByteArrayInputStream(bytes), encoding, text).decodeBuffer(/* last= */ whole);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -77,7 +75,7 @@ public final class TextFile {
 
   /// Reads a stream to its end, and throws an [InvalidTextException] at the first invalid byte.
   public static void check(InputStream file, Optional<String> encoding) throws IOException {
-    copy(file, encoding, /* whole= */ true, Writer.nullWriter());
+    copy(file, encoding, Writer.nullWriter()).close();
   }
 
   /// Returns the encoding in which [#reader] would decode a stream.
@@ -85,23 +83,14 @@ public final class TextFile {
     return decoder(withoutMark(file), encoding).charset();
   }
 
-  /// Starts to decode a web page into `text`. As in a browser, an invalid byte becomes U+FFFD.
+  /// Starts to decode a file that arrives in parts into `text`.
   ///
-  /// @param head the first bytes of the page
-  /// @return the stream that takes the remaining bytes. Closing it closes `text`
-  public static OutputStream decodePage(byte[] head, Optional<String> encoding, Writer text)
+  /// @param head the first bytes of the file
+  /// @return the stream that takes the remaining bytes. Closing it decodes the last of them, and
+  ///   leaves `text` open
+  public static OutputStream decodeInto(Writer text, byte[] head, Optional<String> encoding)
       throws IOException {
-    BOMInputStream in = withoutMark(new ByteArrayInputStream(head));
-    OutputStream rest =
-        WriterOutputStream.builder()
-            .setWriter(text)
-            .setCharsetDecoder(
-                decoder(in, encoding)
-                    .onMalformedInput(CodingErrorAction.REPLACE)
-                    .onUnmappableCharacter(CodingErrorAction.REPLACE))
-            .get();
-    in.transferTo(rest);
-    return rest;
+    return copy(new ByteArrayInputStream(head), encoding, text);
   }
 
   private static BOMInputStream withoutMark(InputStream file) throws IOException {
@@ -125,30 +114,66 @@ public final class TextFile {
         .newDecoder();
   }
 
-  /// Decodes a stream into `text`, counting its lines for the error message.
-  private static void copy(InputStream file, Optional<String> encoding, boolean whole, Writer text)
+  private static Decoding copy(InputStream file, Optional<String> encoding, Writer text)
       throws IOException {
     BOMInputStream in = withoutMark(file);
-    CharsetDecoder decoder = decoder(in, encoding);
-    ByteBuffer bytes = ByteBuffer.allocate(BUFFER_BYTES);
-    CharBuffer chars =
-        CharBuffer.allocate((int) Math.ceil(BUFFER_BYTES * decoder.maxCharsPerByte()));
-    long line = 1;
-    char previous = 0;
-    for (boolean ended = false; !ended; bytes.compact(), chars.clear()) {
-      int count = in.readNBytes(bytes.array(), bytes.position(), bytes.remaining());
-      ended = count < bytes.remaining();
-      CoderResult result =
-          decoder.decode(bytes.position(bytes.position() + count).flip(), chars, ended && whole);
+    var decoding = new Decoding(decoder(in, encoding), in.hasBOM(), text);
+    in.transferTo(decoding);
+    return decoding;
+  }
+
+  /// Decodes the bytes that are written to it, and counts their lines for the error message.
+  private static final class Decoding extends OutputStream {
+    private final CharsetDecoder decoder;
+    private final boolean marked;
+    private final Writer text;
+    private final ByteBuffer bytes = ByteBuffer.allocate(BUFFER_BYTES);
+    private final CharBuffer chars;
+    private long line = 1;
+    private char previous;
+
+    Decoding(CharsetDecoder decoder, boolean marked, Writer text) {
+      this.decoder = decoder;
+      this.marked = marked;
+      this.text = text;
+      this.chars = CharBuffer.allocate((int) Math.ceil(BUFFER_BYTES * decoder.maxCharsPerByte()));
+    }
+
+    @Override
+    public void write(int next) throws IOException {
+      write(new byte[] {(byte) next}, 0, 1);
+    }
+
+    @Override
+    public void write(byte[] source, int offset, int length) throws IOException {
+      for (int at = offset; at < offset + length; ) {
+        int count = Math.min(bytes.remaining(), offset + length - at);
+        bytes.put(source, at, count);
+        at += count;
+        if (!bytes.hasRemaining()) {
+          decodeBuffer(/* last= */ false);
+        }
+      }
+    }
+
+    @Override
+    public void close() throws IOException {
+      decodeBuffer(/* last= */ true);
+    }
+
+    /// @param last whether the file ends here, so that an incomplete character is invalid
+    void decodeBuffer(boolean last) throws IOException {
+      CoderResult result = decoder.decode(bytes.flip(), chars.clear(), last);
       for (int i = 0; i < chars.position(); previous = chars.get(i++)) {
         if (chars.get(i) == '\r' || (chars.get(i) == '\n' && previous != '\r')) {
           line++;
         }
       }
       if (result.isError()) {
-        throw new InvalidTextException(line, decoder.charset(), in.hasBOM(), bytes);
+        throw new InvalidTextException(line, decoder.charset(), marked, bytes);
       }
       text.write(chars.array(), 0, chars.position());
+      bytes.compact();
     }
   }
 }

@@ -58,6 +58,8 @@ final class TextRows implements Rows {
     if (first == null) {
       return null;
     }
+    // In files that were joined by `cat`, each later file begins with the character U+FEFF.
+    first = first.startsWith("\uFEFF") ? first.substring(1) : first;
     long number = ++lines;
     // An overlong line becomes a row with one cell. A line without quotes is split later, if its
     // cells are needed.
@@ -188,8 +190,8 @@ final class TextRows implements Rows {
       while (end < bufferLimit && buffer[end] != '\n' && buffer[end] != '\r') {
         end++;
       }
-      // Fast path: the whole line is in the buffer, and doesn't start with a byte order mark.
-      if (end < bufferLimit && partial.isEmpty() && buffer[bufferPosition] != '\uFEFF') {
+      // Fast path: the whole line is in the buffer.
+      if (end < bufferLimit && partial.isEmpty()) {
         String line = new String(buffer, bufferPosition, end - bufferPosition);
         afterCarriageReturn = buffer[end] == '\r';
         bufferPosition = end + 1;
@@ -203,16 +205,10 @@ final class TextRows implements Rows {
       bufferPosition = Math.min(end + 1, bufferLimit);
       if (end < bufferLimit) {
         afterCarriageReturn = buffer[end] == '\r';
-        return lineWithoutBom();
+        return partial.toString();
       }
     }
-    return partial.isEmpty() ? null : lineWithoutBom();
-  }
-
-  /// Files that were concatenated, as by `cat *.csv`, still have a byte order mark before each
-  /// later header. It is a valid character there, so the decoder keeps it.
-  private String lineWithoutBom() {
-    return partial.substring(!partial.isEmpty() && partial.charAt(0) == '\uFEFF' ? 1 : 0);
+    return partial.isEmpty() ? null : partial.toString();
   }
 
   private boolean fill() {

@@ -20,10 +20,10 @@ import dev.millrace.sql.Parameter;
 import dev.millrace.sql.Query;
 import dev.millrace.sql.QueryText;
 import dev.millrace.sql.ResultFormat;
+import dev.millrace.tables.InvalidTextException;
+import dev.millrace.tables.TextFile;
 import java.io.IOException;
 import java.math.BigInteger;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -54,7 +54,7 @@ final class SqlRequests {
     if (!type.startsWith(ApiNames.JSON)) {
       var query =
           new Query(
-              decodeUtf8(body),
+              decodeQuery(body),
               format,
               new Answers(List.of()),
               /* flags= */ List.of(),
@@ -90,11 +90,11 @@ final class SqlRequests {
         fresh ? JobRequest.Reuse.FRESH : JobRequest.Reuse.ALLOWED);
   }
 
-  private static String decodeUtf8(byte[] body) {
+  private static String decodeQuery(byte[] body) {
     try {
-      return UTF_8.newDecoder().decode(ByteBuffer.wrap(body)).toString();
-    } catch (CharacterCodingException e) {
-      throw MillraceException.invalid("query: not valid UTF-8: save it as UTF-8", e);
+      return TextFile.decode(body);
+    } catch (InvalidTextException e) {
+      throw MillraceException.invalid("query: " + e.getMessage() + ": save it as UTF-8", e);
     }
   }
 

@@ -5,6 +5,7 @@ import static java.util.stream.Collectors.joining;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.ShellWords;
 import dev.millrace.base.Text;
+import dev.millrace.model.KeyPaths;
 import dev.millrace.model.KeyPattern;
 import java.nio.charset.Charset;
 import java.time.ZoneId;
@@ -28,7 +29,7 @@ public record Answers(List<String> typed) {
       Pattern.compile("(?s)(?:(?<file>.+):)?(?<name>[a-z-]+)=(?<value>.+)");
   private static final Pattern COLUMN_FORM =
       Pattern.compile(
-          "(?s)(?:(?<file>.+):)?(?<name>column|century|dates|decimal)\\.(?<columns>.+)=(?<value>[^=]+)");
+          "(?s)(?:(?<file>.+):)?(?<name>column|century|dates|decimal|spaces|suffix)\\.(?<columns>.+)=(?<value>[^=]+)");
 
   /// The answer to [Question#ZONE] that keeps each cell's local time and drops its UTC offset.
   public static final String AS_WRITTEN = "as-written";
@@ -41,6 +42,10 @@ public record Answers(List<String> typed) {
     DATES("day-first|month-first|year-first|text", "day-first, month-first, year-first or text"),
     /// The type as which a column is read.
     COLUMN("number|date|text", "number, date or text"),
+    /// What to do with spaces around only some cells of a text column.
+    SPACES("trim|keep", "trim or keep"),
+    /// What the text after a number means in a column that is read as numbers.
+    SUFFIX("drop|multiply|[cd]r-negative", "drop, multiply, cr-negative or dr-negative"),
     /// The first of the hundred years that two-digit years stand for.
     CENTURY("[12]\\d{3}", "the earliest possible year, such as 1900"),
     /// The time zone in which timestamps with a UTC offset are divided into days and hours.
@@ -117,6 +122,13 @@ public record Answers(List<String> typed) {
   /// Formats an answer about one column for a message, quoted for a shell.
   public static String forColumn(Question question, String column, Object value) {
     return ShellWords.quoted(question.optionName() + "." + column + "=" + value);
+  }
+
+  /// Returns the advice that tells the user how to skip a file.
+  public static String skipAdvice(String label) {
+    return "add --answer "
+        + ShellWords.quoted(KeyPaths.name(label) + ":file=skip")
+        + " (leave it out)";
   }
 
   private Optional<Answer> find(Question question, String label, String column) {

@@ -1,5 +1,6 @@
 package dev.millrace.sql;
 
+import dev.millrace.sql.plan.ColumnUse;
 import dev.millrace.sql.plan.Usage;
 import java.io.IOException;
 import java.util.List;
@@ -18,7 +19,8 @@ public interface ColumnCheck {
   /// Examines the column, and returns the question for the user if the doubt remains.
   ///
   /// @param together the checks of all columns that are used together, including this one
-  Optional<String> question(List<ColumnCheck> together, ScanGuard guard) throws IOException;
+  Optional<String> question(ColumnUse use, List<ColumnCheck> together, ScanGuard guard)
+      throws IOException;
 
   /// Checks the rows of large files that weren't surveyed, while DuckDB scans them.
   interface ScanGuard {
@@ -32,7 +34,7 @@ public interface ColumnCheck {
   /// A doubt that is already established.
   record Established(String column, Set<Usage> usages, String text) implements ColumnCheck {
     @Override
-    public Optional<String> question(List<ColumnCheck> together, ScanGuard guard) {
+    public Optional<String> question(ColumnUse use, List<ColumnCheck> together, ScanGuard guard) {
       return Optional.of(text);
     }
   }
@@ -41,7 +43,7 @@ public interface ColumnCheck {
   record LaterRows(String column, Set<Usage> usages, String variable, String pattern)
       implements ColumnCheck {
     @Override
-    public Optional<String> question(List<ColumnCheck> together, ScanGuard guard)
+    public Optional<String> question(ColumnUse use, List<ColumnCheck> together, ScanGuard guard)
         throws IOException {
       guard.require(variable, pattern);
       return Optional.empty();

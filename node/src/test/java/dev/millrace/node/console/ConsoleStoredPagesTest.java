@@ -1,5 +1,6 @@
 package dev.millrace.node.console;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.client.access.Role;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// The responses that show stored HTML files. `StoredPagesInBrowserTest` checks their effect.
 final class ConsoleStoredPagesTest {
@@ -81,6 +83,25 @@ final class ConsoleStoredPagesTest {
         .endsWith("</script>" + html);
     assertThat(ada.get("/files/lab/view?file=declared.html").one(".preview").text())
         .startsWith(start);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 100_000})
+  void aPageThatIsNotUtf8AndDeclaresNothingAsksForItsEncoding(int lines) {
+    String html = "<br>\n".repeat(lines) + "5 µg" + "<br>".repeat(lines);
+    console
+        .node()
+        .files()
+        .put(Lab.request("lab/old.html"), new ByteArrayInputStream(html.getBytes(ISO_8859_1)));
+    Answer asked = ada.get("/files/lab/page?file=old.html");
+    assertThat(asked.one("iframe").attr("srcdoc")).doesNotContain("\uFFFD");
+    assertThat(asked.one("#encoding").text())
+        .contains("line " + (lines + 1) + " is not UTF-8", "windows-1252 Western European: '5 µg");
+    assertThat(
+            ada.get("/files/lab/page?file=old.html&encoding=windows-1252")
+                .one("iframe")
+                .attr("srcdoc"))
+        .endsWith("</script>" + html);
   }
 
   @Test

@@ -127,6 +127,27 @@ final class SqlTest {
   }
 
   @Test
+  @Tag("slow")
+  void aLocalResultIsNotReadAsPartOfTheFolderThatItCameFrom() throws IOException {
+    shell.write("sales/a.csv", "n\n1\n2\n");
+    shell.write("sales/b.csv", "n\n4\n");
+    String query = "select sum(n) n from 'sales/'";
+    assertThat(rows("", "from 'sales/' where n = 4")).as("it equals b.csv").isEqualTo("4");
+    sql(0, "-o sales/part.csv", "select sum(n) n from 'sales/a.csv'");
+    assertThat(sql(1, "", query)).contains("count twice", "part.csv:file=skip");
+    assertThat(rows("--answer part.csv:file=keep", query)).isEqualTo("10");
+    assertThat(rows("--answer part.csv:file=skip", query)).isEqualTo("7");
+
+    Files.delete(shell.folder.resolve("sales/part.csv"));
+    sql(0, "--csv", "select 2 * sum(n) n from 'sales/'");
+    shell.write("sales/printed.csv", "n\n14\n");
+    assertThat(sql(1, "", query)).contains("printed.csv", "count twice");
+    shell.write("elsewhere/a.csv", "n\n1\n");
+    shell.write("elsewhere/printed.csv", "n\n14\n");
+    assertThat(rows("", "select sum(n) from 'elsewhere/'")).isEqualTo("15");
+  }
+
+  @Test
   void itReadsOnlyWhatItsCallerMayRead() {
     shell.lab.user("bert");
     Lab.put(shell.lab.node(), "bert/a.csv", "a\n1\n");

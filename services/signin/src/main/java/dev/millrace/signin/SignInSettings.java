@@ -106,10 +106,9 @@ public final class SignInSettings {
         || (administrator && requiredFor.equals("administrators"));
   }
 
-  /// Removes byte order marks, blank lines, and the whitespace around each line.
+  /// Removes blank lines, and the whitespace around each line.
   private static String trimmed(String text) {
-    return text.replace("\uFEFF", "")
-        .lines()
+    return text.lines()
         .map(String::strip)
         .filter(line -> !line.isEmpty())
         .collect(Collectors.joining("\n"));

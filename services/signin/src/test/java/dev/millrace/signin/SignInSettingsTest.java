@@ -38,7 +38,7 @@ final class SignInSettingsTest {
         SignInSettings.DEFAULTS.with(
             Map.of(
                 "ldap.groups",
-                "\uFEFF cn=A->B,dc=x->one \r\n\r\nC -> two\r\n",
+                " cn=A->B,dc=x->one \r\n\r\nC -> two\r\n",
                 "ldap.bind-password",
                 " x "));
     assertThat(settings.ldapGroups().mappings())

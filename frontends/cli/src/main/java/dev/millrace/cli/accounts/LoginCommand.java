@@ -172,8 +172,7 @@ public final class LoginCommand implements Command {
   }
 
   private static Login byToken(URI server, KnownServers knownServers, Session session) {
-    // PowerShell may put a byte order mark before piped text.
-    String text = Passwords.firstLine(session.terminal().in()).replace("\uFEFF", "").strip();
+    String text = Passwords.firstLine(session.terminal().in()).strip();
     if (!text.matches("[0-9a-f]{64}")) {
       throw new UsageException(
           "standard input doesn't contain a token: create one in the console, or with 'millrace users token'");

@@ -1,9 +1,8 @@
 package dev.millrace.cli.command;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
+import dev.millrace.tables.TextFile;
 import java.io.ByteArrayOutputStream;
 import java.io.Console;
 import java.io.IOException;
@@ -62,6 +61,6 @@ public final class Passwords {
       throw new MillraceException(
           ErrorCode.IO_ERROR, "standard input: " + e.getMessage() + ": run the command again", e);
     }
-    return line.toString(UTF_8).replaceFirst("\r$", "");
+    return TextFile.decode("standard input", line.toByteArray()).replaceFirst("\r$", "");
   }
 }

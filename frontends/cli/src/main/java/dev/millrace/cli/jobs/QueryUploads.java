@@ -147,6 +147,16 @@ final class QueryUploads {
         .findFirst();
   }
 
+  /// Returns the local files that the query reads, by their labels.
+  Map<String, Path> files() {
+    Map<String, Path> all = new TreeMap<>();
+    for (Checked some : checked) {
+      Map<String, Path> files = some.files();
+      all.putAll(files.isEmpty() ? Map.of(some.written(), session.path(some.path())) : files);
+    }
+    return all;
+  }
+
   /// Uploads the files, and returns the stored copies by their labels.
   Map<String, ObjectRef> upload() {
     Map<String, Path> found = new TreeMap<>();

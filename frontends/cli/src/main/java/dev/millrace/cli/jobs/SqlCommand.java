@@ -15,6 +15,7 @@ import dev.millrace.local.LocalErrors;
 import dev.millrace.model.JobOptions;
 import dev.millrace.sql.Answers;
 import dev.millrace.sql.Column;
+import dev.millrace.sql.OwnResults;
 import dev.millrace.sql.Query;
 import dev.millrace.sql.QueryText;
 import dev.millrace.sql.ResultFormat;
@@ -29,6 +30,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /// Runs a query over stored or local files, and delivers its result.
@@ -105,6 +107,12 @@ public final class SqlCommand implements Command {
             output.filter(name -> !name.startsWith(StoredName.SCHEME)).map(session::path),
             InputLinks.of(arguments),
             session);
+    Map<String, Path> files = uploads.files();
+    var results = new LocalResults(files, session);
+    Map<String, List<String>> earlier = results.find();
+    if (!earlier.isEmpty()) {
+      OwnResults.requireNone(query.text(), query.answers(), List.copyOf(files.keySet()), earlier);
+    }
     var table = new ByteArrayOutputStream();
     try (RunOutput sink =
         format == ResultFormat.TABLE
@@ -126,7 +134,8 @@ public final class SqlCommand implements Command {
               /* showProgress= */ false,
               /* showLogs= */ false,
               /* rows= */ Optional.empty())
-          .run(request, sink);
+          .run(request, format == ResultFormat.TABLE ? sink : results.watching(sink));
+      results.add(sink);
     }
     if (format == ResultFormat.TABLE) {
       print(ResultTable.parse(table.toString(UTF_8)), session);

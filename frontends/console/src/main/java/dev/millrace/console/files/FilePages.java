@@ -1,7 +1,6 @@
 package dev.millrace.console.files;
 
 import dev.millrace.base.ByteUnits;
-import dev.millrace.base.MillraceException;
 import dev.millrace.client.Files;
 import dev.millrace.client.operation.PreviewOperations.Arrival;
 import dev.millrace.client.operation.WorkflowOperations.Origin;
@@ -16,7 +15,6 @@ import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.VersionId;
 import dev.millrace.tables.InvalidTextException;
-import java.nio.charset.Charset;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -89,21 +87,17 @@ public final class FilePages {
         "files/view",
         new VersionPreview(
             file,
-            Preview.of(files, file, PREVIEW_BYTES, PREVIEW_LINES, sheet, encoding(request)),
+            Preview.of(
+                files,
+                file,
+                PREVIEW_BYTES,
+                PREVIEW_LINES,
+                sheet,
+                StoredText.chosenEncoding(request)),
             order,
             AdjacentFiles.of(
                 files, Folder.containing(file.bucket(), file.key().value()), order, file.key()),
             Details.origin(request, file)));
-  }
-
-  /// Returns the encoding that the user has chosen for a preview or a comparison.
-  private static Optional<String> encoding(ConsoleRequest request) {
-    Optional<String> name = request.query().optional("encoding").map(String::strip);
-    if (name.isPresent()
-        && !(name.get().matches("[A-Za-z0-9][\\w.:+-]*") && Charset.isSupported(name.get()))) {
-      throw MillraceException.invalid("encoding: unknown name: use one such as windows-1252");
-    }
-    return name;
   }
 
   private static void page(ConsoleRequest request) {
@@ -125,7 +119,7 @@ public final class FilePages {
     ObjectInfo one = files.stat(ref(request));
     var with = request.query().optional("with").map(VersionId::parse);
     ObjectInfo other = files.stat(new ObjectRef(one.bucket(), one.key(), with));
-    Optional<String> encoding = encoding(request);
+    Optional<String> encoding = StoredText.chosenEncoding(request);
     VersionDiff diff;
     try {
       diff =

@@ -11,6 +11,7 @@ import dev.millrace.console.frame.Assets;
 import dev.millrace.console.frame.Breadcrumb;
 import dev.millrace.console.frame.ConsoleRequest;
 import dev.millrace.model.ByteRange;
+import dev.millrace.tables.InvalidTextException;
 import dev.millrace.tables.TextFile;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -19,6 +20,7 @@ import java.io.OutputStreamWriter;
 import java.io.Writer;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
@@ -89,6 +91,7 @@ public record StoredPage(String name, String source, List<Breadcrumb> links) {
     if (!isHtml(name)) {
       throw MillraceException.invalid("file: only HTML files open as pages: download it");
     }
+    Optional<String> encoding = StoredText.chosenEncoding(request);
     try (OpenObject file = opener.open(_ -> ByteRange.whole())) {
       if (file.info().sizeBytes() > MAX_BYTES) {
         throw new MillraceException(
@@ -97,32 +100,49 @@ public record StoredPage(String name, String source, List<Breadcrumb> links) {
                 .formatted(request.formats().size(MAX_BYTES)));
       }
       String banner = request.render("files/page", this);
-      request.exchange().respond(200, HEADERS, OptionalLong.empty(), it -> write(banner, file, it));
+      request
+          .exchange()
+          .respond(
+              200, HEADERS, OptionalLong.empty(), it -> write(request, banner, encoding, file, it));
     }
   }
 
-  private static void write(String banner, OpenObject file, OutputStream out) throws IOException {
+  private static void write(
+      ConsoleRequest request,
+      String banner,
+      Optional<String> encoding,
+      OpenObject file,
+      OutputStream out)
+      throws IOException {
     int split = banner.lastIndexOf(ATTRIBUTE_START) + ATTRIBUTE_START.length();
     var attribute = new AttributeOutput(out, banner.substring(0, split));
     attribute.append(("<script>" + Assets.text("stored-page.js") + "</script>").getBytes(UTF_8));
-    var page = new PageDecoder(new OutputStreamWriter(attribute, UTF_8));
+    var page = new PageDecoder(new OutputStreamWriter(attribute, UTF_8), encoding);
     file.writeTo(page);
-    page.finish();
+    // An invalid byte may be found late in the response, so the question follows the frame.
+    String question =
+        page.finish()
+            .map(failure -> request.render("files/page-encoding", Preview.Undecoded.of(failure)))
+            .orElse("");
     attribute.flush();
-    out.write(banner.substring(split).getBytes(UTF_8));
+    out.write(banner.substring(split).replace("</main>", question + "</main>").getBytes(UTF_8));
   }
 
-  /// Decodes a page as it declares. The frame gets text, so the browser ignores the declaration.
+  /// Decodes a page as it declares, unless the user has chosen an encoding. The frame gets text, so
+  /// the browser ignores the declaration. Decoding stops at the first invalid byte.
   private static final class PageDecoder extends OutputStream {
     private final Writer text;
+    private final Optional<String> chosen;
 
     /// Collects the first bytes, until there are enough to look for the declaration.
     private final ByteArrayOutputStream head = new ByteArrayOutputStream();
 
     private @Nullable OutputStream rest;
+    private Optional<InvalidTextException> failure = Optional.empty();
 
-    PageDecoder(Writer text) {
+    PageDecoder(Writer text, Optional<String> chosen) {
       this.text = text;
+      this.chosen = chosen;
     }
 
     @Override
@@ -132,19 +152,30 @@ public record StoredPage(String name, String source, List<Breadcrumb> links) {
 
     @Override
     public void write(byte[] bytes, int offset, int length) throws IOException {
-      (rest == null ? head : rest).write(bytes, offset, length);
-      if (rest == null && head.size() >= HtmlEncoding.HEAD_BYTES) {
-        rest = decodeHead();
+      try {
+        (rest == null ? head : rest).write(bytes, offset, length);
+        if (rest == null && head.size() >= HtmlEncoding.HEAD_BYTES) {
+          rest = decodeHead();
+        }
+      } catch (InvalidTextException e) {
+        failure = Optional.of(e);
+        rest = OutputStream.nullOutputStream();
       }
     }
 
-    void finish() throws IOException {
-      (rest == null ? decodeHead() : rest).close();
+    /// Decodes the last bytes, and returns the failure if the page had an invalid one.
+    Optional<InvalidTextException> finish() throws IOException {
+      try (text) {
+        (rest == null ? decodeHead() : rest).close();
+        return failure;
+      } catch (InvalidTextException e) {
+        return Optional.of(e);
+      }
     }
 
     private OutputStream decodeHead() throws IOException {
       byte[] bytes = head.toByteArray();
-      return TextFile.decodePage(bytes, HtmlEncoding.declaredIn(bytes), text);
+      return TextFile.decodeInto(text, bytes, chosen.or(() -> HtmlEncoding.declaredIn(bytes)));
     }
   }
 

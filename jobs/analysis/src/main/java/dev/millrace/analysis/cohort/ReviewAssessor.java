@@ -325,9 +325,9 @@ final class ReviewAssessor {
     }
     judgeRejectedRows(report, person);
     String name = person.map(Report.Person::name).orElse("");
-    report.wrongAges().stream()
-        .filter(age -> age.person().isEmpty() || age.person().equals(name))
-        .forEach(age -> addDataProblem(/* share= */ 1, age.text()));
+    report.obstacles().stream()
+        .filter(one -> one.person().isEmpty() || one.person().equals(name))
+        .forEach(one -> addDataProblem(/* share= */ 1, one.text()));
     if (checked.isEmpty()) {
       tooShort.stream().limit(1).forEach(text -> addDataProblem(0, text));
     }

@@ -59,10 +59,12 @@ final class UncheckedColumns {
         .isPresent()) {
       return false;
     }
-    // Devices fill the column of an unused sensor with zeros.
     return sign.map(Report.Sign::values)
         .or(() -> Optional.ofNullable(report.channels().get(name)))
-        .filter(values -> values.min().orElse(0.0) != 0 || values.max().orElse(0.0) != 0)
+        .filter(values ->
+            values.min().orElse(0.0) != 0
+                || values.max().orElse(0.0) != 0
+                || (sign.isPresent() && !AncillaryColumns.mayBeAllZeros(name, values.unit())))
         .filter(values -> !AncillaryColumns.includes(name, values.unit(), sign.isEmpty()))
         .isPresent();
   }

@@ -52,7 +52,7 @@ public final class Pipeline {
       if (Signals.isMainFile(file)) {
         Signals.analyse(recording, template, output, findings);
         HeaderAge.mismatch(recording.main(), template)
-            .ifPresent(text -> findings.wrongAge("", text));
+            .ifPresent(text -> findings.obstacle("", text));
       } else {
         TableAnalysis.run(
             file,

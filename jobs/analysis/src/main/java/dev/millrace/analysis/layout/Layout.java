@@ -96,6 +96,14 @@ public final class Layout {
         timing.isPresent()
             && new BeatSourceColumns(scan, timing.get(), warnings::add).rowsAreBeats();
     addDataWarnings();
+    if (table().isFilledDown() && !header().person().isEmpty()) {
+      String name = header().names().get(header().person().getFirst());
+      warnings.add(
+          Warning.inferred(
+              name,
+              name
+                  + " is filled only in the first row of each block: a row without it counts for the person above"));
+    }
     for (int column :
         columnCandidates.map(PersonColumnCandidates::constantLabelColumns).orElse(List.of())) {
       constantLabels.put(Objects.requireNonNull(fields.ofColumns().get(column)).getFirst(), column);

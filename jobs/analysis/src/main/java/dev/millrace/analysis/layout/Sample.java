@@ -1,10 +1,13 @@
 package dev.millrace.analysis.layout;
 
+import static java.util.stream.Collectors.joining;
+
 import dev.millrace.tables.Numbers;
 import dev.millrace.tables.Table;
 import dev.millrace.tables.UnreadableTableException;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.DoublePredicate;
 import java.util.function.Function;
@@ -43,6 +46,19 @@ record Sample(String file, List<Heading> headings, List<List<String>> rows, List
       }
     }
     return sample;
+  }
+
+  /// Whether these columns are filled only in the first row of each block of rows, as merged cells
+  /// are exported. If a name stands in two consecutive rows, an empty cell is a missing name
+  /// instead.
+  boolean namesEachBlockOnce(List<Integer> columns) {
+    List<String> names =
+        rows.stream().map(row -> columns.stream().map(row::get).collect(joining())).toList();
+    return names.contains("")
+        && !names.getFirst().isEmpty()
+        && IntStream.range(1, names.size())
+            .noneMatch(i -> !names.get(i).isEmpty() && names.get(i).equals(names.get(i - 1)))
+        && Collections.frequency(names, "") * 2 >= names.size();
   }
 
   IntStream columns() {

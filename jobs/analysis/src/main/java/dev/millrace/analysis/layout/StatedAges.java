@@ -85,6 +85,6 @@ public final class StatedAges {
   }
 
   private void report(String person, Age age) {
-    age.mismatchWith(layout.template()).ifPresent(text -> findings.wrongAge(person, text));
+    age.mismatchWith(layout.template()).ifPresent(text -> findings.obstacle(person, text));
   }
 }

@@ -49,6 +49,23 @@ record TableScan(
       throws IOException {
     Sample sample = Sample.of(table, title.headings(table), cancellationCheck);
     Header header = new ColumnRoles(sample, template).header();
+    if (sample.namesEachBlockOnce(header.person())) {
+      table = table.filledDown(header.person());
+      sample = Sample.of(table, sample.headings(), cancellationCheck);
+      header = new ColumnRoles(sample, template).header();
+    }
+    return of(table, template, title, sample, header, depth, cancellationCheck);
+  }
+
+  private static TableScan of(
+      Table table,
+      Template template,
+      Title title,
+      Sample sample,
+      Header header,
+      Layout.Depth depth,
+      Runnable cancellationCheck)
+      throws IOException {
     var scanner = new TableScanner(table, header, template);
     scanner.read(table.start().lastLine() + MIN_LINES, depth, cancellationCheck);
     List<Integer> unassignedColumns = header.unassignedColumns();

@@ -72,9 +72,11 @@ record VitalSignResolver(Template template, Consumer<Warning> warnings) {
                     .findByNameOrAlias(withoutUnit(heading).name())
                     .filter(
                         column -> !words.has(NameWords.Term.OTHER) || !hasBuiltInRange(column)));
-    // Ages such as `3 months` and `>89`, and dates of birth, are not damaged numbers.
-    if (listed.isEmpty() && Age.isStatedBy(heading.name()) && profile.hasOtherThanNumbers()) {
-      return List.of(Field.plain(heading, Column.Type.TEXT, Field.Use.VALUES));
+    if (holdsText(heading, listed, profile)) {
+      Column text = Field.plain(heading, Column.Type.TEXT, Field.Use.VALUES).column();
+      return List.of(
+          new Field(
+              heading.written(), text, Field.Use.VALUES, Field.Scale.NONE, listed.isPresent()));
     }
     // Split a blood pressure that is written as `120/80`, if its name or its values fit.
     if (profile.pressureParts() > 0
@@ -135,6 +137,17 @@ record VitalSignResolver(Template template, Consumer<Warning> warnings) {
       return List.of(plain(heading, profile));
     }
     return List.of(warnOfAssumptions(heading, found.get(), field.get(), profile, nameIsCertain));
+  }
+
+  /// Whether a column's cells are text instead of damaged numbers. That holds for ages such as `3
+  /// months` and `>89`, and for a column of words that `columns.NAME=none` has listed as numeric.
+  private static boolean holdsText(
+      Heading heading, Optional<Column> listed, ColumnProfile profile) {
+    return listed
+        .map(it ->
+            !profile.numeric()
+                && it.equals(Column.plain(it.name(), Optional.empty(), Column.Type.NUMBER)))
+        .orElseGet(() -> Age.isStatedBy(heading.name()) && profile.hasOtherThanNumbers());
   }
 
   /// Reports any assumptions that were made in identifying a vital sign, and returns the field to

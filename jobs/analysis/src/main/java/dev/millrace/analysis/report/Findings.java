@@ -37,7 +37,7 @@ public final class Findings {
   private final List<Report.SetAside> abnormalRejectedRows = new ArrayList<>();
 
   /// The first age of each person for which the template is not meant, by the person's name.
-  private final Map<String, Report.WrongAge> wrongAges = new LinkedHashMap<>();
+  private final Map<String, Report.Obstacle> obstacles = new LinkedHashMap<>();
 
   /// The time of each person's first row, by the person's name.
   private final Map<String, String> firstTimes = new HashMap<>();
@@ -139,9 +139,9 @@ public final class Findings {
     isIgnored = channel;
   }
 
-  /// Records that the template is not meant for a person's age. See [Report.WrongAge].
-  public void wrongAge(String person, String text) {
-    wrongAges.putIfAbsent(person, new Report.WrongAge(person, text));
+  /// Records why a person can't be judged. Only the first reason is kept. See [Report.Obstacle].
+  public void obstacle(String person, String text) {
+    obstacles.putIfAbsent(person, new Report.Obstacle(person, text));
   }
 
   /// The day of a person's first row, or else of the recording's start. Empty without a calendar.
@@ -235,6 +235,6 @@ public final class Findings {
             : Optional.empty(),
         List.copyOf(warningInfo),
         succeeded ? channels.keySet().stream().filter(isIgnored).toList() : List.of(),
-        List.copyOf(wrongAges.values()));
+        List.copyOf(obstacles.values()));
   }
 }

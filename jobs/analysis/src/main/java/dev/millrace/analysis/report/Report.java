@@ -41,7 +41,7 @@ import java.util.Optional;
 /// @param warningInfo the warnings with their codes and details; empty up to release 0.6.0
 /// @param ignored the channels that the template lists without limits, which leaves them unchecked
 ///   on purpose
-/// @param wrongAges the persons for whose stated age the template is not meant
+/// @param obstacles the persons who can't be judged whatever their values are
 public record Report(
     int version,
     String file,
@@ -67,7 +67,7 @@ public record Report(
     Optional<String> proposedTemplate,
     List<Warning> warningInfo,
     List<String> ignored,
-    List<WrongAge> wrongAges) {
+    List<Obstacle> obstacles) {
   /// The current version of the checks that decide whether a recording needs review. A report
   /// written for an earlier version is never given the outcome "nothing stands out".
   public static final int CHECKS_VERSION = 5;
@@ -91,11 +91,12 @@ public record Report(
   /// @param values that row's abnormal values, such as `HR 142, SpO2 81`
   public record SetAside(String person, long rows, long line, String values) {}
 
-  /// A stated age for which the template's limits are not meant.
+  /// A reason why a person can't be judged, such as an age for which the template's limits are not
+  /// meant.
   ///
-  /// @param person empty if the age applies to the whole recording
-  /// @param text the age, and which template to use instead
-  public record WrongAge(String person, String text) {}
+  /// @param person empty if the reason applies to the whole recording
+  /// @param text the reason and the remedy
+  public record Obstacle(String person, String text) {}
 
   /// Statistics for the values of one vital sign or lead in the kept rows.
   ///

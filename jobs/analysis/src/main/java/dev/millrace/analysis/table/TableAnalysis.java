@@ -347,8 +347,12 @@ public final class TableAnalysis {
     if (damagedRows > share * findings.rowsIn()) {
       throw new UnreadableTableException(
           file,
-          "%s of %s rows are damaged, and the template allows a share of %s"
-              .formatted(damagedRows, findings.rowsIn(), CsvWriter.plain(share)),
+          "%s of %s rows are damaged, and the template allows a share of %s%s"
+              .formatted(
+                  damagedRows,
+                  findings.rowsIn(),
+                  CsvWriter.plain(share),
+                  changeLog.firstReject().map(first -> "; " + first).orElse("")),
           "see rejects.csv and changes.csv, or raise maxDamaged");
     }
   }

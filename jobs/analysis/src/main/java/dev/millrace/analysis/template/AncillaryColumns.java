@@ -39,7 +39,34 @@ public final class AncillaryColumns {
   /// The units of sensor readings that have not been converted to a physiological quantity.
   private static final Pattern RAW_UNIT = Pattern.compile("[mμ]?v|nu|au|ad[cu]|g|ohms?");
 
+  /// A monitor fills the columns of its unused sensors with zeros. For a count of events or a
+  /// score, zero is normal. For other measurements, such as the urine output, it may be an
+  /// emergency.
+  private static final Pattern HARMLESS_ZEROS =
+      anyWord(
+          "(?:[anu]|ni|i)?bp\\w*|(?:art|cvp|pap|icp|cpp|[lr]ap|u[av]p|paw?p|pcwp|awrr)(?:sys|dias?|mean)?"
+              + "|pa|press\\w*|c?c[oi]|(?:et|in|im|fi|sp|sv|scv|tcp)c?o|sp(?:hb|met|oc)|temp\\w*|t ?(?:blood|skin|core)"
+              + "|st|hr|pulse|resp\\w*|ch(?:annel)?|aux|spare|reserved|unused|column|unnamed"
+              + "|pvcs?|ectop\\w*|pauses?|apno?eas?|events?|alarms?|errors?|pain|m?ews|news");
+
+  /// The columns that say who someone is, or where or with what the recording was made.
+  private static final Pattern IDENTITY =
+      anyWord(
+          "\\w*name|initials|nurse|staff|user|operator|by|id|state|address|city|site|unit|units|ward|room|bed"
+              + "|location|department|device|model|source|mode");
+
   private AncillaryColumns() {}
+
+  /// Whether a measurement needs no limits if all of its values are zero.
+  public static boolean mayBeAllZeros(String name, String unit) {
+    return HARMLESS_ZEROS.matcher(Age.words(name)).find()
+        || CLINICAL_UNIT.matcher(Units.comparisonKey(unit)).matches();
+  }
+
+  /// Whether a text column holds names, in which `VT` is no arrhythmia.
+  public static boolean hasNames(String name) {
+    return IDENTITY.matcher(Age.words(name)).find();
+  }
 
   private static Pattern anyWord(String alternatives) {
     return Pattern.compile("\\b(?:" + alternatives + ")\\b");

@@ -1,9 +1,13 @@
 package dev.millrace.analysis.vitals;
 
 import dev.millrace.analysis.report.Report;
+import dev.millrace.analysis.template.AncillaryColumns;
 import dev.millrace.analysis.template.Column;
 import dev.millrace.analysis.template.OxygenUnit;
+import dev.millrace.analysis.template.Template;
+import dev.millrace.base.ShellWords;
 import dev.millrace.base.Text;
+import dev.millrace.tables.Numbers;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
@@ -13,7 +17,8 @@ import java.util.regex.Pattern;
 
 /// Scans the columns that staff or monitors fill in alongside a person's vital signs. It looks for
 /// critical alarms such as "asystole" in alarm and note columns, and for the highest oxygen flow in
-/// oxygen supply columns. A *field* is the index of a column. Not thread-safe.
+/// oxygen supply columns. Other text that may report something abnormal can't be graded, and
+/// becomes a [#doubt]. A *field* is the index of a column. Not thread-safe.
 public final class ChartedTexts {
   /// Matches the names of alarm and note columns.
   private static final Pattern NOTES =
@@ -24,7 +29,27 @@ public final class ChartedTexts {
   /// or tachycardia, apnoea (but not sleep apnoea), cardiac arrest and code blue.
   private static final Pattern CRITICAL =
       Pattern.compile(
-          "(?i)\\b(?:asy(?:s|stol[ei]e?)?|v(?:ent(?:ricular)?)?[-. ]*(?:fib|tach)\\w*|vf|(?<!sleep[- ])apn(?:o?ea|oe)?|cardiac arrest|code blue)\\b");
+          "(?i)\\b(?:asy(?:s|stol[ei]e?)?|v(?:ent(?:ricular)?)?[-. ]*(?:fib|tach)\\w*|vf|(?:ns|p)?vt(?!\\W{0,2}\\d{3})|torsades?|(?<!sleep[- ])apn(?:o?ea|oe)?|cardiac arrest|code blue)\\b");
+
+  /// The words that may report something abnormal in any text column.
+  private static final Pattern WORRYING =
+      Pattern.compile(
+          CRITICAL.pattern()
+              + "|\\b(?:s?vt|a[- ]?fib|(?-i:AF|PEA)|fibrillat\\w*|flutter|\\w*flimmern|brady\\w*|tachy\\w*|(?:av|heart)[- ]block"
+              + "|(?:bi|tri)gemin\\w*|n?stemi|cpr|resuscitat\\w*|seizures?|unresponsive|unconscious|collapsed?|cyano\\w*"
+              + "|hypo(?:tens|glyc|x|therm)\\w*|desat\\w*|anuri\\w*|sepsis|critical|abnormal)\\b");
+
+  /// A quick test that spares times and numbers the search for `WORRYING`.
+  private static final Pattern WORD = Pattern.compile("[a-zA-Z]{2}");
+
+  /// Matches the names of columns that state the heart's rhythm.
+  private static final Pattern RHYTHM_COLUMN =
+      Pattern.compile(".*(?:rh?ythm|ritmo|ectop).*|e[ck]g");
+
+  /// Matches the cells of such a column that report nothing abnormal.
+  private static final Pattern NORMAL_RHYTHM =
+      Pattern.compile(
+          "(?iu)(?:\\W|n?sr|sinus\\w*(?<!cardia|kardie)|normal|regular|rh?ythm\\w*|ok|none|no|nan|n/?a|null|false|0)*+");
 
   /// The words for a cardiac arrest. A bare "fibrillation" counts unless it is called atrial.
   private static final Pattern ARREST =
@@ -63,6 +88,8 @@ public final class ChartedTexts {
   private final Timeline timeline;
   private final BitSet noteFields = new BitSet();
   private final BitSet oxygenFields = new BitSet();
+  private final BitSet textFields = new BitSet();
+  private final BitSet rhythmFields = new BitSet();
   private final List<OxygenUnit> units;
   private final BitSet fieldsWithAlarm = new BitSet();
   private final BitSet fieldsWithText = new BitSet();
@@ -72,17 +99,24 @@ public final class ChartedTexts {
   private final String[] lastCheckedText;
 
   private Optional<Report.Quote> alarm = Optional.empty();
+  private Optional<String> doubt = Optional.empty();
   private OxygenSupply oxygen = new OxygenSupply();
 
-  ChartedTexts(List<Column> columns, Timeline timeline) {
+  ChartedTexts(List<Column> columns, Template template, Timeline timeline) {
     this.columns = columns;
     this.timeline = timeline;
     this.lastCheckedText = new String[columns.size()];
     this.units = columns.stream().map(OxygenUnit::of).toList();
     for (int field = 0; field < columns.size(); field++) {
-      noteFields.set(field, hasNotes(columns.get(field)));
-      oxygenFields.set(
-          field, columns.get(field).news2().equals(Optional.of(Column.Parameter.OXYGEN)));
+      Column column = columns.get(field);
+      noteFields.set(field, hasNotes(column));
+      textFields.set(
+          field,
+          column.news2().isEmpty()
+              && !template.ignores(column.name())
+              && (hasNotes(column) || !AncillaryColumns.hasNames(column.name())));
+      rhythmFields.set(field, RHYTHM_COLUMN.matcher(Column.normalizeName(column.name())).matches());
+      oxygenFields.set(field, column.news2().equals(Optional.of(Column.Parameter.OXYGEN)));
     }
   }
 
@@ -136,11 +170,11 @@ public final class ChartedTexts {
   /// @param micros the time of the cell's row, in microseconds
   void add(long micros, Cells cells, int index) {
     int field = cells.field(index);
-    if (noteFields.get(field)
+    if ((noteFields.get(field) || textFields.get(field))
         && !cells.text(index).isEmpty()
         && !cells.text(index).equals(lastCheckedText[field])) {
-      fieldsWithText.set(field);
-      if (mentionsAlarm(cells.text(index))) {
+      fieldsWithText.set(field, noteFields.get(field));
+      if (noteFields.get(field) && mentionsAlarm(cells.text(index))) {
         fieldsWithAlarm.set(field);
         // Keep quoting the first alarm, and count this cell with it. The exception is the first
         // mention of a cardiac arrest, which replaces a lesser alarm and restarts the count.
@@ -157,6 +191,9 @@ public final class ChartedTexts {
                             timeline.point(/* value= */ 0, micros))));
       } else {
         lastCheckedText[field] = cells.text(index);
+        if (doubt.isEmpty() && textFields.get(field)) {
+          doubt = doubtAbout(field, cells.text(index));
+        }
       }
     } else if (oxygenFields.get(field) && cells.value(index) >= 0) {
       // A cell without a usable value is NaN, and so doesn't get here. Below, NaN means that there
@@ -171,6 +208,28 @@ public final class ChartedTexts {
         }
       }
     }
+  }
+
+  private Optional<String> doubtAbout(int field, String text) {
+    boolean worrying =
+        rhythmFields.get(field)
+            ? !Numbers.isNumber(text) && !NORMAL_RHYTHM.matcher(text).matches()
+            : WORD.matcher(text).find() && firstAffirmed(WORRYING, text).isPresent();
+    if (!worrying) {
+      return Optional.empty();
+    }
+    String name = columns.get(field).name();
+    return Optional.of(
+        "%s reads '%s', which was not checked: review it, or add --answer %s to go without"
+            .formatted(
+                name,
+                Text.printable(text, SHOWN_CHARS),
+                ShellWords.quoted("columns." + name.replace('=', ' ') + "=" + Template.NONE)));
+  }
+
+  /// Describes the first text that may report something abnormal, with the remedy.
+  Optional<String> doubt() {
+    return doubt;
   }
 
   private Report.Quote quote(String text, double value, long micros) {
@@ -213,6 +272,7 @@ public final class ChartedTexts {
     fieldsWithAlarm.clear();
     Arrays.fill(lastCheckedText, "");
     alarm = Optional.empty();
+    doubt = Optional.empty();
     oxygen = new OxygenSupply();
   }
 }

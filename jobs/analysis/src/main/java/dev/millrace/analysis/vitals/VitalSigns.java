@@ -124,7 +124,7 @@ public final class VitalSigns implements Algorithm {
     this.tables = SignTables.create(file, template, timeline, output);
     this.grid = new Grid(columns, signs, template, timeline, output);
     this.combined = new CombinedSigns(columns, tables);
-    this.texts = new ChartedTexts(columns, timeline);
+    this.texts = new ChartedTexts(columns, template, timeline);
     this.zeros = new ZeroReadings(columns, tables);
     this.series = new SignSeries[columns.size()];
     boolean scored = columns.stream().anyMatch(column -> column.news2().isPresent());
@@ -313,6 +313,7 @@ public final class VitalSigns implements Algorithm {
           "split it, or check which columns identify a person");
     }
     grid.flush();
+    texts.doubt().ifPresent(text -> findings.obstacle(name, text));
     findings.addPerson(
         new Report.Person(
             name,

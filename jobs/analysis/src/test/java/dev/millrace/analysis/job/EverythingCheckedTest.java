@@ -17,6 +17,7 @@ import dev.millrace.tables.Source;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.util.List;
+import java.util.function.IntFunction;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -57,6 +58,11 @@ final class EverythingCheckedTest {
           Ketones             | ''  | HI   | Ketones was not checked        | NOTHING_STANDS_OUT
           EtCO2 (mmHg)        | 38  | 40   | EtCO2 was not checked          | NOTHING_STANDS_OUT
           Blood lactate       | 1   | 9    | Blood lactate was not checked  | NOTHING_STANDS_OUT
+          Urine output (mL)   | 0   | 0    | Urine output was not checked   | NOTHING_STANDS_OUT
+          Rhythm              | SR  | AFL  | Rhythm reads 'AFL'             | NOTHING_STANDS_OUT
+          ECG                 | Sinus | JR | ECG reads 'JR'                 | NOTHING_STANDS_OUT
+          Befund              | ok  | VT   | Befund reads 'VT'              | NOTHING_STANDS_OUT
+          Comment             | ''  | had a seizure | Comment reads 'had a seizure' | NOTHING_STANDS_OUT
           x7                  | 3   | 3    | x7 was not checked             | NOTHING_STANDS_OUT
           SpO2 min            | 95  | 70   | SpO2 min was not checked       | NOTHING_STANDS_OUT
           ICP position [mmHg] | 9   | 40   | ICP position was not checked   | NOTHING_STANDS_OUT
@@ -83,6 +89,13 @@ final class EverythingCheckedTest {
     "stepCount,12",
     "Weight [kg],80",
     "CVP,0",
+    "PAPSys,0",
+    "PVC count,0",
+    "Pain score,0",
+    "Rhythm,SR (Sinus Rhythm)",
+    "State,VT",
+    "Nurse,AF",
+    "Comment,no seizures",
     "NBP high limit [mmHg],160",
     "Age,54",
     "Age (months),400",
@@ -101,6 +114,31 @@ final class EverythingCheckedTest {
   void anOrdinaryColumnChangesNothing(String header, String cell) {
     assertThat(Result.of(table(header, cell, cell)).assessment().headline())
         .startsWith("Nothing stands out");
+  }
+
+  @Test
+  void ventricularTachycardiaInARhythmColumnIsAFinding() {
+    assertThat(Result.of(table("Rhythm", "SR", "VT")).assessment().outcome())
+        .isEqualTo(Outcome.NEEDS_LOOK);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {30, 3000})
+  void aPatientWhoIsNamedOnlyInTheFirstRowOfABlockKeepsTheWholeBlock(int rows) {
+    IntFunction<String> values =
+        i -> "," + at(60L * (i % rows)) + "," + (i < rows ? 70 : 150 + i % 5);
+    String header = "Patient,Time,HR\n";
+    Result merged =
+        Result.of(
+            header + lines(3 * rows, i -> (i % rows == 0 ? "P" + i / rows : "") + values.apply(i)));
+    Result full = Result.of(header + lines(3 * rows, i -> "P" + i / rows + values.apply(i)));
+    assertThat(merged.report().persons()).hasSize(3).isEqualTo(full.report().persons());
+  }
+
+  @Test
+  void aNameThatIsMissingFromSomeRowsIsNotTakenFromTheRowAbove() {
+    String csv = "Patient,Time,HR\n" + lines(30, i -> (i < 5 ? "Ann," : ",") + at(60L * i) + ",70");
+    assertThat(Result.of(csv).report().failure().orElseThrow()).contains("line 7", "(no person)");
   }
 
   @Test

@@ -3,6 +3,7 @@ package dev.millrace.sql.csv;
 import dev.millrace.base.Text;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -17,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 final class CellTally {
   static final int MAX_VALUE_CHARS = 80;
   private static final int MAX_EXAMPLES = 24;
+  private static final int MAX_UNITS = 8;
+
+  record Converted(Amount amount, MixedColumn.Cell cell) {}
 
   record Example(CellType kind, MixedColumn.Cell cell) {}
 
@@ -25,16 +29,13 @@ final class CellTally {
   private final List<Example> examples = new ArrayList<>(1);
   private final DateNumbers dateNumbers = new DateNumbers();
 
-  /// The first cell with each unit, for up to two units.
-  private final Map<String, MixedColumn.Cell> units = new LinkedHashMap<>(0);
+  private final Quantities quantities = new Quantities();
+
+  /// The first cell with each combination of currency and suffix, up to `MAX_UNITS`.
+  private final Map<List<String>, Converted> units = new LinkedHashMap<>(0);
 
   private boolean hasCommas;
-
-  /// The number of cells that aren't empty, missing-value markers or errors such as `#DIV/0!`.
-  private long valueCount;
-
-  /// How many of those cells a person would call numbers, including `$5` and `<30`.
-  private long amountCount;
+  private boolean hasPadding;
 
   /// The first cell, as long as all cells have digits in the same places and so sort correctly as
   /// text. It is empty once they differ, and null before the first cell.
@@ -60,19 +61,23 @@ final class CellTally {
         || (kind == CellType.VARCHAR && examples.size() > 1 && examples.size() < MAX_EXAMPLES)) {
       examples.add(new Example(kind, cell(line, value)));
     }
-    count(value, type.numeric() || (type == CellType.VARCHAR && Amount.isAmountOrLimit(value)));
+    if (type.hasDate() || type == CellType.BOOLEAN) {
+      quantities.addOther();
+    } else {
+      quantities.add(value, type.numeric());
+    }
+    addShape(value);
   }
 
   /// Records a cell of a column that is already known to be text, without finding its type.
   void addUntyped(String value) {
-    count(value, Amount.isAmountOrLimit(value));
+    quantities.add(value, /* isNumber= */ false);
+    addShape(value);
   }
 
-  private void count(String value, boolean isAmount) {
-    valueCount += value.charAt(0) == '#' ? 0 : 1;
-    amountCount += isAmount ? 1 : 0;
+  private void addShape(String value) {
     if (commonShape == null) {
-      commonShape = value.matches("[\\d.+ ]+") ? value : "";
+      commonShape = value.matches("[\\d+][\\d.+ :/-]*") ? value : "";
     } else if (!commonShape.isEmpty() && !haveSameShape(commonShape, value)) {
       commonShape = "";
     }
@@ -109,10 +114,12 @@ final class CellTally {
   }
 
   /// Records the unit of a cell that the user has asked to read as a number.
-  void addUnit(long line, String value) {
-    Amount amount = units.size() < 2 ? Amount.parse(value) : null;
-    if (amount != null && !amount.unit().isEmpty()) {
-      units.putIfAbsent(amount.unit(), cell(line, value));
+  void addUnit(long line, String value, Amount amount) {
+    // Zero is the same in all units, and is often written without one.
+    if (units.size() < MAX_UNITS && amount.number().chars().anyMatch(c -> c > '0' && c <= '9')) {
+      units.computeIfAbsent(
+          List.of(amount.currency(), amount.unitKey()),
+          _ -> new Converted(amount, cell(line, value)));
     }
   }
 
@@ -129,12 +136,6 @@ final class CellTally {
         file, line, value.length() > MAX_VALUE_CHARS ? Text.head(value, MAX_VALUE_CHARS) : value);
   }
 
-  /// Whether at least half of the values in these files' columns are numbers or amounts.
-  static boolean areMostlyAmounts(List<CellTally> files) {
-    long amounts = files.stream().mapToLong(it -> it.amountCount).sum();
-    return amounts > 0 && amounts * 2 >= files.stream().mapToLong(it -> it.valueCount).sum();
-  }
-
   /// Whether all cells have their digits in the same places, as postal codes do. They then have the
   /// same order as text and as numbers.
   static boolean sortLikeNumbers(List<CellTally> files) {
@@ -142,16 +143,16 @@ final class CellTally {
     return shapes.stream().allMatch(it -> !it.isEmpty() && haveSameShape(it, shapes.getFirst()));
   }
 
-  boolean hasAmounts() {
-    return amountCount > 0;
+  Quantities quantities() {
+    return quantities;
   }
 
   DateNumbers dateNumbers() {
     return dateNumbers;
   }
 
-  Map<String, MixedColumn.Cell> units() {
-    return units;
+  Collection<Converted> units() {
+    return units.values();
   }
 
   long spellingStyles() {
@@ -175,6 +176,15 @@ final class CellTally {
   /// Records that a number in the column has a comma, which SQL's casts don't accept.
   void addComma() {
     hasCommas = true;
+  }
+
+  /// Records that a cell has spaces or single quotes around it.
+  void addPadding() {
+    hasPadding = true;
+  }
+
+  boolean hasPadding() {
+    return hasPadding;
   }
 
   boolean hasCommas() {

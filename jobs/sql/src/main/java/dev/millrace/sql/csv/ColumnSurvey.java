@@ -31,7 +31,7 @@ final class ColumnSurvey {
   /// text. It has to stay text: as a number, the code `250.10` would equal `250.1`.
   private static final Pattern NUMBER_AS_TEXT = Pattern.compile(".*(?:\\.(?:\\d*0)?|[eE].*)");
 
-  private final CsvFile file;
+  private final AnsweredFile file;
   private final String name;
   private final StatedType stated;
   private final DateSurvey dates;
@@ -75,7 +75,7 @@ final class ColumnSurvey {
   /// differ.
   private int width;
 
-  ColumnSurvey(CsvFile file, String name) {
+  ColumnSurvey(AnsweredFile file, String name) {
     this.file = file;
     this.name = name;
     this.stated = StatedType.of(file, name);
@@ -94,6 +94,9 @@ final class ColumnSurvey {
       boolean padded = cell.length() < written.length();
       firstPaddedLine = padded && firstPaddedLine == 0 ? line : firstPaddedLine;
       allPadded &= padded;
+      if (padded) {
+        tally.addPadding();
+      }
       hasSingleQuotes |= padded && written.strip().startsWith("'");
       width = width == 0 || width == written.length() ? written.length() : -1;
     }
@@ -131,7 +134,9 @@ final class ColumnSurvey {
     } else {
       type = type.commonType(typeOf(line, value));
       typedCellCount++;
-      tally.addUnit(line, cell);
+      if (stated.type() == CellType.DOUBLE) {
+        tally.addUnit(line, cell, stated.amount(cell));
+      }
     }
   }
 
@@ -341,7 +346,12 @@ final class ColumnSurvey {
       List<String> typeNotes) {
     List<String> notes = new ArrayList<>(typeNotes);
     boolean text = found == CellType.VARCHAR;
-    boolean trimmed = firstPaddedLine > 0 && (!text || allPadded || width > 0);
+    boolean trimmed =
+        firstPaddedLine > 0
+            && (!text
+                || allPadded
+                || width > 0
+                || file.answer(Question.SPACES, name).equals(Optional.of("trim")));
     if (trimmed && (text || hasSingleQuotes)) {
       notes.add("spaces and single quotes around the cells are removed");
     } else if (text && firstPaddedLine > 0) {
@@ -352,13 +362,16 @@ final class ColumnSurvey {
     if (!text && !nullMarker.isEmpty()) {
       notes.add("'" + nullMarker + "' is read as NULL");
     }
+    if (tally.units().stream().anyMatch(it -> it.amount().suffix().equals(Amount.DURATION))) {
+      notes.add("a duration counts its last part, so 9:30 is 570");
+    }
     if (droppedCells.count() > 0) {
       notes.add(
-          "%s, which is not a %s: such cells (%d) are read as NULL"
+          "%s, which is not a %s: such %s are read as NULL"
               .formatted(
                   droppedCells.describeFirst(),
                   stated.type() == CellType.DATE ? "date" : "number",
-                  droppedCells.count()));
+                  file instanceof CsvFile ? "cells (" + droppedCells.count() + ")" : "values"));
     }
     return new ColumnFormat(
         found,

@@ -3,14 +3,14 @@ package dev.millrace.sql.csv;
 import dev.millrace.sql.Answers;
 import dev.millrace.sql.Answers.Question;
 import dev.millrace.sql.ColumnCheck;
+import dev.millrace.sql.SqlQuotes;
 import dev.millrace.sql.plan.Usage;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /// Derives the [ColumnCheck]s of one table column from the surveys of its files.
@@ -28,16 +28,8 @@ record CsvChecks(TableColumn column, List<FileSurvey> files, List<CellTally> tal
     boolean sampled = !files.stream().allMatch(FileSurvey::scannedAllRows);
     CellType type = column.question().isPresent() ? CellType.UNKNOWN : column.type();
     if (type == CellType.TIMESTAMPTZ) {
-      Optional<MixedColumn.Cell> local =
-          tallies.stream().flatMap(it -> it.firstWithOffset().stream()).findFirst();
-      if (local.isPresent()) {
-        checks.addAll(
-            zoneChecks(
-                column.name(),
-                place(local.get()),
-                tallies.stream().anyMatch(CellTally::hasFractionalOffsets),
-                /* hasLocalTimes= */ true));
-      } else if (sampled) {
+      checks.addAll(offsetChecks());
+      if (checks.isEmpty() && sampled) {
         checks.add(
             new ColumnCheck.LaterRows(
                 column.name(), Set.of(Usage.LOCAL_TIME, Usage.UTC_BUCKET), variable, IN_UTC));
@@ -58,15 +50,35 @@ record CsvChecks(TableColumn column, List<FileSurvey> files, List<CellTally> tal
     if (type == CellType.DOUBLE && (styles == 0 || sampled || severalTables)) {
       checks.add(new NumberSpellings(column, files, styles, variable, cancellationCheck));
     }
-    if (type == CellType.VARCHAR
-        && severalTables
-        && tallies.stream().anyMatch(CellTally::hasAmounts)) {
+    if (type == CellType.VARCHAR && severalTables && mayHaveNumbers()) {
       checks.add(new NumberSpellings(column, files, /* styles= */ 0, variable, cancellationCheck));
     }
     dateNumberQuestion()
         .ifPresent(text ->
             checks.add(new ColumnCheck.Established(column.name(), Set.of(Usage.DATE), text)));
     return checks;
+  }
+
+  boolean mayHaveStraySpaces() {
+    return tallies.stream().anyMatch(CellTally::hasPadding) && !isAnswered(Question.SPACES);
+  }
+
+  boolean mayHaveNumbers() {
+    return Quantities.of(tallies).hasAmounts();
+  }
+
+  /// The checks for timestamps that aren't in UTC.
+  List<ColumnCheck> offsetChecks() {
+    return tallies.stream()
+        .flatMap(it -> it.firstWithOffset().stream())
+        .findFirst()
+        .map(cell ->
+            zoneChecks(
+                column.name(),
+                place(cell),
+                tallies.stream().anyMatch(CellTally::hasFractionalOffsets),
+                /* hasLocalTimes= */ true))
+        .orElse(List.of());
   }
 
   private boolean isAnswered(Question question) {
@@ -99,7 +111,8 @@ record CsvChecks(TableColumn column, List<FileSurvey> files, List<CellTally> tal
   /// The question to ask if a query sorts this text column, whose cells are mostly numbers or
   /// dates.
   private Optional<String> orderQuestion() {
-    boolean amounts = CellTally.areMostlyAmounts(tallies) && !CellTally.sortLikeNumbers(tallies);
+    Quantities quantities = Quantities.of(tallies);
+    boolean amounts = quantities.prevail() && !CellTally.sortLikeNumbers(tallies);
     boolean dates =
         amounts
             ? hasDateNumbers() && tallies.stream().anyMatch(it -> it.count(CellType.TIMESTAMP) > 0)
@@ -126,26 +139,74 @@ record CsvChecks(TableColumn column, List<FileSurvey> files, List<CellTally> tal
             examples().map(CellTally.Example::cell))
         .flatMap(cells -> cells)
         .findFirst()
-        .map(cell -> orderQuestion(column.name(), place(cell), dates));
+        .map(cell ->
+            dates || quantities.areConvertible()
+                ? orderQuestion(column.name(), place(cell), dates)
+                : compoundQuestion(column.name(), place(cell)));
   }
 
-  /// Returns this column with a question if the user's answer would mix different units in it.
+  /// Returns this column with a question if reading it as numbers would mix different units, or
+  /// drop a suffix that changes a value.
   TableColumn withUnitsChecked() {
-    Map<String, MixedColumn.Cell> units = new LinkedHashMap<>();
-    tallies.forEach(it -> it.units().forEach(units::putIfAbsent));
-    if (units.size() < 2) {
-      return column;
+    List<CellTally.Converted> cells = tallies.stream().flatMap(it -> it.units().stream()).toList();
+    return currencyQuestion(cells.stream().filter(it -> !it.amount().currency().isEmpty()).toList())
+        .or(() -> suffixQuestion(cells))
+        .map(question ->
+            new TableColumn(
+                column.name(),
+                column.type(),
+                column.files(),
+                column.mixed(),
+                Optional.of(question)))
+        .orElse(column);
+  }
+
+  private Optional<String> currencyQuestion(List<CellTally.Converted> cells) {
+    return cells.stream()
+        .filter(it -> !it.amount().currency().equals(cells.getFirst().amount().currency()))
+        .findFirst()
+        .map(other ->
+            "%s: convert the cells to one currency, or add --answer %s"
+                .formatted(
+                    contrast(cells.getFirst().cell(), other.cell()),
+                    Answers.forColumn(Question.COLUMN, column.name(), "text")));
+  }
+
+  private Optional<String> suffixQuestion(List<CellTally.Converted> cells) {
+    UnaryOperator<String> answer = it -> Answers.forColumn(Question.SUFFIX, column.name(), it);
+    String drop = answer.apply("drop") + " (ignore the text after each number)";
+    for (CellTally.Converted one : cells) {
+      if (one.amount().hasSide() || one.amount().power() > 0) {
+        return Optional.of(
+            "%s, whose '%s' may change the value: add --answer %s or %s"
+                .formatted(
+                    place(one.cell()),
+                    one.amount().suffix(),
+                    one.amount().hasSide()
+                        ? "%s (credits are negative), %s (debits are negative)"
+                            .formatted(answer.apply("cr-negative"), answer.apply("dr-negative"))
+                        : answer.apply("multiply")
+                            + " (k means a thousand, M a million, and so on)",
+                    drop));
+      }
     }
-    List<MixedColumn.Cell> cells = List.copyOf(units.values());
-    String question =
-        "%s, but in %s, %s: convert the cells to one unit, or add --answer %s"
-            .formatted(
-                place(cells.getFirst()),
-                cells.get(1).file(),
-                cells.get(1).describe(),
-                Answers.forColumn(Question.COLUMN, column.name(), "text"));
-    return new TableColumn(
-        column.name(), column.type(), column.files(), column.mixed(), Optional.of(question));
+    return cells.stream()
+        .filter(it -> !it.amount().unitKey().equals(cells.getFirst().amount().unitKey()))
+        .findFirst()
+        .map(other ->
+            "%s: convert the cells to one unit, or add --answer %s (keep the cells as they are) or %s"
+                .formatted(
+                    contrast(cells.getFirst().cell(), other.cell()),
+                    Answers.forColumn(Question.COLUMN, column.name(), "text"),
+                    drop));
+  }
+
+  private String contrast(MixedColumn.Cell one, MixedColumn.Cell other) {
+    return "%s, but %s%s"
+        .formatted(
+            place(one),
+            one.file().equals(other.file()) ? "" : "in " + other.file() + ", ",
+            other.describe());
   }
 
   private Stream<CellTally.Example> examples() {
@@ -165,6 +226,15 @@ record CsvChecks(TableColumn column, List<FileSurvey> files, List<CellTally> tal
             place,
             dates ? "not compare its cells by date" : "put 120 before 99",
             dates ? dateAnswer(column) : numberAnswer(column),
+            Answers.forColumn(Question.COLUMN, column, "text"));
+  }
+
+  /// Words the question about sorting cells such as `120/80`, which no answer turns into a number.
+  static String compoundQuestion(String column, String place) {
+    return "%s, so the column is text, and the query would put 120 before 99: sort by its first number, as in try_cast(regexp_extract(%s, '[0-9.]+') as double), or add --answer %s (compare them as text)"
+        .formatted(
+            place,
+            SqlQuotes.identifier(column),
             Answers.forColumn(Question.COLUMN, column, "text"));
   }
 

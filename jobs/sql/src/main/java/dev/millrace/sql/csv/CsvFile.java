@@ -1,16 +1,11 @@
 package dev.millrace.sql.csv;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.util.stream.Collectors.joining;
 
-import dev.millrace.base.ShellWords;
-import dev.millrace.model.KeyPaths;
 import dev.millrace.sql.Answers;
 import dev.millrace.sql.Answers.Question;
 import dev.millrace.tables.AmbiguousFileException;
 import dev.millrace.tables.Dialect;
-import dev.millrace.tables.FormatQuestion;
-import dev.millrace.tables.InvalidTextException;
 import dev.millrace.tables.Rows;
 import dev.millrace.tables.Source;
 import dev.millrace.tables.TableFile;
@@ -20,7 +15,6 @@ import dev.millrace.tables.TextFile;
 import dev.millrace.tables.UnreadableTableException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.Charset;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.LinkedHashSet;
@@ -35,7 +29,7 @@ import java.util.stream.IntStream;
 ///
 /// If the file is ambiguous, this class throws an [UnreadableTableException] that tells the user
 /// which `--answer` to add.
-final class CsvFile {
+final class CsvFile extends AnsweredFile {
   /// The value of `separator` that marks a workbook.
   private static final String WORKBOOK = "xlsx";
 
@@ -45,7 +39,7 @@ final class CsvFile {
   }
 
   private final Source source;
-  private final Answers answers;
+
   private final Set<String> notes = new LinkedHashSet<>();
   private final Optional<String> encoding;
   private final Opening opening;
@@ -63,9 +57,9 @@ final class CsvFile {
   ///
   /// @param cancellationCheck a cancellation check, which throws when the work has to stop
   CsvFile(Source source, Answers answers, Runnable cancellationCheck) throws IOException {
+    super(source.name(), answers);
     this.source = source;
-    this.answers = answers;
-    this.encoding = statedEncoding();
+    this.encoding = statedEncoding(source);
     // The format settings that the user has stated. The others are detected from the file.
     var stated =
         new Dialect(
@@ -102,27 +96,6 @@ final class CsvFile {
       return TableHead.of(source, stated, cancellationCheck);
     } catch (AmbiguousFileException e) {
       throw ambiguityError(e);
-    }
-  }
-
-  /// Returns the encoding that the user has specified for this file. An answer without a file
-  /// pattern applies only to the files that would ask for it, so that it doesn't garble the UTF-8
-  /// files in the same folder or rule.
-  private Optional<String> statedEncoding() {
-    Optional<String> answer = answer(Question.ENCODING);
-    // ASCII text in UTF-16 is valid UTF-8 too, so such an answer applies to every file.
-    if (answer.isEmpty()
-        || hasSpecificAnswer(Question.ENCODING, "")
-        || !new String(new byte[] {'a'}, Charset.forName(answer.get())).equals("a")) {
-      return answer;
-    }
-    try (InputStream in = TableFile.unpacked(source)) {
-      TextFile.check(in, Optional.empty());
-      return Optional.empty();
-    } catch (InvalidTextException _) {
-      return answer;
-    } catch (IOException _) {
-      throw TableFile.damaged(name());
     }
   }
 
@@ -239,18 +212,16 @@ final class CsvFile {
         .formatted(header.names().size(), row.number(), row.cells().size());
   }
 
-  String name() {
-    return source.name();
-  }
-
   CsvHeader header() {
     return header;
   }
 
+  @Override
   String separator() {
     return separator;
   }
 
+  @Override
   boolean isWorkbook() {
     return separator.equals(WORKBOOK);
   }
@@ -274,45 +245,5 @@ final class CsvFile {
   /// Remarks for the user about how the file was read. No note quotes the contents of a row.
   Set<String> notes() {
     return notes;
-  }
-
-  Optional<String> answer(Question question) {
-    return answers.answerFor(question, source.name());
-  }
-
-  Optional<String> answer(Question question, String column) {
-    return answers.answerFor(question, source.name(), column);
-  }
-
-  /// Whether the user's answer is for this file or column in particular.
-  boolean hasSpecificAnswer(Question question, String column) {
-    return answers.isSpecific(question, source.name(), column);
-  }
-
-  /// Rewords the table reader's question about the encoding or the sheet for a query.
-  private UnreadableTableException ambiguityError(AmbiguousFileException asked) {
-    FormatQuestion question = asked.questions().getFirst();
-    if (!question.id().equals(InvalidTextException.QUESTION)) {
-      return ambiguityError(
-          "several sheets have rows",
-          question.choices().stream()
-              .map(sheet -> ShellWords.quoted("sheet=" + sheet.value()))
-              .collect(joining(" or ")));
-    }
-    // If an earlier answer doesn't fit this file, it may still be right for the other files.
-    String scope = encoding.isPresent() ? KeyPaths.name(name()) + ":" : "";
-    return ambiguityError(
-        question.question(),
-        question.choices().stream()
-                .map(it ->
-                    "%s (%s)"
-                        .formatted(
-                            ShellWords.quoted(scope + "encoding=" + it.value()), it.meaning()))
-                .collect(joining(", "))
-            + " or another encoding");
-  }
-
-  UnreadableTableException ambiguityError(String question, String choices) {
-    return new UnreadableTableException(name(), question, "add --answer " + choices);
   }
 }

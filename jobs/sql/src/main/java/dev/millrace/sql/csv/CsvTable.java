@@ -270,6 +270,30 @@ public final class CsvTable {
         .toList();
   }
 
+  /// Returns the checks that query the table's text columns.
+  ///
+  /// @param table the name of the table's view
+  /// @param queryTrims whether the query removes spaces itself
+  public List<ColumnCheck> textChecks(String table, boolean queryTrims) {
+    List<ColumnCheck> checks = new ArrayList<>();
+    for (CsvChecks one : evidence()) {
+      if (one.column().type() == CellType.VARCHAR && one.mayHaveNumbers()) {
+        checks.add(new NumberMatches(engine, table, one.column().name()));
+      }
+      if (one.column().type() == CellType.VARCHAR && !queryTrims && one.mayHaveStraySpaces()) {
+        checks.add(new StraySpaces(engine, table, one.column().name()));
+      }
+    }
+    return checks;
+  }
+
+  /// The names of the columns that are text only because they have no values.
+  public Stream<String> emptyColumns() {
+    return columns.values().stream()
+        .filter(it -> it.type() == CellType.UNKNOWN)
+        .map(TableColumn::name);
+  }
+
   /// The questions about numeric columns that may hold a spreadsheet's dates, by column name.
   public Map<String, String> dateNumberQuestions() {
     Map<String, String> questions = new LinkedHashMap<>();

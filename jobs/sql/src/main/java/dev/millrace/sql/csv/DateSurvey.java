@@ -9,6 +9,7 @@ import dev.millrace.sql.Answers.Question;
 import dev.millrace.tables.AmbiguousFileException;
 import dev.millrace.tables.DateOrder;
 import dev.millrace.tables.DateText;
+import dev.millrace.tables.Occurrences;
 import dev.millrace.tables.TimeFormat;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -37,7 +38,7 @@ final class DateSurvey {
   /// A cell whose year may have two digits.
   private record ShortYear(int year, long line, String cell) {}
 
-  private final CsvFile file;
+  private final AnsweredFile file;
   private final String column;
   private final Optional<TimeFormat> answeredOrder;
   private final DateOrder order = new DateOrder();
@@ -52,7 +53,7 @@ final class DateSurvey {
   private @Nullable ShortYear latestIfYearIsFirst;
   private @Nullable ShortYear latestIfYearIsLast;
 
-  DateSurvey(CsvFile file, String column) {
+  DateSurvey(AnsweredFile file, String column) {
     this.file = file;
     this.column = column;
     this.answeredOrder = file.answer(Question.DATES, column).flatMap(TimeFormat::of);
@@ -170,8 +171,11 @@ final class DateSurvey {
                         Answers.forColumn(Question.CENTURY, column, first), first, first + 99))
             .toList();
     return new Undecided(
-        "line %d has '%s', whose year may be %d or %d"
-            .formatted(cell.line(), Text.printable(cell.cell()), cell.year() - 100, cell.year()),
+        "%s, whose year may be %d or %d"
+            .formatted(
+                Occurrences.describe(cell.line(), Text.printable(cell.cell())),
+                cell.year() - 100,
+                cell.year()),
         "%s, %s or %s".formatted(answers.toArray()));
   }
 }

@@ -2,6 +2,7 @@ package dev.millrace.sql.csv;
 
 import dev.millrace.base.Text;
 import dev.millrace.sql.SqlQuotes;
+import dev.millrace.tables.Occurrences;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -22,7 +23,7 @@ public record MixedColumn(String name, String type, List<Cell> outliers, boolean
   public record Cell(String file, long line, String value) {
     /// Returns `line 5 has '<30'`.
     String describe() {
-      return "line %d has '%s'".formatted(line, Text.printable(value));
+      return Occurrences.describe(line, Text.printable(value));
     }
 
     /// Whether an error message of the engine quotes this cell.
@@ -35,7 +36,8 @@ public record MixedColumn(String name, String type, List<Cell> outliers, boolean
   /// @param files the column's cells in each file that has it
   static Optional<MixedColumn> of(String name, List<CellTally> files) {
     ToLongFunction<CellType> count = kind -> files.stream().mapToLong(it -> it.count(kind)).sum();
-    boolean amounts = CellTally.areMostlyAmounts(files);
+    Quantities quantities = Quantities.of(files);
+    boolean amounts = quantities.prevail() && quantities.areConvertible();
     CellType usual =
         amounts
             ? CellType.DOUBLE

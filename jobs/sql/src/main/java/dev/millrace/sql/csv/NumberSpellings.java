@@ -6,6 +6,7 @@ import dev.millrace.base.Text;
 import dev.millrace.sql.Answers;
 import dev.millrace.sql.Answers.Question;
 import dev.millrace.sql.ColumnCheck;
+import dev.millrace.sql.plan.ColumnUse;
 import dev.millrace.sql.plan.Usage;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -15,8 +16,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// Asks before a grouping or join treats different cells as one number, such as the codes `250.1`
-/// and `250.10`, or the sample names `1E5` and `10E4`. Not thread-safe.
+/// Asks before a grouping, a join or a test for equality treats different cells as one number, such
+/// as the codes `250.1` and `250.10`, or the sample names `1E5` and `10E4`. Not thread-safe.
 ///
 /// A program usually writes all numbers in one *style*, in which each has only one spelling:
 /// without trailing zeros (`36`, `36.5`), with at least one decimal (`36.0`, `36.25`), or with a
@@ -104,11 +105,12 @@ final class NumberSpellings implements ColumnCheck {
 
   @Override
   public Set<Usage> usages() {
-    return Set.of(Usage.EQUALITY);
+    return isText() ? Set.of(Usage.EQUALITY) : Set.of(Usage.EQUALITY, Usage.NUMBER_MATCH);
   }
 
   @Override
-  public Optional<String> question(List<ColumnCheck> together, ScanGuard guard) throws IOException {
+  public Optional<String> question(ColumnUse use, List<ColumnCheck> together, ScanGuard guard)
+      throws IOException {
     List<NumberSpellings> all =
         together.stream()
             .filter(NumberSpellings.class::isInstance)
@@ -124,7 +126,7 @@ final class NumberSpellings implements ColumnCheck {
             .reduce(ALL_STYLES, (a, b) -> a & b);
     if (common == 0) {
       // One search covers all of the columns.
-      return all.indexOf(this) == 0 ? search(all) : Optional.empty();
+      return all.indexOf(this) == 0 ? search(all, use.numbers()) : Optional.empty();
     }
     if (enforcedStyle == 0 && !files.stream().allMatch(FileSurvey::scannedAllRows)) {
       enforcedStyle = Long.lowestOneBit(common);
@@ -137,14 +139,16 @@ final class NumberSpellings implements ColumnCheck {
     return column.type() == CellType.VARCHAR;
   }
 
-  private static Optional<String> search(List<NumberSpellings> columns) throws IOException {
+  /// @param numbers the only numbers that matter, or an empty set if all do
+  private static Optional<String> search(List<NumberSpellings> columns, Set<Double> numbers)
+      throws IOException {
     Map<Double, Spelling> seen = new HashMap<>();
     List<String> problems = new ArrayList<>();
     for (NumberSpellings one : columns) {
       for (FileSurvey survey : one.files) {
         int at = survey.positions(List.of(one.column))[0];
         if (at >= 0 && problems.isEmpty()) {
-          one.search(survey, at, seen, problems);
+          one.search(survey, at, numbers, seen, problems);
         }
       }
     }
@@ -160,7 +164,12 @@ final class NumberSpellings implements ColumnCheck {
   }
 
   /// Reads one file's column, and adds a description of the first problem to `problems`.
-  private void search(FileSurvey survey, int at, Map<Double, Spelling> seen, List<String> problems)
+  private void search(
+      FileSurvey survey,
+      int at,
+      Set<Double> numbers,
+      Map<Double, Spelling> seen,
+      List<String> problems)
       throws IOException {
     String file = survey.file().name();
     char mark = isText() ? '.' : survey.columns().get(at).decimalMark();
@@ -172,7 +181,9 @@ final class NumberSpellings implements ColumnCheck {
               String cell = row.cells().get(at);
               String digits =
                   problems.isEmpty() && !cell.isEmpty() ? Cells.normalizeNumber(cell, mark) : null;
-              if (digits == null || Cells.isInfinite(digits)) {
+              if (digits == null
+                  || Cells.isInfinite(digits)
+                  || !(numbers.isEmpty() || numbers.contains(Double.valueOf(digits)))) {
                 return;
               }
               var here = new MixedColumn.Cell(file, row.number(), cell);

@@ -10,8 +10,10 @@ import java.util.Optional;
 /// @param type `DOUBLE` for numbers, `DATE` for dates and timestamps, `VARCHAR` for text, or
 ///   `UNKNOWN` if the type is inferred
 /// @param decimalMark the decimal mark, if the user has specified it
-record StatedType(CellType type, Optional<Character> decimalMark, boolean inWorkbook) {
-  static StatedType of(CsvFile file, String column) {
+/// @param suffix the answer about the text after numbers, or an empty string
+record StatedType(
+    CellType type, Optional<Character> decimalMark, String suffix, boolean inWorkbook) {
+  static StatedType of(AnsweredFile file, String column) {
     CellType type =
         switch (file.answer(Question.COLUMN, column).orElse("")) {
           case "number" -> CellType.DOUBLE;
@@ -22,6 +24,7 @@ record StatedType(CellType type, Optional<Character> decimalMark, boolean inWork
     return new StatedType(
         type,
         file.answer(Question.DECIMAL, column).map(word -> word.equals("comma") ? ',' : '.'),
+        file.answer(Question.SUFFIX, column).orElse(""),
         file.isWorkbook());
   }
 
@@ -41,9 +44,14 @@ record StatedType(CellType type, Optional<Character> decimalMark, boolean inWork
     return type == CellType.DOUBLE ? number(cell) : cell;
   }
 
+  /// Returns a trimmed cell as an amount, with the user's answer applied to its suffix.
+  Amount amount(String cell) {
+    Amount amount = Cells.isPlainNumber(cell, '.') ? null : Amount.parse(cell);
+    return amount == null ? new Amount(cell, "", "") : amount.resolved(suffix);
+  }
+
   private String number(String cell) {
-    Amount amount = Amount.parse(cell);
-    String number = amount == null ? cell : amount.number();
+    String number = amount(cell).number();
     String withPoint = Cells.normalizeNumber(number, '.');
     String withComma = Cells.normalizeNumber(number, ',');
     // A workbook's numeric cells have a point, so rewrite its text cells that have a decimal comma.

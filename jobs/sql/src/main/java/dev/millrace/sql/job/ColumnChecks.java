@@ -18,6 +18,7 @@ import dev.millrace.sql.plan.Usage;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -38,6 +39,17 @@ import org.jspecify.annotations.Nullable;
 final class ColumnChecks {
   private static final String PLAN_FILE = Engine.SCRATCH + "plan";
   private static final int MAX_PLAN_BYTES = (int) (16 * ByteUnits.MIB);
+
+  /// Matches the ways in which a `SELECT` can use a column without naming it, other than
+  /// `count(*)`: a star, a position, a subquery, a second table, or a table name or alias that
+  /// stands for a row.
+  private static final Pattern UNNAMED_COLUMNS =
+      Pattern.compile(
+          "(?s)(?<!count\\()\\*|#|columns|from.*(?:from|join)|from\\s*+(?!'[^']*+'\\s*+(?:$|(?:where|group|order|limit)\\b))|\"[^\"]*[./][^\"]*\"");
+
+  /// Matches an aggregate of one column that doesn't depend on which of its cells are equal.
+  private static final Pattern AGGREGATE =
+      Pattern.compile("\\b(?:sum|avg|min|max|count)\\(\\w+\\)");
 
   /// Defers the loading of Jackson until a query needs its plan read.
   private static final class Json {
@@ -79,11 +91,7 @@ final class ColumnChecks {
   /// @param sql the whole query
   /// @throws dev.millrace.base.MillraceException BAD_INPUT with the question
   void require(String statement, String sql) throws IOException {
-    if (checks.values().stream()
-        .flatMap(List::stream)
-        .flatMap(check -> check.usages().stream())
-        .distinct()
-        .noneMatch(usage -> usage.mayOccurIn(sql))) {
+    if (!mayBeAffected(statement, sql)) {
       return;
     }
     for (ColumnUse use : uses(statement)) {
@@ -92,7 +100,8 @@ final class ColumnChecks {
       for (Origin column : use.columns()) {
         for (ColumnCheck check : checksOf(column, use.usage()).toList()) {
           Optional<String> question =
-              check.question(together, (variable, pattern) -> guard(column, variable, pattern));
+              check.question(
+                  use, together, (variable, pattern) -> guard(column, variable, pattern));
           if (question.isPresent()) {
             throw EngineErrors.question(question.get());
           }
@@ -100,6 +109,29 @@ final class ColumnChecks {
       }
     }
     rowsWereRead |= !statement.matches("(?is)set\\b.*|create\\s+(?:view|macro)\\b.*");
+  }
+
+  /// A quick test of the query's text, which spares most simple queries the reading of their plan.
+  private boolean mayBeAffected(String statement, String sql) {
+    String query = sql.toLowerCase(Locale.ROOT);
+    boolean usesAll = !query.startsWith("select") || UNNAMED_COLUMNS.matcher(query).find();
+    String all = query + ";" + statement.toLowerCase(Locale.ROOT);
+    String outsideAggregates = AGGREGATE.matcher(all).replaceAll("");
+    Set<Usage> usages = EnumSet.noneOf(Usage.class);
+    for (ColumnCheck check : checks.values().stream().flatMap(List::stream).toList()) {
+      for (Usage usage : check.usages()) {
+        boolean merges = usage == Usage.EQUALITY || usage == Usage.NUMBER_MATCH;
+        if (usesAll || (merges ? outsideAggregates : all).contains(spelling(check.column()))) {
+          usages.add(usage);
+        }
+      }
+    }
+    return usages.stream().anyMatch(usage -> usage.mayOccurIn(sql));
+  }
+
+  /// Returns the part of a column's name that a query must contain, however it quotes the name.
+  private static String spelling(String column) {
+    return column.toLowerCase(Locale.ROOT).replaceFirst("(?s)['\"].*", "");
   }
 
   private Stream<ColumnCheck> checksOf(Origin column, Usage usage) {

@@ -1,5 +1,6 @@
 package dev.millrace.sql.job;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.joining;
 import static java.util.stream.Collectors.toSet;
 
@@ -10,18 +11,24 @@ import com.fasterxml.jackson.core.JsonStreamContext;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.json.JsonReadFeature;
 import com.github.luben.zstd.ZstdOutputStreamNoFinalizer;
+import dev.millrace.sql.Answers;
 import dev.millrace.sql.Column;
 import dev.millrace.sql.ColumnCheck;
 import dev.millrace.sql.SqlQuotes;
 import dev.millrace.sql.StoredName;
 import dev.millrace.sql.TypeConflict;
+import dev.millrace.sql.csv.AnsweredFile;
 import dev.millrace.sql.csv.Compression;
 import dev.millrace.sql.csv.TextColumn;
 import dev.millrace.sql.engine.Engine;
+import dev.millrace.tables.AmbiguousFileException;
 import dev.millrace.tables.Source;
 import dev.millrace.tables.TableFile;
+import dev.millrace.tables.TextFile;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStreamWriter;
+import java.io.Reader;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -75,9 +82,12 @@ final class JsonTable {
 
   private final Engine engine;
   private final String scratch;
+  private final Answers answers;
+  private final List<Source> sources = new ArrayList<>();
 
   /// Maps the path that DuckDB reads to the file's original path ([StoredName#enginePath]). The two
-  /// differ only for a bzip2 file, which DuckDB reads from a recompressed copy.
+  /// differ only for a file in bzip2 or in another encoding than UTF-8, which DuckDB reads from a
+  /// copy.
   private final Map<String, String> paths = new LinkedHashMap<>();
 
   /// Records, for each file and field, whether all of the field's strings in the first rows are ISO
@@ -100,7 +110,8 @@ final class JsonTable {
   private boolean hasMixedTypes;
 
   /// @param scratch the prefix for the names of this table's scratch files
-  JsonTable(Engine engine, String scratch, TypeConflict.Choice choice) {
+  JsonTable(Engine engine, String scratch, Answers answers, TypeConflict.Choice choice) {
+    this.answers = answers;
     this.choice = choice;
     this.engine = engine;
     this.scratch = scratch;
@@ -110,11 +121,14 @@ final class JsonTable {
   Set<String> add(Source file) throws IOException {
     Compression.requireComplete(file, engine);
     String path = StoredName.enginePath(file.name());
-    paths.put(file.name().matches("(?is).*\\.bz2") ? recompressed(file) : path, path);
+    Optional<String> encoding = new AnsweredFile(file.name(), answers).statedEncoding(file);
+    sources.add(file);
+    paths.put(isDirectlyReadable(file, encoding) ? path : recompressed(file, encoding), path);
     Map<String, Boolean> iso = isoFields.computeIfAbsent(path, _ -> new HashMap<>());
     Set<String> fields = new HashSet<>();
     var json = JsonFactory.builder().enable(JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS).build();
-    try (JsonParser parser = json.createParser(TableFile.unpacked(file))) {
+    try (JsonParser parser =
+        json.createParser(TextFile.reader(TableFile.unpacked(file), encoding))) {
       for (int i = 0; i < SAMPLE_TOKENS && parser.nextToken() != null; i++) {
         boolean inRow = isRow(parser.getParsingContext());
         if (inRow && parser.hasToken(JsonToken.FIELD_NAME)) {
@@ -135,6 +149,7 @@ final class JsonTable {
       // Ignore the error: DuckDB accepts more than this parser does, and reports the position of
       // real syntax errors.
     } catch (IOException _) {
+      requireValidText(file);
       throw TableFile.damaged(file.name());
     }
     sampledFields.addAll(fields);
@@ -159,15 +174,35 @@ final class JsonTable {
             || (context.getParent().inArray() && context.getParent().getParent().inRoot()));
   }
 
-  /// Recompresses a bzip2 file as a zstd scratch file, because DuckDB can't read bzip2.
-  private String recompressed(Source file) throws IOException {
+  private static boolean isDirectlyReadable(Source file, Optional<String> encoding) {
+    try (InputStream in = TableFile.unpacked(file)) {
+      return !file.name().matches("(?is).*\\.bz2")
+          && TextFile.encodingOf(in, encoding).equals(UTF_8);
+    } catch (IOException _) {
+      throw TableFile.damaged(file.name());
+    }
+  }
+
+  /// Asks for a file's encoding if it has an invalid byte.
+  private void requireValidText(Source file) {
+    var answered = new AnsweredFile(file.name(), answers);
+    try {
+      TableFile.requireValidText(file, answered.statedEncoding(file));
+    } catch (AmbiguousFileException e) {
+      throw answered.ambiguityError(e);
+    }
+  }
+
+  /// Copies a file to a scratch file in UTF-8 and zstd, which DuckDB can read.
+  private String recompressed(Source file, Optional<String> encoding) throws IOException {
+    requireValidText(file);
     String copy = scratch + "-" + paths.size() + ".json.zst";
     engine.write(
         copy,
         out -> {
           // Compression level 1 favours speed.
-          try (var packed = new ZstdOutputStreamNoFinalizer(out, 1);
-              InputStream in = TableFile.unpacked(file)) {
+          try (var packed = new OutputStreamWriter(new ZstdOutputStreamNoFinalizer(out, 1), UTF_8);
+              Reader in = TextFile.reader(TableFile.unpacked(file), encoding)) {
             in.transferTo(packed);
           } catch (IOException _) {
             // The write to the engine may have failed rather than the read. If so, `ping` throws.
@@ -188,7 +223,14 @@ final class JsonTable {
   List<TablePart> parts(Optional<String> pathColumn, Consumer<String> notes) throws IOException {
     List<String> all = List.copyOf(paths.keySet());
     List<String> pendingNotes = new ArrayList<>();
-    TablePart singlePart = part(all, pathColumn, pendingNotes::add);
+    TablePart singlePart;
+    try {
+      singlePart = part(all, pathColumn, pendingNotes::add);
+    } catch (Engine.Failure e) {
+      // DuckDB reports an invalid byte as malformed JSON.
+      sources.forEach(this::requireValidText);
+      throw e;
+    }
     if (!hasMixedTypes || all.size() == 1) {
       pendingNotes.forEach(notes);
       return List.of(singlePart);

@@ -137,7 +137,7 @@ final class MixedColumnErrors {
     return Optional.empty();
   }
 
-  private static boolean isTextError(String message) {
+  static boolean isTextError(String message) {
     return message.startsWith("Binder Error: ") && firstLine(message).contains("VARCHAR");
   }
 

@@ -12,6 +12,7 @@ import dev.millrace.program.PieceInput;
 import dev.millrace.program.RunNotes;
 import dev.millrace.program.Subprocess;
 import dev.millrace.program.TaskContext;
+import dev.millrace.sql.OwnResults;
 import dev.millrace.sql.Query;
 import dev.millrace.sql.QueryText;
 import dev.millrace.sql.engine.Engine;

@@ -4,7 +4,6 @@ import static java.util.stream.Collectors.counting;
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.toSet;
 
-import dev.millrace.base.ShellWords;
 import dev.millrace.model.KeyPaths;
 import dev.millrace.sql.Answers;
 import dev.millrace.sql.StoredName;
@@ -156,7 +155,7 @@ record TableFiles(StoredName name, Answers answers, Consumer<String> notes) {
                         + mostCommon.getKey()
                         + ", so it may be a different table",
                     "select files with a pattern, or %s or file=keep (combine all files)"
-                        .formatted(skipAdvice(label)));
+                        .formatted(Answers.skipAdvice(label)));
               }
             }));
   }
@@ -171,15 +170,8 @@ record TableFiles(StoredName name, Answers answers, Consumer<String> notes) {
                 copy,
                 "it may be a copy of " + original + ", whose rows would count twice",
                 "select files with a pattern, or %s or file=keep (combine all files)"
-                    .formatted(skipAdvice(copy)));
+                    .formatted(Answers.skipAdvice(copy)));
           }
         });
-  }
-
-  /// Returns the advice that tells the user how to skip a file.
-  static String skipAdvice(String label) {
-    return "add --answer "
-        + ShellWords.quoted(KeyPaths.name(label) + ":file=skip")
-        + " (leave it out)";
   }
 }

@@ -5,6 +5,7 @@ import static java.util.stream.Collectors.joining;
 import static java.util.stream.Collectors.toSet;
 
 import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
 import dev.millrace.model.DeltaNames;
 import dev.millrace.sql.Answers;
 import dev.millrace.sql.Answers.Question;
@@ -15,6 +16,8 @@ import dev.millrace.sql.QueryText;
 import dev.millrace.sql.SqlQuotes;
 import dev.millrace.sql.StoredName;
 import dev.millrace.sql.TypeConflict;
+import dev.millrace.sql.csv.AnsweredFile;
+import dev.millrace.sql.csv.ConvertedColumn;
 import dev.millrace.sql.csv.CsvTable;
 import dev.millrace.sql.csv.TextColumn;
 import dev.millrace.sql.engine.Engine;
@@ -32,6 +35,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 
 /// Creates a DuckDB view for each file name, folder or pattern that a query uses as a table.
 /// `TableFiles` selects the files. `CsvTable`, `JsonTable` and `ParquetTable` build the SQL that
@@ -56,6 +60,8 @@ final class TableViews {
 
   /// The names of the views to which a `filename` column was added.
   private final Set<String> withFilename = new HashSet<>();
+
+  private int convertedColumns;
 
   /// @param answers the user's `--answer` options, which say how to read ambiguous files
   /// @param sampling whether the types of large CSV files may be inferred from their first rows
@@ -121,23 +127,28 @@ final class TableViews {
       rows = "SELECT " + selectList + " FROM (" + rows + ")";
     }
     boolean onlyCsv = files.stream().allMatch(file -> FileFormat.of(file) == FileFormat.CSV);
-    rows = onlyCsv ? rows : withStatedNumbers(name, rows, files);
+    List<ColumnCheck> doubts = new ArrayList<>();
+    rows = onlyCsv ? rows : withStatedTypes(rows, files, doubts, tableNotes);
     String view = SqlQuotes.identifier(name.text());
     engine.execute("CREATE VIEW " + view + " AS " + rows);
     List<Column> columns = engine.describe(view);
-    List<ColumnCheck> doubts = new ArrayList<>();
     mixedColumns.add(view, rows);
     for (int i = earlierCsvTables; i < csvTables.size(); i++) {
       CsvTable csv = csvTables.get(i);
       mixedColumns.addSuspects(view, csv.mixedColumns(), csv.dateNumberQuestions());
       doubts.addAll(csv.checks(query.tables().size() > 1));
+      boolean trims =
+          query.statements().stream().anyMatch(it -> it.matches("(?is).*trim\\s*\\(.*"));
+      doubts.addAll(onlyCsv ? csv.textChecks(name.text(), trims) : List.of());
       doubts.addAll(jsonTables.get(i).checks(columns));
     }
     for (Column column : columns) {
-      if (!onlyCsv
-          && TextColumn.isText(column)
-          && answer(Question.COLUMN, files, column.name()).isEmpty()) {
-        doubts.add(new TextColumn(engine, name.text(), column));
+      if (!onlyCsv && TextColumn.isText(column)) {
+        var text = new TextColumn(engine, name.text(), column);
+        doubts.add(text.numberMatches());
+        if (answer(Question.COLUMN, files, column.name()).isEmpty()) {
+          doubts.add(text);
+        }
       }
     }
     checks.add(name.text(), columns, doubts);
@@ -159,25 +170,35 @@ final class TableViews {
             .findFirst();
   }
 
-  /// Converts the text columns of Parquet and JSON files that the user wants to read as numbers.
-  private String withStatedNumbers(StoredName name, String rows, List<Source> files)
+  /// Converts the columns of Parquet and JSON files that the user wants to read as numbers or
+  /// dates, and adds their doubts and notes to the given lists.
+  private String withStatedTypes(
+      String rows, List<Source> files, List<ColumnCheck> doubts, List<String> tableNotes)
       throws IOException {
     if (answers.typed().isEmpty()) {
       return rows;
     }
-    var numbers =
+    var replaced =
         new StringJoiner(", ", "SELECT * REPLACE (", ") FROM (" + rows + ")").setEmptyValue(rows);
     for (Column column : engine.describe("(" + rows + ")")) {
-      if (TextColumn.isText(column)
-          && answer(Question.COLUMN, files, column.name()).equals(Optional.of("number"))) {
-        numbers.add(
-            new TextColumn(engine, name.text(), column)
-                    .asNumber(rows, answer(Question.DECIMAL, files, column.name()))
-                + " AS "
-                + SqlQuotes.identifier(column.name()));
+      Optional<AnsweredFile> answered =
+          files.stream()
+              .filter(file ->
+                  answers
+                      .answerFor(Question.COLUMN, file.name(), column.name())
+                      .filter(type -> ConvertedColumn.isNeeded(column, type))
+                      .isPresent())
+              .findFirst()
+              .map(file -> new AnsweredFile(file.name(), answers));
+      if (answered.isPresent()) {
+        String scratch = Engine.SCRATCH + "column-" + ++convertedColumns;
+        var converted = ConvertedColumn.of(engine, answered.get(), column, rows, scratch);
+        replaced.add(converted.sql() + " AS " + SqlQuotes.identifier(column.name()));
+        doubts.addAll(converted.checks());
+        tableNotes.addAll(converted.notes());
       }
     }
-    return numbers.toString();
+    return replaced.toString();
   }
 
   /// Stops with a question if a statement would misread a column. Call this just before each of the
@@ -270,8 +291,24 @@ final class TableViews {
     }
     return mixedColumns
         .explain(message, statement)
+        .or(() -> explainEmptyColumn(message, statement))
         .map(words -> EngineErrors.queryError(words, message, sql))
         .orElseGet(() -> EngineErrors.explain(message, sql));
+  }
+
+  private Optional<String> explainEmptyColumn(String message, String statement) {
+    return csvTables.stream()
+        .flatMap(CsvTable::emptyColumns)
+        .filter(column ->
+            MixedColumnErrors.isTextError(message)
+                && Pattern.compile("(?i)\\(\"?" + Pattern.quote(column) + "\"?\\)")
+                    .matcher(statement)
+                    .find())
+        .findFirst()
+        .map(column ->
+            "column %s has no values, so it is read as text: check the file, or add --answer %s"
+                .formatted(
+                    Text.printable(column), Answers.forColumn(Question.COLUMN, column, "number")));
   }
 
   /// Returns the query for the rows of all files, which may have different formats.
@@ -293,7 +330,7 @@ final class TableViews {
     }
     // The user's choice of what to do if the files give a column conflicting types.
     var types = TypeConflict.Choice.of(answers, files.stream().map(Source::name));
-    var json = new JsonTable(engine, scratch, types);
+    var json = new JsonTable(engine, scratch, answers, types);
     for (Source file : byFormat.getOrDefault(FileFormat.JSON, List.of())) {
       columns.put(file.name(), json.add(file));
     }
@@ -343,7 +380,7 @@ final class TableViews {
       throw new UnreadableTableException(
           String.valueOf(e.getMessage()),
           "if it is not part of the table",
-          TableFiles.skipAdvice(file.name()));
+          Answers.skipAdvice(file.name()));
     }
   }
 

@@ -1,11 +1,15 @@
 package dev.millrace.sql.plan;
 
+import static java.util.stream.Collectors.toSet;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.millrace.sql.plan.ColumnUse.Origin;
+import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -19,6 +23,8 @@ import java.util.regex.Pattern;
 record ExpressionReader(Optional<String> zone, Consumer<ColumnUse> uses) {
   private static final String INSTANT = "TIMESTAMP WITH TIME ZONE";
   private static final Pattern FRACTIONAL = Pattern.compile("DOUBLE|FLOAT|DECIMAL");
+  private static final Pattern NUMERIC = Pattern.compile(FRACTIONAL + "|\\w*INT(?:EGER)?");
+  private static final Pattern NUMBER = Pattern.compile("[-+]?\\d*\\.?\\d+(?:[eE][-+]?\\d\\d?)?");
   private static final Pattern DATE_OR_TIME = Pattern.compile("DATE|TIME.*");
   private static final Pattern DATE_LITERAL = Pattern.compile("\\d{4}-\\d\\d?-\\d.*");
   private static final Pattern WITH_ZONE = Pattern.compile(".*:\\d\\d.*[-+A-Za-z].*|.*[a-z]");
@@ -76,11 +82,11 @@ record ExpressionReader(Optional<String> zone, Consumer<ColumnUse> uses) {
       case "BOUND_COLUMN_REF" -> Value.of(type, input);
       case "BOUND_CONSTANT" -> {
         JsonNode constant = expression.path("value");
-        String text = constant.path("value").isTextual() ? constant.path("value").asText() : "";
+
         yield new Value(
             constant.path("type").path("id").asText(),
             Set.of(),
-            text,
+            literal(constant),
             /* localTime= */ false,
             Set.of());
       }
@@ -104,6 +110,19 @@ record ExpressionReader(Optional<String> zone, Consumer<ColumnUse> uses) {
           call(expression, type, input);
       default -> throw new UnreadablePlanException(expression.path("expression_class").asText());
     };
+  }
+
+  /// Returns the text of a string or number constant, or an empty string for any other.
+  private static String literal(JsonNode constant) {
+    JsonNode value = constant.path("value");
+    JsonNode type = constant.path("type");
+    // A DECIMAL is stored as an integer, without its point.
+    return value.isNumber() && NUMERIC.matcher(type.path("id").asText()).matches()
+        ? value
+            .decimalValue()
+            .movePointLeft(type.path("type_info").path("scale").asInt())
+            .toString()
+        : value.isTextual() ? value.asText() : "";
   }
 
   private Value call(JsonNode call, String type, List<Value> input) {
@@ -223,31 +242,57 @@ record ExpressionReader(Optional<String> zone, Consumer<ColumnUse> uses) {
         keepsCells ? from.origins() : Set.of(),
         from.literal(),
         type.equals(INSTANT) && lacksZone,
-        from.type().equals("VARCHAR") && FRACTIONAL.matcher(type).matches()
+        from.type().equals("VARCHAR") && NUMERIC.matcher(type).matches()
             ? from.origins()
             : Set.of());
   }
 
-  /// Reads a comparison. A test such as `x = 36.5` shows that the user means a number, so equality
-  /// counts only between two columns, or between a column and a string.
+  /// Reads a comparison. A test such as `x = 36.5` concerns only the cells that equal that number.
   ///
   /// @param kind DuckDB's name for the comparison, such as `COMPARE_LESSTHAN`
   void compare(String kind, List<Value> operands) {
     if (!EQUALITY.matcher(kind).matches()) {
       record(Usage.ORDER, operands);
-    } else if (operands.stream().filter(it -> !it.origins().isEmpty()).count() > 1
-        || operands.stream().anyMatch(it -> !it.literal().isEmpty())) {
+    } else if (operands.stream().filter(it -> !it.origins().isEmpty()).count() > 1) {
       record(Usage.EQUALITY, operands);
     } else if (operands.stream().anyMatch(it -> !it.origins().isEmpty())
         && operands.stream().anyMatch(it -> !it.parsed().isEmpty())) {
       // To match a text column with a numeric one, DuckDB converts the text.
       record(Usage.EQUALITY, operands.stream().map(Value::beforeParsing).toList());
+    } else if (operands.stream().allMatch(it -> NUMERIC.matcher(it.type()).matches())) {
+      matchNumbers(operands);
+    } else if (operands.stream().anyMatch(it -> !it.literal().isEmpty())) {
+      record(Usage.EQUALITY, operands);
     }
     if (operands.stream().anyMatch(Value::localTime)) {
       recordWithoutZone(Usage.LOCAL_TIME, operands);
     }
     if (operands.stream().anyMatch(it -> DATE_LITERAL.matcher(it.literal()).matches())) {
       record(Usage.DATE, operands);
+    }
+  }
+
+  private void matchNumbers(List<Value> operands) {
+    List<BigDecimal> numbers =
+        operands.stream()
+            .map(Value::literal)
+            .filter(NUMBER.asMatchPredicate())
+            .map(BigDecimal::new)
+            .toList();
+    // Text is cast to the type of the constants, so `250.14` equals 250.1, and `250.4` equals 250.
+    OptionalInt decimals =
+        operands.getFirst().type().matches("DOUBLE|FLOAT")
+            ? OptionalInt.empty()
+            : numbers.stream().mapToInt(BigDecimal::scale).max();
+    Set<Origin> origins =
+        Value.of("", operands.stream().map(Value::beforeParsing).toList()).origins();
+    if (!numbers.isEmpty() && !origins.isEmpty()) {
+      uses.accept(
+          new ColumnUse(
+              Usage.NUMBER_MATCH,
+              origins,
+              numbers.stream().map(BigDecimal::doubleValue).collect(toSet()),
+              decimals));
     }
   }
 

@@ -8,6 +8,8 @@ public enum Usage {
   ORDER,
   /// Equal values are merged or matched, as by `group by`, `distinct` or a join.
   EQUALITY,
+  /// The values are converted to numbers, and tested for equality with constants.
+  NUMBER_MATCH,
   /// The result depends on the local date or hour of a timestamp, and the query has no time zone.
   LOCAL_TIME,
   /// Like [#LOCAL_TIME], but the result is the same in all zones whose offset is whole hours.
@@ -23,12 +25,15 @@ public enum Usage {
   private static final Pattern EQUALITY_WORDS =
       Pattern.compile(
           "(?i)[=!]|<>|group|join|distinct|uni(?:on|que)|except|intersect|partition|pivot|mode|histogram|entropy|top_k|nullif|\\b(?:in|case)\\b");
+  private static final Pattern MATCH_WORDS =
+      Pattern.compile("(?i)(?<![<>])=|<>|nullif|distinct\\s+from|\\b(?:in|case)\\b");
   private static final Pattern DATE_WORDS = Pattern.compile("(?i)date|time|\\d-\\d|variable");
 
   /// A quick test of a query's text, which spares many queries the reading of their plan.
   public boolean mayOccurIn(String sql) {
     return switch (this) {
       case EQUALITY -> EQUALITY_WORDS.matcher(sql).find();
+      case NUMBER_MATCH -> MATCH_WORDS.matcher(sql).find();
       case DATE -> DATE_WORDS.matcher(sql).find();
       case ORDER -> ORDER_WORDS.matcher(sql).find();
       case LOCAL_TIME, LOCAL_MINUTE, UTC_BUCKET -> true;

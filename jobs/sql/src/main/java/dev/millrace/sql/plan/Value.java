@@ -10,10 +10,10 @@ import java.util.Set;
 /// @param type DuckDB's name for the type, or an empty string if it isn't known
 /// @param origins the file columns whose cells this value may still be. A calculation such as
 ///   `round(x)` has none
-/// @param literal the text of the string constant that this value is or was cast from, or an empty
-///   string
+/// @param literal the text of the string or number constant that this value is or was cast from, or
+///   an empty string
 /// @param localTime whether this is a date or time without a zone that was cast to an instant
-/// @param parsed the text columns whose cells were cast to this fractional number
+/// @param parsed the text columns whose cells were cast to this number
 record Value(
     String type, Set<Origin> origins, String literal, boolean localTime, Set<Origin> parsed) {
   static final Value UNKNOWN = of("", List.of());

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import dev.millrace.sql.AnswerChoice;
 import java.io.IOException;
 import java.math.BigDecimal;
+import java.nio.charset.Charset;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
@@ -82,6 +83,14 @@ final class ColumnChecksTest {
           v => 2026-03-25|45366|45367 => min(v) => '45366' => column.v=date => 2024-03-15
           v => 250.1|250.10|401.9 => count(distinct v) => line 3 has '250.10' and line 2 has '250.1' => column.v=text => 3
           v => 36.5|36.50|37 => count(distinct v) => '36.50' => column.v=number => 2
+          v => 250.1|250.10|401.9 => count(*) filter (v = 250.10) => '250.10' => column.v=number => 2
+          v => 042|250.1|250.10 => count(*) filter (v in (1, 250.10)) => single quotes => column.v=number => 2
+          v => 007|7|12 => count(*) filter (v = 7) => '007' and '7' => column.v=number => 2
+          v => 042|250.1|250.14 => count(*) filter (v = 250.1) => '250.1' and '250.14' => column.v=number => 1
+          v => 042|250.4 => count(*) filter (v = 250) => '250.4' => column.v=number => 0
+          v => North| North |East => count(distinct v) => ' North ' and 'North' => spaces.v=trim => 2
+          v => North|North |East => count(*) filter (v = 'North') => 'North ' => spaces.v=keep => 1
+          v => | => count(*), sum(v) is null => has no values => column.v=number => 2,true
           v => 1E5|10E4 => count(distinct v) => '10E4' => column.v=text => 2
           v => 14/03/45|20/05/12 => min(v), max(v) => line 2 has '14/03/45' => century.v=1900 => 1912-05-20,1945-03-14
           v => 14/03/45|20/05/85 => min(v), max(v) => 1945 or 2045 => century.v=2000 => 2045-03-14,2085-05-20
@@ -151,7 +160,7 @@ final class ColumnChecksTest {
   @ValueSource(
       strings = {
         "select v, w from T order by id",
-        "select v, sum(w) from T where v <> '<30' and w > 1 and w = 36.5 group by v",
+        "select v, sum(w) from T where v <> '<30' and w > 1 and w <> 37 group by v",
         "select max(try_cast(v as double)), max(w), count(distinct round(w)) from T",
         "select arg_max(v, id), first(w order by id) from T",
         "select v, w, sum(w) over (order by id), id * 2 as x from T qualify rank() over (order by w) < 3",
@@ -186,7 +195,19 @@ final class ColumnChecksTest {
           v => 1st|2nd|10th => max(v) => 2nd
           v => 12A|3B|4C => max(v) => 4C
           v => R50.9|R5.1|CAD123 => max(v) => R50.9
-          v => 1/2|10/20|3/4 => max(v) => 3/4
+          v => 1 North|2 North|10 North => max(v) => 2 North
+          v => 12 Oak|3 Elm|7 Maple => max(v) => 7 Maple
+          v => +4917012345678|+15555550101 => max(v) => +4917012345678
+          v => 020 7946 0958|01701234567|0301234567 => max(v) => 0301234567
+          v => 5551234567|15551234568|(555) 123-4569 => max(v) => 5551234567
+          v => 555-123-4567|555.123.4568|+1 555 123 4569 => max(v) => 555.123.4568
+          v => 12345|01234|99501-1234 => max(v) => 99501-1234
+          v => 2024-01|2024-11|2023-12 => max(v) => 2024-11
+          v => North| North |East => count(distinct trim(v)) => 2
+          v => North| West |East => count(distinct v) => 3
+          v => 09:30|25:10 => max(v) => 25:10
+          v => 36.5|36.50|37 => count(*) filter (v = 37) => 1
+          v => 042|250.1|250.10 => count(*) filter (v = '250.10' or v = 42) => 2
           v => 36.5|36.75|37.10 => count(distinct v) => 3
           v => 1.5e-3|2.5e-3 => count(distinct v) => 2
           v => 14.03.24|15.03.99 => min(v), max(v) => 1999-03-15,2024-03-14
@@ -216,6 +237,11 @@ final class ColumnChecksTest {
         "select 1 from T a, T b where a.v = b.v",
         "from T where v in (select v from T where id = 1)",
         "from T where v = '250.10'",
+        "from T where v <> 250.1",
+        "from T where v in (250.10, 3)",
+        "select case v when 250.10 then 1 end from T",
+        "select count(distinct t) from T t",
+        "select count(distinct #2) from T",
         "select v::varchar from T group by all",
         "select mode(v) from T"
       })
@@ -269,24 +295,105 @@ final class ColumnChecksTest {
         "980.5 x10^9/L|12400 x10^9/L",
         "980.5 mL/min/1.73m2|12400 mL/min/1.73m2",
         "980.5 (L)|12400*",
+        "980.5 ± 1|12400 +/- 20.5",
+        "980.5 (12.1)|12400 (3%)",
+        "980.5 Days|12400 Days",
+        "1 day|980.5 days|12400 days",
+        "16:20.5|206:40",
         "₹980.50|₹12400|-₹1,24,000.00",
         "980.5|12400|20000.00-"
       })
   void otherCurrenciesAndUnitsAskInEveryFormat(String cells) throws IOException {
-    put("t.csv", "v", cells);
-    engine.put("t.jsonl", "{\"v\":\"" + cells.replace("|", "\"}\n{\"v\":\"") + "\"}");
-    for (String file : List.of("t.csv", "t.jsonl")) {
-      String query = "select max(v), count(*) - count(v) from '~" + file + "'";
+    for (String file : putBoth(cells)) {
+      String query = "select max(v), count(*) - count(v) from " + file;
       assertThat(rows(query, offered(query, "120 before 99").getFirst()))
           .as(file)
           .isEqualTo("12400.0,0");
     }
   }
 
+  /// Stores the cells as CSV and as JSON strings, and returns the names of both files.
+  private List<String> putBoth(String cells) throws IOException {
+    put("t.csv", "v", cells);
+    engine.put("t.jsonl", "{\"v\":\"" + cells.replace("|", "\"}\n{\"v\":\"") + "\"}");
+    return List.of("'~t.csv'", "'~t.jsonl'");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "120/80|95/60",
+        "5-9|10-14|65+",
+        "1h30m|10h 5m|45m",
+        "9 ft 2 in|10 ft 1 in",
+        "1:80|1:160"
+      })
+  void cellsWithSeveralNumbersAreNotSortedSilently(String cells) throws IOException {
+    for (String file : putBoth(cells)) {
+      assertThat(offered("select max(v) from " + file, "regexp_extract"))
+          .containsExactly("column.v=text");
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiterString = " => ",
+      textBlock =
+          """
+          100.00|30.00 CR => suffix.v=cr-negative => 70.0
+          100.00 Cr|30.00 Cr => suffix.v=cr-negative => -130.0
+          $100.50DR|$30.00CR => suffix.v=dr-negative => -70.5
+          $980|$1.2M|$15K => suffix.v=multiply => 1215980.0
+          1.5 Mio.|2 Mio. => suffix.v=multiply => 3500000.0
+          70|72 kg => suffix.v=drop => 142
+          0.5|7% => suffix.v=drop => 7.5
+          12.5|3.5 S => suffix.v=drop => 16.0
+          """)
+  void aSuffixThatMayChangeTheValueIsNotDroppedSilently(String cells, String answer, String sum)
+      throws IOException {
+    for (String file : putBoth(cells)) {
+      String query = "select sum(v) from " + file;
+      assertThat(offered(query, "column v", "column.v=number")).contains(answer);
+      assertThat(rows(query, "column.v=number", answer)).isEqualTo(sum);
+    }
+  }
+
   @Test
-  void abbreviatedSumsAreNotSortedSilently() throws IOException {
-    put("t.csv", "v", "$980|$1.2M|$15K");
-    assertThat(offered("select max(v) from T", "120 before 99")).isNotEmpty();
+  void codesThatAreKeptAsTextMustBeQuoted() throws IOException {
+    for (String file : putBoth("250.1|250.10")) {
+      String query = "select count(*) from " + file + " where v = ";
+      assertThat(offered(query + "250.10", "single quotes", "column.v=text")).isNotEmpty();
+      assertThat(rows(query + "'250.10'", "column.v=text")).isEqualTo("1");
+    }
+  }
+
+  @Test
+  void jsonDatesAreConvertedLikeThoseInCsv() throws IOException {
+    for (String file : putBoth("01/02/45|03/04/12|soon")) {
+      String query = "select min(v), count(v) from " + file;
+      assertThat(offered(query, "'01/02/45'", "column.v=date")).contains("dates=day-first");
+      assertThat(rows(query, "column.v=date", "dates=day-first", "century=1930"))
+          .isEqualTo("1945-02-01,2");
+      assertThat(engine.notes()).contains("'soon'");
+    }
+    engine.put("t.jsonl", "{\"v\":45366}\n{\"v\":null}");
+    assertThat(rows("select max(v), count(*) from '~t.jsonl'", "column.v=date"))
+        .isEqualTo("2024-03-15,2");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 30_000})
+  void jsonIsDecodedLikeCsv(int earlierLines) throws IOException {
+    String text = "{\"v\":\"Ann\"}\n".repeat(earlierLines) + "{\"v\":\"Jiří\"}\n";
+    String query = "select v from '~t.jsonl' where v <> 'Ann'";
+    engine.put("t.jsonl", text.getBytes(Charset.forName("windows-1250")));
+    assertThat(offered(query, "line " + (earlierLines + 1) + " is not UTF-8"))
+        .contains("encoding=windows-1250");
+    assertThat(rows(query, "encoding=windows-1250")).isEqualTo("Jiří");
+    for (String charset : List.of("UTF-8", "UTF-16LE", "UTF-16BE")) {
+      engine.put("t.jsonl", ("\uFEFF" + text).getBytes(Charset.forName(charset)));
+      assertThat(rows(query)).isEqualTo("Jiří");
+    }
   }
 
   @Test
@@ -353,6 +460,7 @@ final class ColumnChecksTest {
           250.1 => 250.10 => select count(distinct v) from T
           250.10 => 250.1 => create table c as from T; select count(distinct v) from c
           2027-03-14T00:30:00Z => 2027-06-14T00:30:00+01:00 => select max(v::date) from T
+          250.1 => 250.10 => select count(*) from T where v = 250.1
           99 => <30 => select min(v) from T
           """)
   void aLateCellOfALargeFileAsksAndACleanFileIsScannedDirectly(
@@ -377,7 +485,7 @@ final class ColumnChecksTest {
     put("units/a.csv", "v", "70 kg|80 kg");
     put("units/b.csv", "v", "150 lb");
     assertThat(offered("select sum(v) from '~units/'", "'150 lb'", "column.v=number"))
-        .containsExactly("column.v=text");
+        .containsExactly("column.v=text", "suffix.v=drop");
   }
 
   @Test
@@ -403,14 +511,14 @@ final class ColumnChecksTest {
   void aJsonFieldOfNumbersAndAStringAsks() throws IOException {
     engine.put("mixed.jsonl", "{\"v\":99}\n{\"v\":120}\n{\"v\":\"<30\"}");
     String query = "select min(v) from '~mixed.jsonl'";
-    assertThat(rows(query, offered(query, "'<30'").getFirst())).isEqualTo("99.0");
+    assertThat(rows(query, offered(query, "'<30'").getFirst())).isEqualTo("99");
   }
 
   @Test
   void jsonDatesThatStayTextAreNotSortedSilently() throws IOException {
     engine.put("days.jsonl", "{\"v\":\"25/03/2026\"}\n{\"v\":\"02/04/2026\"}");
-    assertThat(offered("select max(v) from '~days.jsonl'", "strptime"))
-        .containsExactly("column.v=text");
+    String query = "select max(v) from '~days.jsonl'";
+    assertThat(rows(query, offered(query, "'25/03/2026'").getFirst())).isEqualTo("2026-04-02");
     assertThat(rows("select max(strptime(v, '%d/%m/%Y'))::date from '~days.jsonl'"))
         .isEqualTo("2026-04-02");
   }

@@ -1,4 +1,4 @@
-package dev.millrace.sql.job;
+package dev.millrace.sql;
 
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.ErrorInfo;
@@ -6,24 +6,21 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.base.ShellWords;
 import dev.millrace.base.Text;
 import dev.millrace.model.KeyPaths;
-import dev.millrace.sql.Answers;
-import dev.millrace.sql.QueryText;
-import dev.millrace.sql.StoredName;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// Asks before a query reads a stored query result as part of the folder or pattern from which that
-/// result was computed, since its rows would count twice.
-final class OwnResults {
+/// Asks before a query reads an earlier query result as part of the folder or pattern from which
+/// that result was computed, since its rows would count twice.
+public final class OwnResults {
   private OwnResults() {}
 
   /// See [dev.millrace.program.Call#checkQueryResults] for the arguments.
   ///
   /// @throws MillraceException ANSWER_NEEDED
-  static void requireNone(
+  public static void requireNone(
       QueryText text,
       Answers answers,
       List<String> labels,
@@ -56,9 +53,7 @@ final class OwnResults {
             "%s: a query computed it from files of the same table, so their rows would count twice: move it to another folder, or %s"
                 .formatted(
                     Text.printable(result),
-                    canSkip
-                        ? TableFiles.skipAdvice(result) + " or " + keep
-                        : "add --answer " + keep))
+                    canSkip ? Answers.skipAdvice(result) + " or " + keep : "add --answer " + keep))
         .with(ErrorInfo.REASON, "question");
   }
 }
