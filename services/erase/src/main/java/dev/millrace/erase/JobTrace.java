@@ -60,9 +60,10 @@ record JobTrace(
             .map(it -> KeyPaths.name(it.key().value()))
             .collect(Collectors.toSet());
     Set<ContentTag> unscannedContents = new HashSet<>();
+    var steps = new UncommittedSteps(catalog, scope, results);
     for (JobId id : ids.reversed()) {
       unlessMissing(() -> catalog.query(new CatalogQuery.GetJob(id)))
-          .flatMap(job -> new Inputs(job, erasedBaseNames, unscannedContents).trace())
+          .flatMap(job -> new Inputs(job, steps, erasedBaseNames, unscannedContents).trace())
           .ifPresent(results::add);
     }
   }
@@ -70,6 +71,7 @@ record JobTrace(
   /// Traces the inputs of one job.
   private final class Inputs {
     private final Job job;
+    private final UncommittedSteps steps;
     private final Set<String> erasedBaseNames;
     private final Set<ContentTag> unscannedContents;
 
@@ -84,7 +86,12 @@ record JobTrace(
     /// @param erasedBaseNames the base names of the files being erased
     /// @param unscannedContents the file contents, identified by size and ETag, that no version
     ///   scan has looked for yet. All jobs of one pass share this set
-    Inputs(Job job, Set<String> erasedBaseNames, Set<ContentTag> unscannedContents) {
+    Inputs(
+        Job job,
+        UncommittedSteps steps,
+        Set<String> erasedBaseNames,
+        Set<ContentTag> unscannedContents) {
+      this.steps = steps;
       this.unscannedContents = unscannedContents;
       this.job = job;
       this.erasedBaseNames = erasedBaseNames;
@@ -166,8 +173,7 @@ record JobTrace(
         return job.spec().inputs().stream().map(this::derivation).toList();
       }
       return List.of(
-          step.get().stdin().flatMap(this::derivation),
-          new UncommittedStep(catalog, scope, results, job, step.get()).closestInput());
+          step.get().stdin().flatMap(this::derivation), steps.closestInput(job, step.get()));
     }
 
     /// Returns the derivation of each output of an `--each` job, keyed by the index of the output's

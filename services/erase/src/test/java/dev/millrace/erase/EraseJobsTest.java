@@ -43,6 +43,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -495,6 +496,22 @@ final class EraseJobsTest {
     store.copy("lab/bed", "lab/copy");
     assertThat(store.related("lab/bed"))
         .containsExactlyInAnyOrder("OWN lab/bed", "OWN lab/copy", "POSSIBLE " + beforeReplacement);
+  }
+
+  /// If each step searched all moves for each version, this would exceed the time limit of a test.
+  @Test
+  @Tag("slow")
+  void manyUnfinishedStepsAreFoundAfterALargeFolderWasMoved() {
+    for (int i = 0; i < 2000; i++) {
+      store.put("lab/ward/" + i, "file " + i);
+    }
+    List<String> logs = Stream.generate(() -> "POSSIBLE " + step("ward/")).limit(500).toList();
+    String elsewhere = step("ward-2/");
+    store.move("lab/ward/", "lab/done/");
+
+    assertThat(store.related("lab/done/"))
+        .containsAll(logs)
+        .doesNotContain("POSSIBLE " + elsewhere);
   }
 
   @Test
