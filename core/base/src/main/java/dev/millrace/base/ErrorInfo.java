@@ -17,6 +17,10 @@ public record ErrorInfo(String code, Map<String, String> details) {
   /// The detail that narrows the code down, such as `command-not-found`.
   public static final String REASON = "reason";
 
+  /// The reason of an UNAVAILABLE error with which the catalog rejects a change while it is storing
+  /// a large one. The change wasn't made, and will succeed later.
+  public static final String CATALOG_PAUSED = "catalog-paused";
+
   /// The input on which a task failed, or the first of several.
   public static final String INPUT = "input";
 

@@ -58,6 +58,11 @@ public final class MillraceException extends RuntimeException {
     return new ErrorInfo(code.name(), details);
   }
 
+  /// Whether the reason is [ErrorInfo#CATALOG_PAUSED].
+  public boolean isCatalogPaused() {
+    return ErrorInfo.CATALOG_PAUSED.equals(details.get(ErrorInfo.REASON));
+  }
+
   /// Returns a copy with one more named detail. See [ErrorInfo].
   public MillraceException with(String name, Object value) {
     return withDetails(Map.of(name, value.toString()));

@@ -12,6 +12,8 @@ import java.util.function.Supplier;
 /// @param attempts the maximum number of attempts, including the first
 /// @param pause waits for a delay, and may throw to give up
 public record Retry(int attempts, Duration first, Duration longest, Consumer<Duration> pause) {
+  private static final int PAUSED_ATTEMPTS = 20;
+
   /// The policy for conflicts uses many short delays, because each conflict means that another
   /// caller has made progress.
   private static final Retry CONFLICTS =
@@ -28,6 +30,12 @@ public record Retry(int attempts, Duration first, Duration longest, Consumer<Dur
   /// 200 ms to 5 s.
   public static Retry forOutage(int attempts, Consumer<Duration> pause) {
     return new Retry(attempts, Duration.ofMillis(200), Duration.ofSeconds(5), pause);
+  }
+
+  /// Runs a step that makes one change, and repeats it while the catalog is paused for large
+  /// changes. The node itself waits for half a minute before each failure.
+  public static <R> R whileCatalogPaused(Consumer<Duration> pause, Supplier<R> step) {
+    return forOutage(PAUSED_ATTEMPTS, pause).run(MillraceException::isCatalogPaused, step);
   }
 
   /// Runs `step` until it succeeds, and returns its result. Rethrows a failure that isn't

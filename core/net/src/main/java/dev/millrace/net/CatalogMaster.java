@@ -13,6 +13,15 @@ import java.util.Optional;
 /// The low-level interface to a catalog master, used to send it commands and queries. The rest of
 /// the process uses [Catalog] instead. Thread-safe; calls block.
 public interface CatalogMaster extends AutoCloseable {
+
+  /// A command of at least this size is *large*, as the commit of a few thousand files is.
+  /// Executing it can take a slow machine a minute, during which the catalog is *paused* for other
+  /// commands.
+  int LARGE_COMMAND_BYTES = 256 * 1024;
+
+  /// How long the response to a large command is awaited, whatever the caller's own timeout.
+  Duration LARGE_COMMAND_TIMEOUT = Duration.ofMinutes(3);
+
   /// Executes a command, unless it has already been executed under this id. The outcome is the same
   /// either way, with one exception: if the result is a volume, a job, or a copied or published
   /// version, a repeat returns its current state.
@@ -24,6 +33,8 @@ public interface CatalogMaster extends AutoCloseable {
   /// NO_SUCH_SESSION means that the catalog has forgotten the session or the outcome of this
   /// command. NOT_LEADER means that this master isn't the leader and this call executed nothing;
   /// [#leader] may know which master is.
+  ///
+  /// If the catalog is paused, the call fails with UNAVAILABLE and the reason `catalog-paused`.
   ///
   /// @param atMost how long to wait for a response
   <R> R execute(CommandId id, CatalogCommand<R> command, Duration atMost);

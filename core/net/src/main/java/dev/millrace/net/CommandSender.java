@@ -28,6 +28,10 @@ public final class CommandSender {
   /// The time limit for a command with all its attempts.
   static final Duration TOTAL_TIMEOUT = Duration.ofSeconds(15);
 
+  /// How long a command waits for a paused catalog. The command is rejected before an HTTP client
+  /// would typically give up, so that it isn't executed after its client has seen a failure.
+  private static final Duration PAUSED_TIMEOUT = Duration.ofSeconds(25);
+
   private static final Duration PAUSE = Duration.ofMillis(100);
 
   private final CatalogMaster master;
@@ -115,7 +119,11 @@ public final class CommandSender {
   /// A command in doubt is resent until the master returns a result or a *final* failure, which is
   /// one that also holds for the earlier attempts, such as a user error. If the catalog has
   /// forgotten the session by then, the outcome can't be learned, and the call fails with TIMEOUT.
-  private <R> R execute(CommandNumbers numbers, CatalogCommand<R> command, long endNanos) {
+  ///
+  /// The time during which the catalog is paused has its own limit.
+  private <R> R execute(CommandNumbers numbers, CatalogCommand<R> command, long firstEndNanos) {
+    long endNanos = firstEndNanos;
+    long pausedEndNanos = clock.nanoTime() + PAUSED_TIMEOUT.toNanos();
     CommandId id = next(numbers);
     try {
       boolean inDoubt = false;
@@ -125,7 +133,9 @@ public final class CommandSender {
         } catch (MillraceException e) {
           boolean isFinalOutcome = CatalogMaster.isFinalOutcome(e);
           inDoubt |= Catalog.mayHaveExecuted(e);
-          if (isFinalOutcome || !inDoubt || e.code() == ErrorCode.INTERRUPTED) {
+          if (e.isCatalogPaused() && clock.nanoTime() - pausedEndNanos < 0 && !closed) {
+            endNanos = clock.nanoTime() + TOTAL_TIMEOUT.toNanos();
+          } else if (isFinalOutcome || !inDoubt || e.code() == ErrorCode.INTERRUPTED) {
             throw e;
           }
           boolean outOfTime = clock.nanoTime() + pause.toNanos() >= endNanos;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
+import dev.millrace.base.ErrorInfo;
 import dev.millrace.base.IdSource;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.NodeId;
@@ -39,6 +40,7 @@ final class CommandSenderTest {
     private final List<Duration> waits = new ArrayList<>();
     private int sessions = 4;
     private int slowdown = 1;
+    private int pausedAttempts;
 
     @Override
     @SuppressWarnings("unchecked") // the one command returns this
@@ -47,6 +49,10 @@ final class CommandSenderTest {
       waits.add(atMost);
       if (!failures.isEmpty()) {
         throw new MillraceException(failures.remove(), "catalog: told to fail: this is a test");
+      }
+      if (pausedAttempts-- > 0) {
+        throw new MillraceException(ErrorCode.UNAVAILABLE, "catalog: paused: this is a test")
+            .with(ErrorInfo.REASON, ErrorInfo.CATALOG_PAUSED);
       }
       return (R) Done.DONE;
     }
@@ -151,6 +157,16 @@ final class CommandSenderTest {
     }
     assertFails(ErrorCode.TIMEOUT);
     assertThat(master.ids).hasSize(15);
+  }
+
+  @Test
+  void aCommandWaitsForAPausedCatalogAndThenFailsWithoutDoubt() {
+    master.pausedAttempts = 20;
+    assertThat(sender.execute(COMMAND)).isEqualTo(Done.DONE);
+    assertThat(master.waits.getLast()).isEqualTo(CommandSender.TOTAL_TIMEOUT);
+
+    master.pausedAttempts = 100;
+    assertFails(ErrorCode.UNAVAILABLE);
   }
 
   @Test

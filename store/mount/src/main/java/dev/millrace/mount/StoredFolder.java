@@ -470,7 +470,8 @@ final class StoredFolder {
   }
 
   private <T> T call(String path, Function<Deadline.Progress, T> work) {
-    return deadline.call(displayName(path), work);
+    return Retry.whileCatalogPaused(
+        time -> Waits.pause("mount", time), () -> deadline.call(displayName(path), work));
   }
 
   private Found.File file(Listed listed) {

@@ -90,7 +90,8 @@ public final class LeaderSearch {
             mayHaveExecuted = true;
             // Adding this attempt's duration roughly doubles the timeout.
             timeoutNanos = Math.min(timeoutNanos + clock.nanoTime() - startNanos, within.toNanos());
-          } else if (e.code() != ErrorCode.NOT_LEADER && e.code() != ErrorCode.UNAVAILABLE) {
+          } else if (e.isCatalogPaused()
+              || (e.code() != ErrorCode.NOT_LEADER && e.code() != ErrorCode.UNAVAILABLE)) {
             throw mayHaveExecuted ? errorAfterTimedOutAttempt(e) : e;
           }
           // An `IOException` as the cause means that the master didn't respond. Skip it for as long

@@ -104,7 +104,8 @@ public final class RemoteCatalog implements Catalog {
   }
 
   /// Handles a remote call. If the catalog's rules reject the call (an error of kind `USER`), the
-  /// rejection is encoded in a normal response. Any other failure fails the remote call itself.
+  /// rejection is encoded in a normal response, which keeps its details. So is that of a paused
+  /// catalog. Any other failure fails the remote call itself.
   private byte[] handle(
       CatalogMaster master, byte[] bytes, Consumer<CallCodec.Call> permissionCheck) {
     ReadBarrier barrier = new ReadBarrier();
@@ -117,7 +118,7 @@ public final class RemoteCatalog implements Catalog {
         case CallCodec.Call.Read(CatalogQuery<?> query) -> handleQuery(master, query, barrier);
       };
     } catch (MillraceException e) {
-      if (e.code().kind() != ErrorCode.Kind.USER) {
+      if (e.code().kind() != ErrorCode.Kind.USER && !e.isCatalogPaused()) {
         throw e;
       }
       return CallCodec.encodeResponse(e, barrier);
@@ -224,15 +225,16 @@ public final class RemoteCatalog implements Catalog {
           atMost,
           (master, within) -> {
             CatalogMaster here = localMasterIfSelf(master);
-            return here != null
-                ? executeHere(here, id, command, within)
-                : CallCodec.readResponse(
-                    command,
-                    send(
-                        master,
-                        CallCodec.encodeCall(id, command),
-                        within,
-                        CommandSender.isUpload(command)));
+            if (here != null) {
+              return executeHere(here, id, command, within);
+            }
+            byte[] call = CallCodec.encodeCall(id, command);
+            // Resending a large command would only add to the work of a master that is slow.
+            return CallCodec.readResponse(
+                command,
+                call.length >= LARGE_COMMAND_BYTES
+                    ? send(master, call, LARGE_COMMAND_TIMEOUT, /* batched= */ false)
+                    : send(master, call, within, CommandSender.isUpload(command)));
           });
     }
 

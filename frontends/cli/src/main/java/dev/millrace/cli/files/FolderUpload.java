@@ -2,6 +2,7 @@ package dev.millrace.cli.files;
 
 import dev.millrace.base.Clock;
 import dev.millrace.base.MillraceException;
+import dev.millrace.base.Retry;
 import dev.millrace.cli.command.Session;
 import dev.millrace.local.LocalFile;
 import dev.millrace.local.LocalTree;
@@ -152,7 +153,8 @@ final class FolderUpload {
       report.unchanged(file, bucket, key);
     } else if (settings.dryRun()) {
       report.wouldStore(file, bucket, key);
-    } else if (store(file, bucket, key, storedWithSameBytes)
+    } else if (Retry.whileCatalogPaused(
+            session.stop()::pause, () -> store(file, bucket, key, storedWithSameBytes))
         instanceof Uploads.Sent.Refused refused) {
       report.failed(refused.why());
     }

@@ -3,6 +3,7 @@ package dev.millrace.cli.files;
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
+import dev.millrace.base.Retry;
 import dev.millrace.cli.command.Confirmation;
 import dev.millrace.cli.command.ObjectName;
 import dev.millrace.cli.command.Session;
@@ -223,7 +224,12 @@ final class Sync {
   private void remove(ExtraFiles extras, Listed listed, TransferReport report) {
     try {
       if (!settings.dryRun()) {
-        extras.delete(listed);
+        Retry.whileCatalogPaused(
+            session.stop()::pause,
+            () -> {
+              extras.delete(listed);
+              return listed;
+            });
       }
       report.removed(extras.target().bucket(), listed.key());
     } catch (MillraceException e) {

@@ -5,6 +5,7 @@ import dev.millrace.base.ByteUnits;
 import dev.millrace.base.Check;
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
+import dev.millrace.base.ErrorInfo;
 import dev.millrace.base.Linger;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Waits;
@@ -13,12 +14,15 @@ import dev.millrace.catalog.state.EntryCodec;
 import dev.millrace.catalog.state.EntryTime;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CommandId;
+import dev.millrace.net.CatalogMaster;
 import dev.millrace.wire.catalog.CallCodec;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /// Batches catalog commands into Raft log entries, so that many commands share one disk sync (group
@@ -31,14 +35,26 @@ import org.jspecify.annotations.Nullable;
 ///
 /// To make batches larger still, an entry may be delayed briefly to let more commands arrive (see
 /// [Linger]).
+///
+/// A [large command][CatalogMaster#LARGE_COMMAND_BYTES] gets an entry to itself, and nothing is
+/// sent to the log until it has been executed. The commands that wait meanwhile can therefore still
+/// be withdrawn, and their callers know that they had no effect. Large commands take turns with
+/// entries of ordinary ones.
+///
+/// A command that is resent while it is queued or in the log isn't added again. Its caller waits
+/// for the first copy.
 final class CommandBatcher {
   private static final int MAX_ENTRY_COMMANDS = 2048;
 
-  /// The size limit for a batch. A single larger command gets an entry to itself.
+  /// The size limit for a batch.
   private static final long ENTRY_BYTES = 2 * ByteUnits.MIB;
 
   /// Two, so that one entry can be synced while the previous entry is executed.
   private static final int ENTRIES_IN_FLIGHT = 2;
+
+  /// How long a command stays queued behind a large one. It is shorter than a remote caller's first
+  /// timeout, so that the caller learns why it has to wait.
+  private static final Duration PAUSED_WAIT = Duration.ofSeconds(1);
 
   private static final int MAX_WAITING_COMMANDS = 65_536;
   private static final long MAX_WAITING_BYTES = 64 * ByteUnits.MIB;
@@ -65,7 +81,19 @@ final class CommandBatcher {
   private final Deque<PendingCommand> waiting = new ArrayDeque<>();
 
   @GuardedBy("lock")
+  private final Deque<PendingCommand> waitingLarge = new ArrayDeque<>();
+
+  @GuardedBy("lock")
   private long waitingBytes;
+
+  private record Key(CommandId id, long term) {}
+
+  /// The commands that are queued or in flight. It is changed only under the lock.
+  private final Map<Key, PendingCommand> unfinished = new ConcurrentHashMap<>();
+
+  /// Whether the latest entry holds a large command.
+  @GuardedBy("lock")
+  private boolean lastWasLarge;
 
   /// The number of entries that have been sent to the log, but not yet executed or failed.
   @GuardedBy("lock")
@@ -108,6 +136,52 @@ final class CommandBatcher {
   /// @param timeout the maximum time to wait
   /// @param term the Raft term in which the command must be appended, or [PendingEntry#ANY_TERM]
   Object execute(CommandId id, CatalogCommand<?> command, Duration timeout, long term) {
+    PendingCommand earlier = unfinished.get(new Key(id, term));
+    PendingCommand pending = earlier == null ? enqueue(id, command, term) : earlier;
+    send();
+    try {
+      await(pending, pending.isLarge() ? CatalogMaster.LARGE_COMMAND_TIMEOUT : timeout);
+    } catch (MillraceException e) {
+      // Another caller may be waiting for the same command, and must not see this interruption.
+      withdraw(pending, timedOut());
+      throw e;
+    }
+    return pending.result();
+  }
+
+  private void await(PendingCommand pending, Duration timeout) {
+    long endNanos = Clock.system().nanoTime() + timeout.toNanos();
+    while (!pending.await(Math.min(endNanos - Clock.system().nanoTime(), PAUSED_WAIT.toNanos()))) {
+      boolean late = Clock.system().nanoTime() - endNanos >= 0;
+      if ((late || !pending.isLarge()) && isPaused() && withdraw(pending, paused())) {
+        return;
+      }
+      if (late) {
+        throw timedOut();
+      }
+    }
+  }
+
+  private boolean isPaused() {
+    synchronized (lock) {
+      return lastWasLarge && entriesInFlight > 0;
+    }
+  }
+
+  private static MillraceException paused() {
+    return new MillraceException(
+            ErrorCode.UNAVAILABLE,
+            "catalog: it is busy storing a large change, so this one was not made: try again")
+        .with(ErrorInfo.REASON, ErrorInfo.CATALOG_PAUSED);
+  }
+
+  private static MillraceException timedOut() {
+    return new MillraceException(
+        ErrorCode.TIMEOUT,
+        "catalog: the request timed out: check whether the change was made, then try again");
+  }
+
+  private PendingCommand enqueue(CommandId id, CatalogCommand<?> command, long term) {
     requireFormatSupports(command);
     byte[] encoded = EntryCodec.encode(id, command);
     if (encoded.length > RaftSettings.ENTRY_MAX_BYTES) {
@@ -118,22 +192,31 @@ final class CommandBatcher {
     }
     PendingCommand pending = new PendingCommand(id, command, encoded, term);
     synchronized (lock) {
+      PendingCommand earlier = unfinished.get(new Key(id, term));
+      if (earlier != null) {
+        return earlier;
+      }
       if (waiting.size() >= MAX_WAITING_COMMANDS
           || waitingBytes + encoded.length > MAX_WAITING_BYTES) {
         throw new MillraceException(
             ErrorCode.BUSY,
             "catalog: " + waiting.size() + " commands are waiting: try again later");
       }
-      waiting.add(pending);
+      queueOf(pending).add(pending);
+      unfinished.put(new Key(id, term), pending);
       waitingBytes += encoded.length;
+      return pending;
     }
-    send();
-    try {
-      return pending.await(timeout);
-    } catch (MillraceException e) {
-      withdraw(pending, e);
-      throw e;
-    }
+  }
+
+  @GuardedBy("lock")
+  private Deque<PendingCommand> queueOf(PendingCommand pending) {
+    return pending.isLarge() ? waitingLarge : waiting;
+  }
+
+  @GuardedBy("lock")
+  private void forget(PendingCommand pending) {
+    unfinished.remove(new Key(pending.id(), pending.term()), pending);
   }
 
   /// Rejects a command that needs a newer storage format than the cluster uses. That can only
@@ -147,16 +230,17 @@ final class CommandBatcher {
     }
   }
 
-  /// Removes a command from the queue if its caller gave up before it was sent, so that it is never
-  /// executed.
-  private void withdraw(PendingCommand pending, MillraceException why) {
-    if (why.code() == ErrorCode.TIMEOUT || why.code() == ErrorCode.INTERRUPTED) {
-      synchronized (lock) {
-        if (waiting.remove(pending)) {
-          waitingBytes -= pending.sizeBytes();
-        }
+  /// Fails a command and returns true if it is still queued. It is then never executed.
+  private boolean withdraw(PendingCommand pending, MillraceException why) {
+    synchronized (lock) {
+      if (!queueOf(pending).remove(pending)) {
+        return false;
       }
+      waitingBytes -= pending.sizeBytes();
+      forget(pending);
     }
+    pending.fail(why);
+    return true;
   }
 
   /// Called when an entry is on disk and about to be executed.
@@ -172,6 +256,9 @@ final class CommandBatcher {
     synchronized (lock) {
       synced(entry);
       entriesInFlight--;
+      for (PendingCommand command : entry.commands()) {
+        forget(command);
+      }
     }
     send();
   }
@@ -198,23 +285,26 @@ final class CommandBatcher {
   /// if the next entry may not be sent yet.
   private @Nullable PendingEntry takeNextEntry() {
     synchronized (lock) {
-      if (waiting.isEmpty()
+      boolean large = !waitingLarge.isEmpty() && (waiting.isEmpty() || !lastWasLarge);
+      if ((waiting.isEmpty() && !large)
           || syncing != null
-          || entriesInFlight >= ENTRIES_IN_FLIGHT
-          || delayIfNeeded()) {
+          || entriesInFlight >= (lastWasLarge ? 1 : ENTRIES_IN_FLIGHT)
+          || (!large && delayIfNeeded())) {
         return null;
       }
-      List<PendingCommand> commands = new ArrayList<>(Math.min(waiting.size(), MAX_ENTRY_COMMANDS));
+      Deque<PendingCommand> queue = large ? waitingLarge : waiting;
+      int maxCommands = large ? 1 : Math.min(queue.size(), MAX_ENTRY_COMMANDS);
+      List<PendingCommand> commands = new ArrayList<>(maxCommands);
       long bytes = 0;
-      long term = waiting.element().term();
-      while (!waiting.isEmpty()
-          && waiting.element().term() == term
-          && commands.size() < MAX_ENTRY_COMMANDS
-          && (commands.isEmpty() || bytes + waiting.element().sizeBytes() <= ENTRY_BYTES)) {
-        PendingCommand next = waiting.remove();
+      long term = queue.element().term();
+      while (commands.size() < maxCommands
+          && queue.element().term() == term
+          && (commands.isEmpty() || bytes + queue.element().sizeBytes() <= ENTRY_BYTES)) {
+        PendingCommand next = queue.remove();
         bytes += next.sizeBytes();
         commands.add(next);
       }
+      lastWasLarge = large;
       waitingBytes -= bytes;
       entriesInFlight++;
       int entryFormat = format;
@@ -257,7 +347,12 @@ final class CommandBatcher {
     List<PendingCommand> failed;
     synchronized (lock) {
       failed = new ArrayList<>(waiting);
+      failed.addAll(waitingLarge);
       waiting.clear();
+      waitingLarge.clear();
+      for (PendingCommand command : failed) {
+        forget(command);
+      }
       waitingBytes = 0;
     }
     failed.forEach(command -> command.fail(code, message));

@@ -8,9 +8,10 @@ import dev.millrace.catalog.state.EntryCodec;
 import dev.millrace.catalog.state.EntryTime;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CommandId;
-import java.time.Duration;
+import dev.millrace.net.CatalogMaster;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -42,6 +43,10 @@ final class PendingEntry {
 
   int count() {
     return commands.size();
+  }
+
+  List<PendingCommand> commands() {
+    return commands;
   }
 
   long callId() {
@@ -77,11 +82,20 @@ final class PendingEntry {
       record Decided(Outcome outcome) implements CommandOutcome {}
 
       /// An error prevented the caller from getting the state machine's decision.
-      record Failed(ErrorCode code, String message) implements CommandOutcome {}
+      record Failed(ErrorCode code, String message, Map<String, String> details)
+          implements CommandOutcome {}
     }
 
     long term() {
       return term;
+    }
+
+    CommandId id() {
+      return id;
+    }
+
+    boolean isLarge() {
+      return encoded.length >= CatalogMaster.LARGE_COMMAND_BYTES;
     }
 
     int sizeBytes() {
@@ -97,28 +111,33 @@ final class PendingEntry {
     }
 
     boolean fail(ErrorCode code, String message) {
-      return respond(new CommandOutcome.Failed(code, message));
+      return respond(new CommandOutcome.Failed(code, message, Map.of()));
     }
 
-    /// Blocks the caller until the result arrives.
-    ///
-    /// @throws MillraceException if the command was refused, or no decision was reached
-    Object await(Duration timeout) {
+    void fail(MillraceException why) {
+      respond(new CommandOutcome.Failed(why.code(), "" + why.getMessage(), why.info().details()));
+    }
+
+    /// Blocks until the result arrives, and returns false if the time is up first.
+    boolean await(long timeoutNanos) {
       try {
-        if (!responded.await(timeout.toNanos(), TimeUnit.NANOSECONDS)) {
-          throw new MillraceException(
-              ErrorCode.TIMEOUT,
-              "catalog: the request timed out: check whether the change was made, then try again");
-        }
+        return responded.await(timeoutNanos, TimeUnit.NANOSECONDS);
       } catch (InterruptedException e) {
         throw Waits.interrupted(
             "catalog: interrupted while waiting: check whether the change was made", e);
       }
+    }
+
+    /// Returns the result that has arrived.
+    ///
+    /// @throws MillraceException if the command was refused, or no decision was reached
+    Object result() {
       return switch (Objects.requireNonNull(commandOutcome.get())) {
         case CommandOutcome.Decided(Outcome.Executed executed) -> executed.result();
         case CommandOutcome.Decided(Outcome.Refused refused) -> throw refused.failure();
         case CommandOutcome.Failed failed ->
-            throw new MillraceException(failed.code(), failed.message());
+            throw new MillraceException(failed.code(), failed.message())
+                .withDetails(failed.details());
       };
     }
   }
