@@ -126,7 +126,9 @@ final class ImagePullTest {
             "MILLRACE_HOME",
             shell.folder.resolve("home").toString(),
             "PATH",
-            System.getenv("PATH"));
+            shell.folder + ":" + System.getenv("PATH"),
+            "DOCKER_CONFIG",
+            shell.folder.resolve("docker").toString());
     var context =
         new Terminal.ProcessContext(
             variables, shell.folder, () -> ZoneOffset.UTC, false, () -> false);
@@ -167,6 +169,50 @@ final class ImagePullTest {
     assertThat(add(0, source + "@" + first + login, "text\n"))
         .contains(first)
         .doesNotContain(second);
+  }
+
+  @Test
+  void dockersCredentialStoreIsAsked() throws Exception {
+    push("lab/keyring:1", TestImages.ARCHITECTURE, "keyring", "v2s2");
+    String source = "keyring docker://" + guarded + "/lab/keyring:1";
+    shell.write(
+        "docker/config.json", "{\"credsStore\": \"test\", \"auths\": {\"" + guarded + "\": {}}}");
+    try {
+      assertThat(add(1, source, "")).contains("docker-credential-test is missing", "unauthorized");
+      shell.write(
+          "docker-credential-test",
+          """
+          #!/bin/sh
+          [ "$1 $(cat)" = 'get %s' ] && echo '{"Username": "anna", "Secret": "text"}'
+          """
+              .formatted(guarded));
+      assertThat(shell.folder.resolve("docker-credential-test").toFile().setExecutable(true))
+          .isTrue();
+      add(0, source, "");
+    } finally {
+      Files.delete(shell.folder.resolve("docker/config.json"));
+    }
+  }
+
+  /// A script in front of skopeo fails each kind of call once, as a registry that is overloaded
+  /// would.
+  @Test
+  void aTransientFailureIsRetried() throws Exception {
+    push("flaky:1", TestImages.ARCHITECTURE, "flaky", "v2s2");
+    shell.write(
+        "skopeo",
+        """
+        #!/bin/sh
+        ! mkdir "$0.$1" || { echo 'received unexpected HTTP status: 503 Service Unavailable' >&2; exit 1; }
+        exec skopeo "$@"
+        """);
+    assertThat(shell.folder.resolve("skopeo").toFile().setExecutable(true)).isTrue();
+    try {
+      assertThat(add(0, "flaky docker://" + open + "/flaky:1", "")).contains("trying again");
+      assertThat(add(1, "flaky docker://" + open + "/flaky:2", "")).doesNotContain("trying again");
+    } finally {
+      Files.delete(shell.folder.resolve("skopeo"));
+    }
   }
 
   @Test

@@ -10,7 +10,8 @@ import java.util.Optional;
 record SessionFeedback(Session session) implements Feedback {
   /// @param platform the platform of the images to import; by default, the workers' platform
   ImageImport imageImport(Optional<String> platform) {
-    return new ImageImport(session.millrace(), this, session.variable("PATH").orElse(""), platform);
+    return new ImageImport(
+        session.millrace(), this, session.terminal().context().environment(), platform);
   }
 
   @Override

@@ -28,6 +28,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -60,16 +61,19 @@ public final class ImageImport {
   }
 
   private final Feedback feedback;
-  private final String searchPath;
+  private final Map<String, String> variables;
   private final String platform;
 
   /// Creates an importer for one platform.
   ///
-  /// @param searchPath the `PATH` on which to look for skopeo
+  /// @param variables the user's environment, which tells where skopeo and Docker's logins are
   /// @param platform one of [#PLATFORMS]; by default, the workers' platform
   public ImageImport(
-      Millrace millrace, Feedback feedback, String searchPath, Optional<String> platform) {
-    this.searchPath = searchPath;
+      Millrace millrace,
+      Feedback feedback,
+      Map<String, String> variables,
+      Optional<String> platform) {
+    this.variables = variables;
     this.feedback = feedback;
     this.platform = platform.orElseGet(() -> "linux/" + workersArchitecture(millrace, feedback));
   }
@@ -155,7 +159,7 @@ public final class ImageImport {
             reference.toString(),
             () ->
                 flatten(
-                    new Skopeo(reference, login, work, searchPath, feedback).pull(platform), sink));
+                    new Skopeo(reference, login, work, variables, feedback).pull(platform), sink));
       } finally {
         FolderTree.remove(work);
       }

@@ -2,6 +2,7 @@ package dev.millrace.workflow.images;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import dev.millrace.base.ByteUnits;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
@@ -19,8 +20,10 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// Downloads one container image from a registry by running the tool skopeo. Not thread-safe.
@@ -33,6 +36,15 @@ final class Skopeo {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
   private static final int MAX_MESSAGE_BYTES = (int) (64 * ByteUnits.KIB);
   private static final int SHOWN_CHARS = 600;
+
+  private static final int ATTEMPTS = 4;
+  private static final Duration FIRST_PAUSE = Duration.ofSeconds(1);
+
+  /// The failures that another attempt wouldn't change. skopeo has the same exit status for all,
+  /// and its own `--retry-times` gives up on a status 503 and on a download that breaks off.
+  private static final Pattern PERMANENT =
+      Pattern.compile(
+          "(?i)unauthorized|denied|forbidden|invalid username|(manifest|name) unknown|not found|x509|no space");
 
   private final ImageReference reference;
   private final Path workFolder;
@@ -48,21 +60,35 @@ final class Skopeo {
       ImageReference reference,
       Optional<Login> login,
       Path workFolder,
-      String searchPath,
+      Map<String, String> variables,
       Feedback feedback)
       throws IOException {
     this.reference = reference;
     this.workFolder = workFolder;
     this.feedback = feedback;
-    this.program = find(reference, searchPath);
-    if (login.isPresent()) {
+    this.program = find(reference, variables.getOrDefault("PATH", ""));
+    // The login of `skopeo login` takes precedence, as it does over Docker's configuration file.
+    Optional<Login> chosen =
+        login.isPresent()
+                || runOnce(List.of("login", "--get-login", reference.registry()), () -> {})
+            ? login
+            : new DockerLogin(variables, feedback).find(reference.registry());
+    if (chosen.isPresent()) {
       // Pass the password in a file, because other users could read it in the process's arguments.
       Path file = workFolder.resolve("auth.json");
-      byte[] secret = (login.get().user() + ":" + login.get().password()).getBytes(UTF_8);
+      boolean token = chosen.get().user().equals(DockerLogin.TOKEN_USER);
+      byte[] secret =
+          (chosen.get().user() + ":" + (token ? "" : chosen.get().password())).getBytes(UTF_8);
       Files.writeString(
           file,
-          "{\"auths\": {\"%s\": {\"auth\": \"%s\"}}}"
-              .formatted(reference.registry(), Base64.getEncoder().encodeToString(secret)));
+          "{\"auths\": {\"%s\": {\"auth\": \"%s\", \"identitytoken\": \"%s\"}}}"
+              .formatted(
+                  reference.registry(),
+                  Base64.getEncoder().encodeToString(secret),
+                  token
+                      ? new String(
+                          JsonStringEncoder.getInstance().quoteAsString(chosen.get().password()))
+                      : ""));
       options.add("authfile=" + file);
     }
     // Like Docker, accept plain HTTP from a registry on this machine.
@@ -190,8 +216,22 @@ final class Skopeo {
     }
   }
 
-  /// Runs skopeo, and saves its standard output in the file `output`.
+  /// Runs skopeo until it succeeds, or another attempt is pointless.
   private void run(List<String> arguments, Runnable whileWaiting) throws IOException {
+    for (int attempt = 1; !runOnce(arguments, whileWaiting); attempt++) {
+      String why = lastMessage(workFolder.resolve("errors"));
+      if (attempt == ATTEMPTS || PERMANENT.matcher(why).find()) {
+        throw MillraceException.invalid(
+            "skopeo could not pull it (%s): check the reference and the network. If the registry requires a password, run 'skopeo login %s' first"
+                .formatted(why, reference.registry()));
+      }
+      feedback.notice("%s: %s: trying again".formatted(reference, why));
+      Waits.pause("pull", FIRST_PAUSE.multipliedBy((long) attempt * attempt));
+    }
+  }
+
+  /// Runs skopeo, saves its standard output in the file `output`, and returns whether it succeeded.
+  private boolean runOnce(List<String> arguments, Runnable whileWaiting) throws IOException {
     Path errors = workFolder.resolve("errors");
     Process process =
         new ProcessBuilder(
@@ -212,11 +252,7 @@ final class Skopeo {
       Waits.uninterrupted(process::waitFor);
     }
     feedback.checkStop();
-    if (process.exitValue() != 0) {
-      throw MillraceException.invalid(
-          "skopeo could not pull it (%s): check the reference and the network. If the registry requires a password, run 'skopeo login %s' first"
-              .formatted(lastMessage(errors), reference.registry()));
-    }
+    return process.exitValue() == 0;
   }
 
   /// Returns the text of skopeo's last log line, which has the form `time="…" level=fatal
