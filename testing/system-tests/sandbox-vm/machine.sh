@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2154
-# The virtual machine of `campaign` and `service`: Debian 12, which at each boot runs the script `guest` of
+# The virtual machine of `campaign`, `limits` and `service`: Debian 12, which at each boot runs the script `guest` of
 # its second disk. Needs the variables `here`, `folder`, `processors` and `most_seconds`. Sets `scratch`,
 # and `emulated` where KVM does not work.
 
@@ -21,7 +21,7 @@ trap 'rm -rf "$scratch"' EXIT
 
 # The system: made once, until the list of its packages changes.
 packages=linux-image-amd64,systemd,systemd-sysv,dbus,dbus-user-session,libpam-systemd
-packages+=,login,passwd,procps,bubblewrap,fuse3,strace
+packages+=,login,passwd,procps,bubblewrap,fuse3,strace,python3,python3-httpx,python3-cloudpickle
 made=$folder/$(echo "bookworm $packages" | cksum | cut -d ' ' -f 1)
 if [[ ! -e $made/done ]]; then
   echo "Making a system of Debian's packages …" >&2

@@ -34,6 +34,7 @@ final class SystemdUnitsTest {
         .containsEntry("Restart", "always")
         .containsEntry("StartLimitIntervalSec", "0")
         .containsEntry("Delegate", "yes")
+        .containsEntry("TasksMax", "infinity")
         .containsEntry("Conflicts", file(other));
     assertThat(unit.getProperty("Environment").split(" ", -1))
         .contains(

@@ -6,8 +6,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Manages cgroups version 2, which has a single hierarchy. A subtree of it has been delegated to
 /// this process. A cgroup that contains processes can't have child cgroups with limits, so this
@@ -24,6 +28,8 @@ import java.util.stream.Collectors;
 ///
 /// (Linux, Documentation/admin-guide/cgroup-v2.rst; systemd, CGROUP_DELEGATION.md)
 final class CgroupsV2 implements CgroupFactory {
+  private static final Logger LOG = LoggerFactory.getLogger(CgroupsV2.class);
+
   static final String SUPERVISOR = "supervisor";
   private static final String SUBTREE_CONTROL = "cgroup.subtree_control";
   private static final Set<Controller> NEEDED_CONTROLLERS =
@@ -34,7 +40,15 @@ final class CgroupsV2 implements CgroupFactory {
 
   private final Set<Controller> controllers;
 
+  /// The cgroups above `base` that limit the processes of all attempts together, as systemd's
+  /// `TasksMax` does.
+  private final List<Path> sharedLimits;
+
   private CgroupsV2(Path base, Set<Controller> controllers) {
+    this.sharedLimits =
+        Stream.iterate(base, Objects::nonNull, Path::getParent)
+            .filter(group -> CgroupFiles.number(group.resolve("pids.max")) > 0)
+            .toList();
     this.base = base;
     this.controllers = controllers;
   }
@@ -107,7 +121,19 @@ final class CgroupsV2 implements CgroupFactory {
 
   @Override
   public String detail() {
-    return "control groups version 2";
+    return sharedLimits.stream()
+        .map(group ->
+            ", with TasksMax=%s for all of %s"
+                .formatted(CgroupFiles.read(group.resolve("pids.max")), group))
+        .collect(Collectors.joining("", "control groups version 2", ""));
+  }
+
+  /// How often a shared limit has refused a process. Before Linux 6.11, which has no such file, the
+  /// refusal is counted in the attempt's own cgroup instead.
+  private long sharedRefusals() {
+    return sharedLimits.stream()
+        .mapToLong(group -> CgroupFiles.number(group.resolve("pids.events.local"), "max"))
+        .sum();
   }
 
   @Override
@@ -131,12 +157,15 @@ final class CgroupsV2 implements CgroupFactory {
     private final KernelFiles counters = new KernelFiles();
     private final Path folder;
 
+    private volatile long earlierRefusals = sharedRefusals();
+
     Group(Path folder) {
       this.folder = folder;
     }
 
     @Override
     public void limit(SandboxLimits limits) throws IOException {
+      earlierRefusals = sharedRefusals();
       if (controllers.contains(Controller.MEMORY)) {
         CgroupFiles.write(file("memory.max"), limits.memoryBytes());
         CgroupFiles.writeIfExists(file("memory.swap.max"), 0);
@@ -208,6 +237,10 @@ final class CgroupsV2 implements CgroupFactory {
 
     @Override
     public boolean reachedProcessLimit() {
+      if (sharedRefusals() > earlierRefusals) {
+        LOG.warn("event=shared-process-limit-reached groups=\"{}\"", detail());
+        return true;
+      }
       return counters.number(file("pids.events"), "max") > 0;
     }
 

@@ -48,7 +48,9 @@ final class ScopeCall {
     call.limit("MemoryMax", readCgroupFile.apply("memory.max"));
     call.limit("MemoryHigh", readCgroupFile.apply("memory.high"));
     call.limit("MemorySwapMax", readCgroupFile.apply("memory.swap.max"));
-    call.limit("TasksMax", readCgroupFile.apply("pids.max"));
+    // Unlike the others, this property defaults to a limit. The largest number means none.
+    call.limit(
+        "TasksMax", readCgroupFile.apply("pids.max").replace("max", Long.toUnsignedString(-1)));
     call.addCpuQuota(readCgroupFile.apply("cpu.max"));
     List<String> words = new ArrayList<>();
     words.addAll(

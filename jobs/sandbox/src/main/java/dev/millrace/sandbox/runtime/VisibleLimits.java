@@ -32,12 +32,20 @@ import java.util.stream.Stream;
 /// - R's `detectCores` reads `/proc/cpuinfo`, and `free` and psutil read `/proc/meminfo`.
 final class VisibleLimits {
   private static final String CGROUPS = "/sys/fs/cgroup";
+  private static final String CONTROLLER_LIST = "/proc/cgroups";
   private static final String CPUS = "/sys/devices/system/cpu";
   private static final String CPU_INFO = "/proc/cpuinfo";
   private static final String MEMORY_INFO = "/proc/meminfo";
 
   /// Java ignores version 1 of cgroups unless all of these are mounted.
   private static final List<String> V1_CONTROLLERS = List.of("memory", "cpu", "cpuacct", "cpuset");
+
+  /// Java before 25 ignores version 2 unless `/proc/cgroups` lists these. Since Linux 6.12, it
+  /// omits `cpuset` and `memory` if the kernel was built without their version 1.
+  private static final String V2_CONTROLLER_LIST =
+      Stream.of("cpuset", "cpu", "cpuacct", "blkio", "memory", "pids")
+          .map(name -> "\n" + name + "\t0\t1\t1")
+          .collect(Collectors.joining("", "#subsys_name\thierarchy\tnum_cgroups\tenabled", ""));
 
   private static final Set<String> MEMORY_SIZES = Set.of("MemTotal", "MemFree", "MemAvailable");
 
@@ -49,7 +57,11 @@ final class VisibleLimits {
 
   private final ExposedFiles exposedFiles;
   private final boolean runsAsRoot;
-  private final boolean hasOwnMemoryLimit;
+
+  /// Whether a program's cgroup limits both its memory and its CPU time. Java 25 ignores a cgroup
+  /// that lacks either, and systemd before 252 doesn't delegate `cpu` to users.
+  private final boolean hasOwnLimits;
+
   private final Map<String, CgroupMounts.Place> hierarchies;
   private final List<String> memoryInfo = CgroupFiles.read(Path.of(MEMORY_INFO)).lines().toList();
 
@@ -58,7 +70,11 @@ final class VisibleLimits {
     this.exposedFiles = exposedFiles;
     this.runsAsRoot = facts.runsAsRoot();
     // This comes first, because setting up the cgroups can move this process into another one.
-    this.hasOwnMemoryLimit = resources.cgroupFactory().controllers().contains(Controller.MEMORY);
+    this.hasOwnLimits =
+        resources
+            .cgroupFactory()
+            .controllers()
+            .containsAll(Set.of(Controller.MEMORY, Controller.CPU));
     this.hierarchies = CgroupMounts.places(facts.mounts(), facts.cgroupMembership());
   }
 
@@ -107,9 +123,12 @@ final class VisibleLimits {
       write(folder.resolve("cpu/cpu.cfs_quota_us"), quota);
       write(folder.resolve("cpu/cpu.cfs_period_us"), CgroupFactory.PERIOD_MICROS);
     } else {
+      if (Files.exists(Path.of(CONTROLLER_LIST))) {
+        bind(options, write(folder.resolveSibling("cgroups"), V2_CONTROLLER_LIST), CONTROLLER_LIST);
+      }
       Optional<Path> real = realCgroup(CgroupMounts.V2, cgroup);
       real.ifPresent(found -> bind(options, found, CGROUPS));
-      if (real.isPresent() && hasOwnMemoryLimit) {
+      if (real.isPresent() && hasOwnLimits) {
         return;
       }
       write(folder.resolve("cgroup.controllers"), "cpuset cpu io memory pids");

@@ -147,6 +147,19 @@ final class CgroupsV2Test {
   }
 
   @Test
+  void aProcessLimitAboveAllAttemptsIsNoticed() throws IOException {
+    write(own.resolve("pids.max"), "4915\n");
+    write(own.resolve("pids.events.local"), "max 2\n");
+    CgroupFactory cgroupFactory = open(facts());
+    Cgroup cgroup = attempt(cgroupFactory);
+    assertThat(cgroupFactory.detail()).contains("TasksMax=4915");
+    assertThat(cgroup.reachedProcessLimit()).isFalse();
+
+    write(own.resolve("pids.events.local"), "max 3\n");
+    assertThat(cgroup.reachedProcessLimit()).isTrue();
+  }
+
+  @Test
   void whatTheKernelCountsIsRead() throws IOException {
     Cgroup cgroup = attempt(open(facts()));
     write(

@@ -50,11 +50,11 @@ final class ScopeCallTest {
   }
 
   @Test
-  void whatIsNotLimitedIsNotAskedFor() {
+  void whatIsNotLimitedStaysUnlimited() {
     Map<String, String> limits =
         Map.of("memory.max", "max", "pids.max", "max", "cpu.max", "max 100000");
     assertThat(words(ScopePlan.SYSTEM_BESIDE, "/system.slice/x.service", limits))
-        .contains(" Slice s system.slice 0")
-        .doesNotContain("Max ", "Quota");
+        .contains(" Slice s system.slice TasksMax t 18446744073709551615 0")
+        .doesNotContain("Memory", "Quota");
   }
 }

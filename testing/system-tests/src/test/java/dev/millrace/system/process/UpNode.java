@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 
 /// A node kept running by `millrace up` on a free port.
 public final class UpNode implements AutoCloseable {
-  private static final int START_SECONDS = 60;
+  private static final int START_SECONDS = Integer.getInteger("millrace.start-seconds", 60);
   private static final int STOP_SECONDS = 20;
 
   private final Process process;

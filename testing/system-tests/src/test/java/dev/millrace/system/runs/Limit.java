@@ -19,8 +19,10 @@ enum Limit {
   MEMORY_OF_A_CHILD(
       "memory",
       "subprocess.run(['python3', '-c', 'import time; a = b\"a\" * (300 << 20); time.sleep(9)'])"),
+  /// The children live longer on an emulated processor, which starts them slowly.
   PROCESSES(
-      "process", "for _ in range(60):\n  with suppress(OSError): subprocess.Popen(['sleep', '2'])"),
+      "process",
+      "import time\nbegan = time.monotonic()\nsubprocess.run(['sleep', '0'])\nseconds = max(2, round(40 * (time.monotonic() - began)))\nfor _ in range(60):\n  with suppress(OSError): subprocess.Popen(['sleep', str(seconds)])"),
   OUTPUT("output", "result.write(bytes(3 << 20))"),
   TIME(
       "time",
