@@ -37,10 +37,14 @@ class WorkflowRun:
         """Returns the steps, oldest first, with the cores and memory that each requested and used."""
         return _all(self._http, f"{self._path}/steps", "steps", {})
 
-    def results(self) -> list[str]:
-        """Returns the names of the files that the run produced, starting with its reports."""
+    def results(self, *, earlier: bool = True) -> list[str]:
+        """Returns the names of the files that the run produced and that are still current, starting with its reports.
+
+        With `earlier=False`, the files that earlier runs left in the folder are omitted.
+        """
         files = _all(self._http, f"{self._path}/results", "files", {})
         bucket = self.status()["folder"]["bucket"]
+        files = [file for file in files if not file.get("replaced") and (earlier or not file.get("earlier"))]
         return [f"mr://{bucket}/{file['key']}" for file in files]
 
     def log(self) -> str:

@@ -31,7 +31,7 @@
       </span></p>
       <p class="status__detail">
         @if(counts.total() > 0)${formats.count(counts.total(), "step")}: ${RunStepTable.describe(counts, formats)}.@endif
-        @if(view.stoppedEarly() && !run.mayControl())Only ${run.owner()} and administrators can read the logs.@endif
+        @if(view.stoppedEarly() && !run.mayControl())Only ${run.owner()} and administrators can read the run’s log.@endif
       </p>
       @for(var note : run.notes())
         <p class="status__detail is-warn job-text">${formats.text(note)}</p>

@@ -24,7 +24,7 @@
     @endif
   </div>
   @if(results.total() == 0)
-    <p class="card--padded muted">${state == RunState.RUNNING ? "There are no results yet." : "This run left no results, or they have since been replaced, moved or deleted."}</p>
+    <p class="card--padded muted">${state == RunState.RUNNING ? "There are no results yet." : "This run left no results, or they have since been moved or deleted."}</p>
   @else
     @template.runs.fileList(request = request, view = view, files = view.highlights())
     <div class="card__foot row">

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 
 /// Stops a workflow engine, such as Nextflow, and every process that it has started. A process
 /// whose parent has exited is no longer a descendant of the engine. Processes are therefore also
@@ -18,6 +19,9 @@ import java.util.concurrent.ConcurrentHashMap;
 final class EngineProcesses {
   /// The time between SIGTERM and SIGKILL, as for `docker stop`.
   private static final Duration GRACE = Duration.ofSeconds(10);
+
+  /// How long a process that was just forked gets to become an engine, or to exit.
+  private static final Duration SETTLING = Duration.ofSeconds(1);
 
   private static final Duration PAUSE = Duration.ofMillis(100);
 
@@ -49,6 +53,16 @@ final class EngineProcesses {
       Waits.pause("workflow", PAUSE);
     }
     killAll();
+  }
+
+  /// Returns the command lines of the processes that have outlived the engine.
+  Stream<List<String>> remaining() {
+    List<ProcessHandle> left = running();
+    for (long i = SETTLING.dividedBy(PAUSE); i > 0 && !left.isEmpty(); i--) {
+      Waits.pause("workflow", PAUSE);
+      left = running();
+    }
+    return left.stream().map(process -> List.of(read(process, "cmdline").split("\0", -1)));
   }
 
   void killAll() {

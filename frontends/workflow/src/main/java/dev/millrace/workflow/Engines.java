@@ -47,6 +47,7 @@ final class Engines {
     variables.merge("PATH", run.standIns().binFolder().toString(), Engines::prepend);
     variables.merge("PYTHONPATH", pythonFolder.toString(), Engines::prepend);
     variables.put(RUN_VARIABLE, run.settings().id());
+    variables.put("MILLRACE_WORKFLOW_LOGS", EngineLogs.prepare(run).toString());
     variables.put("MILLRACE_WORKFLOW_CORES", Integer.toString(run.cores()));
     variables.put("MILLRACE_WORKFLOW_MEMORY", Long.toString(run.memoryBytes()));
     run.settings()
@@ -109,6 +110,17 @@ final class Engines {
     Map<String, ToIntFunction<StandInCall>> standIns = new HashMap<>();
     all.forEach(engine -> standIns.putAll(engine.standIns(steps)));
     return standIns;
+  }
+
+  /// Whether a running process is an engine, perhaps started through an interpreter.
+  boolean isEngine(List<String> words) {
+    return words.stream()
+            .anyMatch(word ->
+                word.matches("nextflow\\.cli\\.Launcher|.*/nextflow-[^/:]*-(one|dist)(\\.jar)?"))
+        || words.stream()
+            .limit(3)
+            .map(word -> word.substring(word.lastIndexOf('/') + 1))
+            .anyMatch(name -> all.stream().anyMatch(engine -> engine.programs().contains(name)));
   }
 
   boolean needsImages() {

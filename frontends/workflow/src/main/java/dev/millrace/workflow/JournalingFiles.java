@@ -1,5 +1,6 @@
 package dev.millrace.workflow;
 
+import dev.millrace.base.Clock;
 import dev.millrace.client.Files;
 import dev.millrace.client.OpenObject;
 import dev.millrace.client.operation.WorkflowOperations.Layout;
@@ -11,6 +12,7 @@ import dev.millrace.model.BucketName;
 import dev.millrace.model.ByteRange;
 import dev.millrace.model.DeleteMarker;
 import dev.millrace.model.FileAttributes;
+import dev.millrace.model.KeyScope;
 import dev.millrace.model.ListPage;
 import dev.millrace.model.ListRequest;
 import dev.millrace.model.ObjectInfo;
@@ -26,6 +28,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.regex.Matcher;
@@ -51,7 +54,12 @@ public final class JournalingFiles implements Files {
               Layout.MINIWDL);
 
   private final Files files;
+  private final RunLease lease = new RunLease(Clock.system());
   private final String prefix;
+
+  /// The keys of the files and folders that the engine has declared to be temporary outputs.
+  private final Set<String> temporary = ConcurrentHashMap.newKeySet();
+
   private final BlockingQueue<Change> changes = new LinkedBlockingQueue<>(MAX_CHANGES);
   private final Set<WorkFolder> workFolders = new CopyOnWriteArraySet<>();
 
@@ -61,6 +69,22 @@ public final class JournalingFiles implements Files {
     this.files = files;
     this.prefix = prefix;
     workFolders.addAll(declared);
+  }
+
+  /// The lease without which the store can't be used.
+  RunLease lease() {
+    return lease;
+  }
+
+  private Files files() {
+    lease.check();
+    return files;
+  }
+
+  /// Notes that a file or folder is a temporary output. If the engine deletes it, the deletion is
+  /// attributed to the run that created it, whose cleanup then removes it from the trash.
+  void declareTemporary(String key) {
+    temporary.addAll(List.of(key, key + "/"));
   }
 
   /// Removes and returns the changes for one report.
@@ -94,28 +118,31 @@ public final class JournalingFiles implements Files {
 
   @Override
   public ObjectInfo put(PutRequest request, InputStream body) {
-    return note(files.put(request, body), Optional.empty());
+    return note(files().put(request, body), Optional.empty());
   }
 
   @Override
   public ObjectInfo copy(
       ObjectRef source, BucketName bucket, ObjectKey key, Optional<FileAttributes> file) {
-    return note(files.copy(source, bucket, key, file), Optional.empty());
+    return note(files().copy(source, bucket, key, file), Optional.empty());
   }
 
   @Override
   public DeleteMarker delete(BucketName bucket, ObjectKey key, Optional<VersionId> current) {
-    return note(files.delete(bucket, key, current), Optional.empty());
+    boolean isTemporary =
+        KeyScope.of(bucket, key).withAncestors().stream()
+            .anyMatch(it -> temporary.contains(it.path()));
+    return note(files().delete(bucket, key, current), isTemporary ? current : Optional.empty());
   }
 
   @Override
   public ObjectInfo setAttributes(ObjectRef current, FileAttributes file) {
-    return note(files.setAttributes(current, file), Optional.of(current.version().orElseThrow()));
+    return note(files().setAttributes(current, file), Optional.of(current.version().orElseThrow()));
   }
 
   @Override
   public ObjectInfo move(ObjectRef current, BucketName bucket, ObjectKey key) {
-    return note(files.move(current, bucket, key), Optional.of(current.version().orElseThrow()));
+    return note(files().move(current, bucket, key), Optional.of(current.version().orElseThrow()));
   }
 
   /// The new versions come in the order of their keys, so a listing gives their sources.
@@ -124,11 +151,11 @@ public final class JournalingFiles implements Files {
     List<VersionId> sources = new ArrayList<>();
     ListRequest first = ListRequest.all(bucket, from);
     for (Optional<ListRequest> next = Optional.of(first); next.isPresent(); ) {
-      ListPage page = files.list(next.get());
+      ListPage page = files().list(next.get());
       page.entries().forEach(entry -> sources.add(entry.version()));
       next = page.next().map(first::from);
     }
-    List<VersionId> moved = files.moveFolder(bucket, from, to);
+    List<VersionId> moved = files().moveFolder(bucket, from, to);
     if (moved.size() == sources.size()) {
       for (int i = 0; i < moved.size(); i++) {
         changes.offer(new Change(moved.get(i), Optional.of(sources.get(i))));
@@ -139,46 +166,46 @@ public final class JournalingFiles implements Files {
 
   @Override
   public ListPage list(ListRequest request) {
-    return files.list(request);
+    return files().list(request);
   }
 
   @Override
   public ObjectInfo stat(ObjectRef ref) {
-    return files.stat(ref);
+    return files().stat(ref);
   }
 
   @Override
   public OpenObject open(ObjectRef ref, ByteRange range) {
-    return files.open(ref, range);
+    return files().open(ref, range);
   }
 
   @Override
   public OpenObject openPart(ObjectRef version, ByteRange range) {
-    return files.openPart(version, range);
+    return files().openPart(version, range);
   }
 
   @Override
   public List<VersionInfo> versions(BucketName bucket, ObjectKey key) {
-    return files.versions(bucket, key);
+    return files().versions(bucket, key);
   }
 
   @Override
   public void destroy(ObjectRef ref) {
-    files.destroy(ref);
+    files().destroy(ref);
   }
 
   @Override
   public List<Bucket> buckets() {
-    return files.buckets();
+    return files().buckets();
   }
 
   @Override
   public Bucket createBucket(BucketName name, Optional<StoragePolicy> policy) {
-    return files.createBucket(name, policy);
+    return files().createBucket(name, policy);
   }
 
   @Override
   public void deleteBucket(BucketName name) {
-    files.deleteBucket(name);
+    files().deleteBucket(name);
   }
 }

@@ -48,14 +48,18 @@ final class Nextflow implements Engine {
   /// would prevent resuming earlier runs.
   private final Path imageCache;
 
-  private final Path config;
+  /// The script `nextflow.sh`, through which Nextflow is started.
+  private final Path starter;
+
   private final Map<Path, Optional<Task>> tasks = new ConcurrentHashMap<>();
 
   Nextflow(RunContext run) {
     this.run = run;
     this.folder = run.folder();
     this.imageCache = folder.root().resolve(".singularity");
-    this.config = run.standIns().write("nextflow.config", config(run, imageCache));
+    run.standIns().write("nextflow.config", config(run, imageCache));
+    this.starter =
+        run.standIns().addExecutable("millrace-nextflow", StandIns.resource("nextflow.sh"));
     folder.tree().onCreate(this::fileCreated);
   }
 
@@ -76,23 +80,19 @@ final class Nextflow implements Engine {
       variables.put("NXF_" + tool + "_CACHEDIR", imageCache.toString());
       variables.remove("NXF_" + tool + "_LIBRARYDIR");
     }
-    // No variable adds a configuration file, so a script gets a `nextflow` that passes the option.
+    // No variable adds a configuration file, so a script gets a `nextflow` that passes the options.
     run.findProgram("nextflow")
         .ifPresent(real ->
             run.standIns()
                 .addProgram(
                     "nextflow",
-                    """
-                    [ "${2-}" = %1$s ] || set -- -c %1$s "$@"
-                    exec %2$s "$@"
-                    """
-                        .formatted(config, ShellWords.literal(real.toString()))));
+                    "exec %s %s \"$@\"".formatted(starter, ShellWords.literal(real.toString()))));
   }
 
   @Override
   public List<String> command(List<String> typed) {
     List<String> command = new ArrayList<>(typed);
-    command.addAll(1, List.of("-c", config.toString()));
+    command.addFirst(starter.toString());
     return command;
   }
 

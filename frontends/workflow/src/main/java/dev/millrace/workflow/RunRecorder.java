@@ -1,10 +1,14 @@
 package dev.millrace.workflow;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Failures;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Retry;
 import dev.millrace.base.Waits;
 import dev.millrace.client.operation.Operation;
+import dev.millrace.client.operation.WorkflowOperations;
+import dev.millrace.client.operation.WorkflowOperations.RunId;
 import dev.millrace.client.operation.WorkflowOperations.RunState;
 import dev.millrace.client.operation.WorkflowReportOperations;
 import dev.millrace.client.operation.WorkflowReportOperations.Finish;
@@ -57,6 +61,10 @@ public final class RunRecorder {
   @GuardedBy("this")
   private Optional<Report> unconfirmed = Optional.empty();
 
+  /// Renews the lease as of the time when the latest report was created.
+  @GuardedBy("this")
+  private Runnable renewal = () -> {};
+
   public RunRecorder(WorkflowHost host, StandIns standIns, JournalingFiles journal, Start run) {
     this.host = host;
     this.standIns = standIns;
@@ -66,6 +74,7 @@ public final class RunRecorder {
 
   /// Creates the record.
   public void start() {
+    Runnable started = journal.lease().renewal();
     try {
       call(WorkflowReportOperations.START, run);
     } catch (MillraceException e) {
@@ -75,6 +84,8 @@ public final class RunRecorder {
       return;
     }
     recording = true;
+    started.run();
+    journal.lease().begin(this::hasEnded);
     standIns.runStarted(run.id());
     Thread.ofPlatform()
         .daemon()
@@ -83,6 +94,15 @@ public final class RunRecorder {
             new EngineCommand(run.command())
                 .askVersion(host.variables())
                 .ifPresent(it -> engineVersion = Optional.of(it)));
+  }
+
+  /// Whether the record has an outcome, or is gone. Only an outcome has the numbers of steps.
+  private boolean hasEnded() {
+    return Failures.emptyOn(
+            ErrorCode.NO_SUCH_RECORD,
+            () -> host.millrace().call(WorkflowOperations.GET, new RunId(run.id())))
+        .map(record -> record.steps().isPresent())
+        .orElse(true);
   }
 
   /// Adds some of the engine's output to the run's log.
@@ -111,6 +131,11 @@ public final class RunRecorder {
             notice("the run's record can't be updated: " + e.getMessage());
           }
         }
+        if (journal.lease().isLost()) {
+          // The engine can't save its state.
+          engine.kill();
+          return;
+        }
         if (cancel && engine.isAlive()) {
           if (++periodsSinceCancel == 1) {
             notice("the run was cancelled");
@@ -130,8 +155,18 @@ public final class RunRecorder {
     Report report = unconfirmed.orElseGet(this::nextReport);
     for (int sent = 1; ; sent++) {
       unconfirmed = Optional.of(report);
-      boolean cancel = host.millrace().call(WorkflowReportOperations.REPORT, report).cancel();
+      Report sending = report;
+      boolean cancel =
+          Failures.emptyOn(
+                  ErrorCode.NO_SUCH_RECORD,
+                  () -> host.millrace().call(WorkflowReportOperations.REPORT, sending).cancel())
+              .orElse(true);
       unconfirmed = Optional.empty();
+      if (!cancel) {
+        renewal.run();
+      } else if (finished.getCount() > 0 && journal.lease().refresh()) {
+        return true;
+      }
       if (sent == maxReports) {
         return cancel;
       }
@@ -143,6 +178,7 @@ public final class RunRecorder {
   }
 
   private synchronized Report nextReport() {
+    renewal = journal.lease().renewal();
     String text = log.take();
     if (engineVersion.isEmpty()) {
       EngineCommand.versionIn(text).ifPresent(it -> engineVersion = Optional.of(it));
@@ -154,16 +190,20 @@ public final class RunRecorder {
   /// Replaces the published links with files, and then records the outcome. A run that is shown as
   /// ended therefore has its results.
   ///
-  /// @param unsavedFiles the files whose changes the mount couldn't store
-  public void finish(RunState state, Optional<Integer> exitStatus, List<String> unsavedFiles) {
+  /// @param problems why the run has failed even if the engine succeeded
+  public void finish(RunState state, Optional<Integer> exitStatus, List<String> problems) {
     if (!recording) {
       return;
     }
     try {
       var _ = RETRY.run(e -> e.code().isOutage(), () -> report(MAX_FINAL_REPORTS));
+      if (hasLostLease()) {
+        return;
+      }
       List<String> notes = replaceLinks();
-      unsavedFiles.forEach(file -> notes.add(file + ": its changes were not saved"));
-      boolean lostResults = state == RunState.SUCCEEDED && !unsavedFiles.isEmpty();
+      notes.addAll(0, problems);
+      boolean lostResults = state == RunState.SUCCEEDED && !problems.isEmpty();
+      stopReports();
       call(
           WorkflowReportOperations.FINISH,
           new Finish(
@@ -178,6 +218,12 @@ public final class RunRecorder {
       finished.countDown();
       standIns.runEnded(run.id());
     }
+  }
+
+  /// Waits for the report that is being sent. A later one would take the run's own outcome for the
+  /// loss of its lease.
+  private synchronized void stopReports() {
+    finished.countDown();
   }
 
   /// Returns the warnings about links that remain.
@@ -209,6 +255,10 @@ public final class RunRecorder {
     }
     notes.forEach(this::notice);
     return notes;
+  }
+
+  public boolean hasLostLease() {
+    return journal.lease().isLost();
   }
 
   /// Whether the server has a record of the run.

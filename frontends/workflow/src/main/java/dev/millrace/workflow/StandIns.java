@@ -38,8 +38,12 @@ public final class StandIns implements AutoCloseable {
   /// PC instead of the cluster.
   static final String LOCAL_STEP = "millrace-local-step";
 
+  /// The name of the stand-in with which an engine hook declares the absolute paths of temporary
+  /// outputs that it is about to delete.
+  static final String TEMPORARY = "millrace-temporary";
+
   private static final List<String> TOOLS =
-      List.of("docker", "podman", "singularity", "apptainer", LOCAL_STEP);
+      List.of("docker", "podman", "singularity", "apptainer", LOCAL_STEP, TEMPORARY);
 
   /// The maximum number of concurrent calls, each of which takes two threads. Further calls wait.
   private static final int MAX_CALLS = 2048;
@@ -136,10 +140,10 @@ public final class StandIns implements AutoCloseable {
     addExecutable(name, "#!/bin/sh\n" + script + "\n");
   }
 
-  private void addExecutable(String name, String text) {
+  Path addExecutable(String name, String text) {
     Path file = write("bin/" + name, text);
     try {
-      Files.setPosixFilePermissions(file, OWNER_ONLY);
+      return Files.setPosixFilePermissions(file, OWNER_ONLY);
     } catch (IOException e) {
       throw LocalErrors.writing(file, e);
     }

@@ -42,7 +42,10 @@ final class StepClient {
   private final Retry retry =
       new Retry(ATTEMPTS, Duration.ofMillis(100), PAUSE, time -> Waits.pause("step", time));
 
-  StepClient(Millrace millrace) {
+  private final RunLease lease;
+
+  StepClient(Millrace millrace, RunLease lease) {
+    this.lease = lease;
     this.millrace = millrace;
     this.steps = new Steps(millrace.jobs(), millrace.files());
   }
@@ -57,6 +60,7 @@ final class StepClient {
       Step step, Optional<ObjectRef> image, TaskLimits limits, List<ObjectRef> likelyInputs) {
     AtomicBoolean uncertain = new AtomicBoolean();
     return withRetries(() -> {
+      lease.check();
       try {
         Optional<JobId> accepted = uncertain.get() ? findAlreadyAccepted(step) : Optional.empty();
         JobId id =

@@ -63,8 +63,8 @@ final class StepRunner {
   private final LocalUploads uploads;
   private final BindPlanner binds;
 
-  StepRunner(RunContext context, Engines engines, Containers containers) {
-    this.steps = new StepClient(context.host().millrace());
+  StepRunner(RunContext context, Engines engines, Containers containers, RunLease lease) {
+    this.steps = new StepClient(context.host().millrace(), lease);
     this.feedback = context.host().feedback();
     this.run = context.settings();
     this.folder = context.folder();

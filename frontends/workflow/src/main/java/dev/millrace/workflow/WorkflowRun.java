@@ -51,6 +51,7 @@ public final class WorkflowRun {
   private final Containers containers = new Containers();
   private final StepRunner steps;
   private final LocalSteps localSteps;
+  private final LinksOnPc linksOnPc;
 
   /// What each stand-in does, by its name.
   private final Map<String, ToIntFunction<StandInCall>> tools = new HashMap<>();
@@ -58,7 +59,12 @@ public final class WorkflowRun {
   /// The exit status to return after an interrupt, or 0 if there has been none.
   private volatile int interruptedStatus;
 
-  public WorkflowRun(WorkflowHost host, RunSettings run, WorkflowFolder folder, StandIns standIns) {
+  public WorkflowRun(
+      WorkflowHost host,
+      RunSettings run,
+      WorkflowFolder folder,
+      StandIns standIns,
+      JournalingFiles journal) {
     this.host = host;
     this.run = run;
     this.standIns = standIns;
@@ -70,7 +76,8 @@ public final class WorkflowRun {
     this.engines = new Engines(context);
     this.variables = engines.variables();
     run.defaultImage().ifPresent(host.images()::findOrPull);
-    this.steps = new StepRunner(context, engines, containers);
+    this.steps = new StepRunner(context, engines, containers, journal.lease());
+    this.linksOnPc = new LinksOnPc(context);
     var singularity = new SingularityCommands(steps, context, variables);
     tools.put("docker", new DockerCommands(steps, containers, host.images(), folder)::run);
     tools.put(
@@ -79,6 +86,16 @@ public final class WorkflowRun {
     tools.put("singularity", singularity::run);
     tools.put("apptainer", singularity::run);
     tools.put(StandIns.LOCAL_STEP, this::noteLocalStep);
+    tools.put(
+        StandIns.TEMPORARY,
+        call -> {
+          call.arguments().stream()
+              .map(Path::of)
+              .filter(folder::contains)
+              .map(folder::key)
+              .forEach(journal::declareTemporary);
+          return 0;
+        });
     engines
         .standIns(steps)
         .forEach((name, tool) -> {
@@ -102,6 +119,7 @@ public final class WorkflowRun {
     builder.environment().putAll(variables);
     Process engine = builder.start();
     standIns.engineStarted(engine.pid());
+    linksOnPc.watch();
     return new RunningEngine(engine, output);
   }
 
@@ -111,6 +129,7 @@ public final class WorkflowRun {
     private final EngineProcesses processes;
 
     private final EngineOutput output;
+    private volatile boolean leftEngineBehind;
 
     private RunningEngine(Process engine, EngineOutput output) {
       this.output = output;
@@ -121,13 +140,28 @@ public final class WorkflowRun {
     /// Returns the engine's exit status when none of its steps is running any more.
     public int await() {
       Waits.uninterrupted(engine::waitFor);
+      leftEngineBehind =
+          interruptedStatus == 0
+              && engine.exitValue() == 0
+              && processes.remaining().anyMatch(engines::isEngine);
       stopSteps().forEach(container -> container.exit().join());
-      if (interruptedStatus != 0) {
+      if (interruptedStatus != 0 || leftEngineBehind) {
         processes.stopRemaining();
       }
       standIns.engineEnded();
       output.drain();
       return interruptedStatus == 0 ? engine.exitValue() : interruptedStatus;
+    }
+
+    /// Completes the results on this PC after [#await], and returns the problems that make the run
+    /// fail.
+    public List<String> finish() {
+      List<String> problems = new ArrayList<>(linksOnPc.replace());
+      if (leftEngineBehind) {
+        problems.add(
+            "the command exited while the engine was still running in the background, so the engine was stopped: remove -bg or '&', or end the script with 'wait'");
+      }
+      return problems;
     }
 
     boolean isAlive() {

@@ -1,9 +1,14 @@
 package dev.millrace.workflow;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.millrace.base.Clock;
+import dev.millrace.client.operation.WorkflowReportOperations;
+import dev.millrace.testkit.SettableClock;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -69,6 +74,25 @@ final class RunRecordingTest {
       log.append(output.substring(cut));
       assertThat(first + log.take()).isEqualTo("done \uD83E\uDDEC\n");
     }
+  }
+
+  @Test
+  void afterASleepTheStoreIsUsedOnlyIfTheRunHasNotBeenEnded() {
+    var clock = new SettableClock(Clock.FIRST_PLAUSIBLE_MILLIS);
+    var lease = new RunLease(clock);
+    var questions = new AtomicInteger();
+    lease.begin(() -> questions.incrementAndGet() > 1);
+    lease.renewal().run();
+    lease.check();
+    assertThat(questions).hasValue(0);
+
+    Runnable ofAReportFromBeforeTheSleep = lease.renewal();
+    clock.advanceMillis(WorkflowReportOperations.MAX_SILENCE.toMillis());
+    ofAReportFromBeforeTheSleep.run();
+    lease.check();
+    assertThatThrownBy(lease::check).hasMessageContaining("can't continue");
+    lease.renewal().run();
+    assertThatThrownBy(lease::check).hasMessageContaining("can't continue");
   }
 
   @Test

@@ -23,12 +23,15 @@ import dev.millrace.client.operation.WorkflowOperations.FileTotal;
 import dev.millrace.client.operation.WorkflowOperations.ResultFilter;
 import dev.millrace.client.operation.WorkflowOperations.Results;
 import dev.millrace.client.operation.WorkflowOperations.RunState;
+import dev.millrace.client.operation.WorkflowReportOperations;
 import dev.millrace.client.operation.WorkflowReportOperations.Change;
 import dev.millrace.client.operation.WorkflowReportOperations.ReplacedLinks;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.BucketSettings;
+import dev.millrace.model.KeyPaths;
 import dev.millrace.model.ListRequest;
 import dev.millrace.model.ObjectInfo;
+import dev.millrace.model.ObjectRef;
 import dev.millrace.node.fixture.Lab;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -37,8 +40,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Gatherers;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -281,6 +287,118 @@ final class RunFilesTest {
             "temp=c",
             "temp deleted",
             "temp=b");
+  }
+
+  @Test
+  void aTemporaryOutputThatAResumedRunDeletedIsFreedWithTheFailedRun() {
+    var failed = new FakeEngine(anna, "lab/resumed");
+    ObjectInfo temp = failed.write("temp", "t");
+    failed.write("result", "r");
+    failed.exit(1);
+    var resumed = new FakeEngine(anna, "lab/resumed");
+    var marker = anna.files().delete(LAB, temp.key());
+    resumed.report("", new Change(marker.id(), Optional.of(temp.id())));
+    resumed.delete("result");
+    resumed.exit(0);
+
+    clean(resumed, true);
+    assertThat(files(resumed, true)).containsExactly("result deleted", "result=r");
+  }
+
+  @Test
+  void aPinKeepsItsTargetAndStaysALink() {
+    var run = new FakeEngine(anna, "lab/pinned");
+    run.write(TASK + "dir/a", "a");
+    run.write(TASK + "scratch", "s");
+    run.link(WorkflowReportOperations.PIN_FOLDER + "1", "/mount/" + TASK + "dir");
+    assertThat(run.replaceLinks().replaced()).isZero();
+    run.exit(0);
+
+    assertThat(clean(run, false).files()).isOne();
+    assertThat(files(run, false)).contains(TASK + "dir/a=a");
+  }
+
+  @ParameterizedTest
+  @EnumSource(BucketSettings.Versioning.class)
+  void anAbsoluteLinkBetweenResultsBecomesRelative(BucketSettings.Versioning versioning) {
+    String bucket = "links-" + versioning.name().toLowerCase(Locale.ROOT);
+    FakeEngine run = runInNewBucket(bucket, BucketSettings.VERSIONED.with(versioning));
+    run.write("out/a/table", "t");
+    run.link("out/a/same", "/mount/out/a/table");
+    run.link("out/ab/folder", "/mount/out/a");
+    run.link("out/elsewhere", "/mountain/table");
+    run.link("root", "/mount");
+    run.replaceLinks();
+    run.exit(0);
+
+    assertThat(files(run, false))
+        .containsExactly(
+            "out/a/same->table",
+            "out/a/table=t",
+            "out/ab/folder->../a",
+            "out/elsewhere->/mountain/table",
+            "root->.");
+    assertThat(results(run).total()).isEqualTo(5);
+  }
+
+  @Test
+  void aRunKeepsTheResultsThatWereReplacedLater() {
+    var first = new FakeEngine(anna, "lab/again");
+    for (String name : List.of("report.html", "discarded", "edited", "stale")) {
+      first.write("out/" + name, "first");
+    }
+    first.exit(0);
+    Waits.pause("test", Duration.ofMillis(2));
+    anna.files().delete(LAB, first.key("out/discarded"));
+    Lab.put(anna, "lab/again/out/edited", "by hand");
+    var second = new FakeEngine(anna, "lab/again");
+    second.delete("out/report.html");
+    second.write("out/report.html", "second");
+    second.write("out/new", "second");
+    second.exit(0);
+
+    assertThat(described(first))
+        .containsExactly("report.html=first replaced", "edited=first replaced", "stale=first");
+    assertThat(results(first).paths()).isEmpty();
+    assertThat(described(second))
+        .containsExactly("report.html=second", "new=second", "stale=first earlier");
+  }
+
+  /// Reads a run's results in pages of one.
+  private List<String> described(FakeEngine run) {
+    return IntStream.range(0, results(run).total())
+        .mapToObj(from ->
+            anna.call(WorkflowOperations.LIST_RESULTS, new ResultFilter(run.id, from, 1))
+                .files()
+                .getFirst())
+        .map(it ->
+            KeyPaths.name(it.key().value())
+                + "="
+                + Lab.get(anna, new ObjectRef(LAB, it.key(), Optional.of(it.version())))
+                + (it.replaced() ? " replaced" : "")
+                + (it.earlier() ? " earlier" : ""))
+        .toList();
+  }
+
+  @Test
+  @Tag("full")
+  void aLargeCleanupContinuesInBatches() {
+    var run = new FakeEngine(anna, "lab/batches");
+    IntStream.range(0, 5003)
+        .boxed()
+        .gather(
+            Gatherers.mapConcurrent(32, i -> Lab.put(lab.node(), "lab/batches/" + TASK + i, "x")))
+        .map(file -> new Change(file.id(), Optional.empty()))
+        .gather(Gatherers.windowFixed(WorkflowReportOperations.MAX_CHANGES))
+        .forEach(changes -> run.report("", changes.toArray(Change[]::new)));
+    run.exit(0);
+
+    Cleaned first = clean(run, false);
+    assertThat(first.files()).isEqualTo(5000);
+    assertThat(
+            anna.call(
+                WorkflowOperations.CLEAN, new Cleanup(run.id, false, first.next().orElseThrow())))
+        .isEqualTo(new Cleaned(3, 3, Optional.empty()));
   }
 
   @Test

@@ -4,6 +4,7 @@ import static dev.millrace.node.fixture.Lab.LAB;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.client.Millrace;
@@ -28,11 +29,13 @@ import dev.millrace.client.operation.WorkflowOperations.RunState;
 import dev.millrace.client.operation.WorkflowReportOperations;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.KeyScope;
+import dev.millrace.node.EmbeddedNode;
 import dev.millrace.node.fixture.Lab;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -186,6 +189,54 @@ final class RunRecordTest {
 
     anna.call(WorkflowOperations.REMOVE, new RunId(run.id));
     assertFails(ErrorCode.NO_SUCH_RECORD, () -> run.seenBy(anna));
+  }
+
+  @Test
+  void aSilentRunContinuesUnlessItsFolderWasCleanedUpOrMoved(@TempDir Path home) {
+    var aheadMillis = new AtomicLong();
+    Clock clock =
+        new Clock() {
+          @Override
+          public long currentMillis() {
+            return Clock.system().currentMillis() + aheadMillis.get();
+          }
+
+          @Override
+          public long nanoTime() {
+            return Clock.system().nanoTime() + aheadMillis.get() * 1_000_000;
+          }
+        };
+    try (var own = new Lab(home, EmbeddedNode.open(home, clock))) {
+      Millrace owner = own.asHome();
+      var failed = new FakeEngine(owner, "lab/cleaned");
+      failed.write(FakeEngine.TASK + "a", "a");
+      failed.exit(1);
+      var resumed = new FakeEngine(owner, "lab/cleaned");
+      var moved = new FakeEngine(owner, "lab/old");
+      moved.write("a", "a");
+      var untouched = new FakeEngine(owner, "lab/other");
+      aheadMillis.set(WorkflowReportOperations.MAX_SILENCE.toMillis() + 1000);
+
+      String token =
+          owner
+              .call(
+                  WorkflowOperations.PLAN_CLEANUP,
+                  new WorkflowOperations.CleanupScope(failed.id, false))
+              .token();
+      owner.call(WorkflowOperations.CLEAN, new WorkflowOperations.Cleanup(failed.id, false, token));
+      var _ =
+          owner.move(
+              MoveOperations.Request.of(new KeyScope(LAB, "old/"), new KeyScope(LAB, "new/")),
+              _ -> {});
+
+      assertThat(untouched.report("awake").cancel()).isFalse();
+      for (FakeEngine run : List.of(resumed, moved)) {
+        assertThat(run.report("awake").cancel()).isTrue();
+        run.exit(0);
+        assertThat(run.seenBy(owner).state()).isEqualTo(RunState.INTERRUPTED);
+        assertThat(run.seenBy(owner).steps()).as("the sign of an outcome").isPresent();
+      }
+    }
   }
 
   @Test

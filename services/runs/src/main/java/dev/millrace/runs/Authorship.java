@@ -1,6 +1,10 @@
 package dev.millrace.runs;
 
+import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Id128;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.client.operation.WorkflowReportOperations.Change;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.Job;
 import dev.millrace.model.JobFiles;
@@ -10,9 +14,12 @@ import dev.millrace.model.Listed;
 import dev.millrace.model.VersionId;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /// Decides which of some runs created a version or a delete marker. It accepts three kinds of
@@ -30,7 +37,8 @@ final class Authorship {
   /// Ends a chain of renames that a faulty client has made circular.
   private static final int MAX_RENAMES = 1000;
 
-  private record JournalEntry(StoredRun run, Optional<VersionId> source) {}
+  /// Keeps the table of one request below 48 MiB.
+  private static final int MAX_JOURNAL_ENTRIES = 1_500_000;
 
   private record Commit(StoredRun run, BucketName bucket, List<String> changed) {
     /// A copy in a work folder doesn't count if the step also changed something outside, because it
@@ -46,20 +54,46 @@ final class Authorship {
     }
   }
 
-  private final Map<VersionId, JournalEntry> journal = new HashMap<>();
+  private final List<StoredRun> runs;
+
+  /// For each version that an engine wrote, the index of its run.
+  private final VersionTable journal = new VersionTable();
+
+  /// For each version that an engine made from another one, that other one.
+  private final Map<VersionId, VersionId> sources = new HashMap<>();
+
   private final Map<Id128, StoredRun> byStepFamily = new HashMap<>();
   private final Map<Long, List<Commit>> commitsByMillis = new HashMap<>();
-  private final Map<VersionId, Listed> known = new HashMap<>();
+
+  /// The creators of the originals among `sources`. An entry is absent if the original is gone.
+  private final Map<VersionId, Optional<StoredRun>> ofOriginals = new HashMap<>();
 
   /// @param versions the versions among which the originals of renamed files are looked up
   Authorship(RunDirectory directory, List<StoredRun> runs, Stream<Listed> versions) {
-    versions.forEach(version -> known.put(version.version(), version));
-    for (StoredRun run : runs) {
-      directory
-          .runs()
-          .journal(run)
-          .forEach(change -> journal.put(change.version(), new JournalEntry(run, change.source())));
-      directory.jobs().of(run).forEach(job -> addStep(run, job));
+    this.runs = runs;
+    for (int i = 0; i < runs.size(); i++) {
+      int index = i;
+      directory.runs().journal(runs.get(i)).forEach(change -> addChange(index, change));
+      directory.jobs().newestFirst(runs.get(i)).forEach(job -> addStep(runs.get(index), job));
+    }
+    if (!sources.isEmpty()) {
+      Set<VersionId> originals = new HashSet<>(sources.values());
+      versions
+          .filter(it -> originals.contains(it.version()))
+          .forEach(it -> ofOriginals.put(it.version(), creatorOf(it)));
+    }
+  }
+
+  private void addChange(int run, Change change) {
+    change
+        .source()
+        .ifPresentOrElse(
+            it -> sources.put(change.version(), it), () -> journal.put(change.version(), run));
+    if (journal.size() + sources.size() > MAX_JOURNAL_ENTRIES) {
+      throw new MillraceException(
+          ErrorCode.TOO_LARGE,
+          "%s: the engines of its runs have made more than %s changes: remove old runs with 'millrace runs rm'"
+              .formatted(Text.printable(runs.get(run).folder().toString()), MAX_JOURNAL_ENTRIES));
     }
   }
 
@@ -75,30 +109,35 @@ final class Authorship {
 
   /// The run that created a version's content, or that added a delete marker.
   Optional<StoredRun> of(Listed version) {
-    VersionId id = version.version();
+    VersionId id = sources.get(version.version());
+    if (id == null) {
+      return creatorOf(version);
+    }
     for (int i = 0; i < MAX_RENAMES; i++) {
-      Optional<VersionId> source =
-          Optional.ofNullable(journal.get(id)).flatMap(JournalEntry::source);
-      if (source.isEmpty()) {
-        Optional<Listed> original =
-            id.equals(version.version())
-                ? Optional.of(version)
-                : Optional.ofNullable(known.get(id));
-        // A journal comes from a client, which must not be able to claim older files.
-        long storedMillis = original.orElse(version).storedMillis();
-        return creator(id)
-            .or(() -> original.flatMap(this::committer))
-            .filter(run -> storedMillis >= run.startedMillis());
+      VersionId earlier = sources.get(id);
+      if (earlier == null) {
+        return ofOriginals.getOrDefault(id, creator(id).filter(run -> isDuring(run, version)));
       }
-      id = source.get();
+      id = earlier;
     }
     return Optional.empty();
   }
 
+  private Optional<StoredRun> creatorOf(Listed original) {
+    return creator(original.version())
+        .or(() -> committer(original))
+        .filter(run -> isDuring(run, original));
+  }
+
+  /// A journal comes from a client, which must not be able to claim older files.
+  private static boolean isDuring(StoredRun run, Listed version) {
+    return version.storedMillis() >= run.startedMillis();
+  }
+
   private Optional<StoredRun> creator(VersionId id) {
-    return Optional.ofNullable(journal.get(id))
-        .map(JournalEntry::run)
-        .or(() -> Optional.ofNullable(byStepFamily.get(JobVersions.family(id))));
+    OptionalInt run = journal.get(id);
+    return Optional.ofNullable(
+        run.isPresent() ? runs.get(run.getAsInt()) : byStepFamily.get(JobVersions.family(id)));
   }
 
   private Optional<StoredRun> committer(Listed version) {

@@ -3,6 +3,8 @@ package dev.millrace.runs;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.millrace.base.Digests;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Failures;
 import dev.millrace.base.Text;
 import dev.millrace.client.operation.WorkflowOperations.CleanupPlan;
 import dev.millrace.client.operation.WorkflowOperations.FileTotal;
@@ -11,19 +13,19 @@ import dev.millrace.model.BucketName;
 import dev.millrace.model.KeyHistory;
 import dev.millrace.model.KeyScope;
 import dev.millrace.model.Listed;
+import dev.millrace.model.ObjectKey;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.records.UncheckedVersionLookup;
 import dev.millrace.sharing.FileLinks;
 import java.security.MessageDigest;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.TreeMap;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -36,8 +38,12 @@ import java.util.stream.Stream;
 ///   1)`, only `a` and its marker go. Run 2 deleted `b`, which was a result of run 1.
 ///
 /// Whatever a remaining symbolic link or a share link leads to is kept. See decision 281.
+///
+/// The planner reads the folder twice: to find what the links need, and then to count and digest
+/// the rest. It holds only the former, and the first batch of removals.
 final class CleanupPlanner {
   private static final int EXAMPLES = 5;
+  private static final int BATCH_KEYS = 5000;
 
   /// Some versions and delete markers of one key, newest first.
   ///
@@ -62,56 +68,119 @@ final class CleanupPlanner {
     }
   }
 
+  /// Counts files, and names the largest.
+  final class Tally {
+    private long files;
+    private long sizeBytes;
+    private final List<Map.Entry<String, Long>> largest = new ArrayList<>();
+
+    void add(Removal removal) {
+      if (removal.isFile()) {
+        long size = removal.sizeBytes();
+        files++;
+        sizeBytes += size;
+        largest.add(Map.entry(folder.relative(removal.current().key()), size));
+        largest.sort(Map.Entry.<String, Long>comparingByValue().reversed());
+        if (largest.size() > EXAMPLES) {
+          largest.removeLast();
+        }
+      }
+    }
+
+    FileTotal total() {
+      return new FileTotal(files, sizeBytes, largest.stream().map(Map.Entry::getKey).toList());
+    }
+  }
+
   private final RunService.Parts parts;
   private final UncheckedVersionLookup versions;
   private final RunFolder folder;
   private final BucketName bucket;
   private final Predicate<StoredRun> selected;
   private final boolean mayHaveLocks;
+  private final LinkResolver resolver;
 
-  private final NavigableMap<String, Removal> work = new TreeMap<>();
-  private final NavigableMap<String, Removal> deleted = new TreeMap<>();
-  private final List<Removal> linked = new ArrayList<>();
-  private final List<Removal> others = new ArrayList<>();
-  private final List<Removal> ofOtherRuns = new ArrayList<>();
+  /// The keys that links need. One that ends with `/` stands for all work files below it.
+  private final Set<String> needed = new HashSet<>();
+
+  private final Tally work = new Tally();
+  private final Tally deleted = new Tally();
+  private final Tally linked = new Tally();
+  private final Tally others = new Tally();
+  private final Tally ofOtherRuns = new Tally();
+
+  private final List<Removal> batch = new ArrayList<>();
+  private final MessageDigest ofAll = Digests.sha256();
+  private final MessageDigest ofRest = Digests.sha256();
+  private final String token;
+  private boolean exceedsBatch;
 
   /// @param selected chooses the runs whose files are deleted
   /// @param estimate whether to skip the search for symbolic links in the rest of the bucket
   CleanupPlanner(
       RunService.Parts parts, RunFolder folder, Predicate<StoredRun> selected, boolean estimate) {
     this.parts = parts;
-    this.versions = new UncheckedVersionLookup(parts.catalog());
+    this.versions = folder.versions();
     this.folder = folder;
     this.bucket = folder.scope().bucket();
     this.selected = selected;
     this.mayHaveLocks =
         parts.catalog().query(new CatalogQuery.GetBucket(bucket)).settings().objectLock();
-    for (KeyHistory history : folder.histories()) {
-      if (folder.isIntermediate(history.key().value())) {
-        addWorkFile(history);
-      } else {
-        addTemporaryOutputs(history);
-      }
-    }
-    if (!removals().isEmpty()) {
-      keepLinkTargets(estimate);
-    }
+    this.resolver = new LinkResolver(parts.engine().files(), folder);
+    keepLinkTargets(estimate);
+    folder
+        .histories()
+        .forEach(history -> {
+          if (folder.isIntermediate(history.key().value())) {
+            addWorkFile(history);
+          } else {
+            addTemporaryOutputs(history);
+          }
+        });
+    this.token = Text.hex(ofAll.digest());
   }
 
   private void addWorkFile(KeyHistory history) {
     var removal = new Removal(history.newest(), history.entries());
+    List<StoredRun> authors = authorsOfWorkFile(history);
+    if (authors.isEmpty()) {
+      others.add(removal);
+    } else if (!authors.stream().allMatch(selected)) {
+      ofOtherRuns.add(removal);
+    } else if (KeyScope.of(bucket, history.key()).withAncestors().stream()
+        .anyMatch(it -> needed.contains(it.path()))) {
+      linked.add(removal);
+    } else {
+      remove(removal, work);
+    }
+  }
+
+  /// The runs that created a work file's versions, or none if the file must be kept.
+  private List<StoredRun> authorsOfWorkFile(KeyHistory history) {
     List<Optional<StoredRun>> authors =
         history.entries().stream()
             .filter(it -> !it.deleteMarker())
             .map(folder.authorship()::of)
-            .map(author -> author.filter(run -> folder.isIntermediateFor(run, removal.key())))
+            .map(author ->
+                author.filter(run -> folder.isIntermediateFor(run, history.key().value())))
             .toList();
-    if (authors.isEmpty() || authors.contains(Optional.empty()) || isLocked(history.entries())) {
-      others.add(removal);
-    } else if (authors.stream().flatMap(Optional::stream).allMatch(selected)) {
-      work.put(removal.key(), removal);
-    } else {
-      ofOtherRuns.add(removal);
+    return authors.contains(Optional.empty()) || isLocked(history.entries())
+        ? List.of()
+        : authors.stream().flatMap(Optional::stream).toList();
+  }
+
+  private void remove(Removal removal, Tally tally) {
+    tally.add(removal);
+    exceedsBatch = batch.size() == BATCH_KEYS;
+    for (Listed entry : removal.entries()) {
+      byte[] name = (entry.version() + "" + entry.key() + "\0").getBytes(UTF_8);
+      ofAll.update(name);
+      if (exceedsBatch) {
+        ofRest.update(name);
+      }
+    }
+    if (!exceedsBatch) {
+      batch.add(removal);
     }
   }
 
@@ -134,8 +203,10 @@ final class CleanupPlanner {
         (selected.test(run.get()) ? ofSelected : ofOthers).addAll(file);
       }
     }
-    if (!ofSelected.isEmpty()) {
-      deleted.put(history.key().value(), new Removal(history.newest(), ofSelected));
+    if (!ofSelected.isEmpty() && needed.contains(history.key().value())) {
+      linked.add(new Removal(history.newest(), ofSelected));
+    } else if (!ofSelected.isEmpty()) {
+      remove(new Removal(history.newest(), ofSelected), deleted);
     }
     if (!ofOthers.isEmpty()) {
       ofOtherRuns.add(new Removal(history.newest(), ofOthers));
@@ -154,21 +225,38 @@ final class CleanupPlanner {
   /// Keeps what share links and the remaining symbolic links need. A kept file may itself be a
   /// link, whose target is then kept too.
   private void keepLinkTargets(boolean estimate) {
+    Deque<String> links = new ArrayDeque<>();
+    for (FileLinks.FileLink share :
+        new FileLinks(parts.catalog()).within(List.of(folder.scope()))) {
+      keep(share.scope().path().replaceFirst("/$", ""), links);
+      follow(links);
+    }
     Stream<Listed> elsewhere =
         estimate || folder.scope().path().isEmpty()
             ? Stream.empty()
             : versions
                 .currentVersions(new KeyScope(bucket, ""))
-                .filter(it -> !it.key().value().startsWith(folder.scope().path()));
-    var resolver =
-        new LinkResolver(
-            parts.engine().files(), folder, Stream.concat(folder.current(), elsewhere));
-    Deque<String> links = new ArrayDeque<>();
-    resolver.linkKeys().stream().filter(key -> !work.containsKey(key)).forEach(links::add);
-    for (FileLinks.FileLink share :
-        new FileLinks(parts.catalog()).within(List.of(folder.scope()))) {
-      keep(share.scope().path().replaceFirst("/$", ""), links);
-    }
+                .filter(
+                    it -> it.file().link() && !it.key().value().startsWith(folder.scope().path()));
+    Stream<Listed> inside =
+        folder
+            .histories()
+            .filter(it -> it.newest().file().link() && !isDeletableWorkFile(it))
+            .map(KeyHistory::newest);
+    Stream.concat(inside, elsewhere)
+        .forEach(link -> {
+          links.add(link.key().value());
+          follow(links);
+        });
+  }
+
+  private boolean isDeletableWorkFile(KeyHistory history) {
+    List<StoredRun> authors =
+        folder.isIntermediate(history.key().value()) ? authorsOfWorkFile(history) : List.of();
+    return !authors.isEmpty() && authors.stream().allMatch(selected);
+  }
+
+  private void follow(Deque<String> links) {
     while (!links.isEmpty()) {
       LinkResolver.Resolution path = resolver.resolve(links.remove());
       path.links().forEach(key -> keep(key, links));
@@ -176,7 +264,7 @@ final class CleanupPlanner {
       if (path.end().isEmpty() && !path.links().isEmpty()) {
         // The link may have been made in another mount, whose place is unknown. Keep every file
         // whose path is an ending of the target.
-        String target = resolver.target(path.links().getLast()).replaceFirst("/+$", "");
+        String target = resolver.target(path.links().getLast()).orElse("").replaceFirst("/+$", "");
         for (int at = target.indexOf('/'); at >= 0; at = target.indexOf('/', at + 1)) {
           keep(folder.scope().path() + target.substring(at + 1), links);
         }
@@ -190,7 +278,9 @@ final class CleanupPlanner {
   ///
   /// @param links receives the kept files that are links
   private void keep(String key, Deque<String> links) {
-    Optional.ofNullable(deleted.remove(key)).ifPresent(linked::add);
+    if (key.isEmpty() || !key.startsWith(folder.scope().path()) || !needed.add(key)) {
+      return;
+    }
     String prefix = key + "/";
     boolean inWorkFolder =
         folder.isIntermediate(prefix)
@@ -199,61 +289,42 @@ final class CleanupPlanner {
                 .filter(it -> it.layout() != Layout.MINIWDL)
                 .anyMatch(it ->
                     !it.path().isEmpty() && prefix.startsWith(folder.scope().path() + it.path()));
-    List<String> keys = new ArrayList<>(List.of(key));
-    if (inWorkFolder) {
-      // `0` is the character after `/`.
-      keys.addAll(work.subMap(prefix, key + "0").keySet());
+    if (folder.isIntermediate(key) && resolver.target(key).isPresent()) {
+      links.add(key);
     }
-    for (String each : keys) {
-      Removal kept = work.remove(each);
-      if (kept != null) {
-        linked.add(kept);
-        if (kept.current().file().link()) {
-          links.add(each);
-        }
-      }
+    if (inWorkFolder
+        && Failures.emptyOn(ErrorCode.INVALID_KEY, () -> new ObjectKey(prefix)).isPresent()) {
+      needed.add(prefix);
+      versions
+          .currentVersions(new KeyScope(bucket, prefix))
+          .filter(it -> it.file().link())
+          .forEach(it -> links.add(it.key().value()));
     }
   }
 
-  /// What to delete.
-  List<Removal> removals() {
-    return Stream.concat(work.values().stream(), deleted.values().stream()).toList();
+  /// What to delete first.
+  List<Removal> batch() {
+    return batch;
+  }
+
+  /// A digest of all the versions to delete.
+  String token() {
+    return token;
+  }
+
+  /// The token of the plan that remains after the batch, if any does. Call it only once.
+  Optional<String> nextToken() {
+    return exceedsBatch ? Optional.of(Text.hex(ofRest.digest())) : Optional.empty();
   }
 
   CleanupPlan plan(Optional<String> refusal) {
     return new CleanupPlan(
-        total(work.values()),
-        total(deleted.values()),
-        total(linked),
-        total(others),
-        total(ofOtherRuns),
+        work.total(),
+        deleted.total(),
+        linked.total(),
+        others.total(),
+        ofOtherRuns.total(),
         refusal,
-        token(removals()));
-  }
-
-  /// Counts some files, and names the largest.
-  FileTotal total(Collection<Removal> removals) {
-    List<Map.Entry<Removal, Long>> files =
-        removals.stream()
-            .filter(Removal::isFile)
-            .map(it -> Map.entry(it, it.sizeBytes()))
-            .sorted(Map.Entry.<Removal, Long>comparingByValue().reversed())
-            .toList();
-    return new FileTotal(
-        files.size(),
-        files.stream().mapToLong(Map.Entry::getValue).sum(),
-        files.stream()
-            .limit(EXAMPLES)
-            .map(it -> folder.relative(it.getKey().current().key()))
-            .toList());
-  }
-
-  /// A digest of the versions to delete.
-  static String token(List<Removal> removals) {
-    MessageDigest digest = Digests.sha256();
-    removals.stream()
-        .flatMap(it -> it.entries().stream())
-        .forEach(it -> digest.update((it.version() + "" + it.key() + "\0").getBytes(UTF_8)));
-    return Text.hex(digest.digest());
+        token);
   }
 }

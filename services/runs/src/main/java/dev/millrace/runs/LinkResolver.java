@@ -2,19 +2,19 @@ package dev.millrace.runs;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Failures;
 import dev.millrace.client.Files;
 import dev.millrace.model.ByteRange;
 import dev.millrace.model.KeyScope;
-import dev.millrace.model.Listed;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectRef;
 import dev.millrace.records.UncheckedVersionLookup;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -34,40 +34,50 @@ final class LinkResolver {
   ///   if the path leaves the bucket or has a loop
   record Resolution(List<String> links, Optional<String> end) {}
 
+  private static final int MAX_CACHED_KEYS = 10_000;
+
   private final Files files;
+  private final UncheckedVersionLookup versions;
   private final KeyScope folder;
   private final List<String> mountPoints;
-  private final Map<String, Listed> links = new HashMap<>();
-  private final Map<String, String> targets = new ConcurrentHashMap<>();
+  private final Map<String, Optional<String>> targets = new ConcurrentHashMap<>();
 
   /// @param files has no permission checks
-  /// @param current the current versions among which the links are
-  LinkResolver(Files files, RunFolder folder, Stream<Listed> current) {
+  LinkResolver(Files files, RunFolder folder) {
     this.files = files;
+    this.versions = folder.versions();
     this.folder = folder.scope();
     this.mountPoints =
         folder.runs().stream().map(run -> run.launch().mountPoint() + "/").distinct().toList();
-    current.filter(it -> it.file().link()).forEach(it -> links.put(it.key().value(), it));
   }
 
-  Set<String> linkKeys() {
-    return links.keySet();
-  }
-
-  /// The path that a link holds, or an empty string if that is too long or the link is gone.
-  String target(String link) {
-    String target = targets.get(link);
+  /// The path that is held by the link at a key, if there is one. A path that is too long is
+  /// returned as an empty string.
+  Optional<String> target(String key) {
+    Optional<String> target = targets.get(key);
     if (target == null) {
-      Listed version = Objects.requireNonNull(links.get(link));
-      var bytes = new ByteArrayOutputStream();
-      if (version.sizeBytes() <= MAX_TARGET_BYTES) {
-        UncheckedVersionLookup.unlessMissing(
-            () -> files.get(version.in(folder.bucket()), ByteRange.whole(), bytes));
+      target =
+          Failures.emptyOn(ErrorCode.INVALID_KEY, () -> new ObjectKey(key)).flatMap(this::read);
+      if (targets.size() >= MAX_CACHED_KEYS) {
+        targets.clear();
       }
-      target = bytes.toString(UTF_8);
-      targets.put(link, target);
+      targets.put(key, target);
     }
     return target;
+  }
+
+  private Optional<String> read(ObjectKey key) {
+    return versions
+        .find(ObjectRef.current(folder.bucket(), key))
+        .filter(it -> it.stored().file().link())
+        .flatMap(link ->
+            UncheckedVersionLookup.unlessMissing(() -> {
+              var bytes = new ByteArrayOutputStream();
+              if (link.sizeBytes() <= MAX_TARGET_BYTES) {
+                var _ = files.get(ObjectRef.of(link), ByteRange.whole(), bytes);
+              }
+              return bytes.toString(UTF_8);
+            }));
   }
 
   /// Converts an absolute path in a run's mount to a key.
@@ -95,9 +105,11 @@ final class LinkResolver {
       at.add(name);
       String key = String.join("/", at);
       // The first link is stored under this very key, so its own parents are folders.
-      if (links.containsKey(key) && (rest.isEmpty() || !followed.isEmpty())) {
+      Optional<String> held =
+          rest.isEmpty() || !followed.isEmpty() ? target(key) : Optional.empty();
+      if (held.isPresent()) {
         followed.add(key);
-        String target = target(key);
+        String target = held.get();
         Optional<String> path = target.startsWith("/") ? keyOf(target) : Optional.of(target);
         if (path.isEmpty() || target.isEmpty() || followed.size() > MAX_LINKS) {
           return new Resolution(followed, Optional.empty());

@@ -1,15 +1,19 @@
 package dev.millrace.runs;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Failures;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
+import dev.millrace.client.Files;
 import dev.millrace.client.access.Caller;
 import dev.millrace.client.access.Right;
 import dev.millrace.client.operation.WorkflowReportOperations;
 import dev.millrace.client.operation.WorkflowReportOperations.Change;
 import dev.millrace.client.operation.WorkflowReportOperations.ReplacedLinks;
 import dev.millrace.model.BucketName;
+import dev.millrace.model.KeyPaths;
 import dev.millrace.model.KeyScope;
 import dev.millrace.model.Listed;
 import dev.millrace.model.ObjectInfo;
@@ -19,9 +23,11 @@ import dev.millrace.model.Shortfall;
 import dev.millrace.model.VersionId;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.Page;
+import dev.millrace.model.catalog.Precondition;
 import dev.millrace.records.Records;
 import dev.millrace.records.UncheckedVersionLookup;
 import dev.millrace.wire.catalog.AuditEvent;
+import java.io.ByteArrayInputStream;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -29,6 +35,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
@@ -39,6 +46,9 @@ import java.util.stream.Stream;
 /// the files are copied first and the link is deleted last, so that the next run completes an
 /// interrupted replacement. If a copy is refused, the link stays as it was. One instance serves one
 /// request.
+///
+/// Other links that hold an absolute path into the run's mount are made relative, so that they also
+/// work in a download.
 final class PublishedLinks {
   private static final int BATCH_LINKS = 500;
   private static final int MAX_FOLDER_FILES = 100_000;
@@ -58,25 +68,30 @@ final class PublishedLinks {
     this.caller = caller;
     this.folder = folder;
     this.bucket = folder.scope().bucket();
-    this.resolver = new LinkResolver(parts.engine().files(), folder, folder.current());
+    this.resolver = new LinkResolver(parts.engine().files(), folder);
   }
 
   /// Handles the next batch of links, on behalf of `run`.
   ReplacedLinks replace(StoredRun run, Optional<String> after) {
+    String pins = folder.scope().path() + WorkflowReportOperations.PIN_FOLDER;
     Stream<Listed> links =
-        folder
-            .current()
+        versions
+            .list(folder.scope(), /* allVersions= */ false, after)
             .filter(it -> it.file().link() && !folder.isIntermediate(it.key().value()))
-            .filter(it -> after.isEmpty() || it.key().compareTo(new ObjectKey(after.get())) > 0)
-            .filter(this::isPublished);
+            .filter(it -> !it.key().value().startsWith(pins))
+            .filter(it -> isPublished(it) || absoluteTarget(it).isPresent());
     Page<Listed> batch = Page.first(links, BATCH_LINKS);
+    Map<Boolean, List<Listed>> byPublished =
+        batch.entries().stream().collect(Collectors.partitioningBy(this::isPublished));
+    List<Listed> published = byPublished.getOrDefault(true, List.of());
     List<String> notes =
-        batch.entries().stream()
+        published.stream()
             .gather(Gatherers.mapConcurrent(RunService.CONCURRENT_CHANGES, it -> attempt(run, it)))
             .flatMap(Optional::stream)
             .toList();
+    makeRelative(run, byPublished.getOrDefault(false, List.of()));
     return new ReplacedLinks(
-        batch.entries().size() - notes.size(),
+        published.size() - notes.size(),
         notes.size(),
         notes.stream().limit(MAX_NOTES).toList(),
         batch.last() ? Optional.empty() : Optional.of(batch.entries().getLast().key().value()));
@@ -86,12 +101,65 @@ final class PublishedLinks {
   /// counts even if it isn't in a journal, whose last entries are lost when a run is killed.
   private boolean isPublished(Listed link) {
     String key = link.key().value();
-    if (folder.authorship().of(link).isEmpty() && resolver.keyOf(resolver.target(key)).isEmpty()) {
+    if (folder.authorship().of(link).isEmpty() && absoluteTarget(link).isEmpty()) {
       return false;
     }
     LinkResolver.Resolution path = resolver.resolve(key);
     return Stream.concat(path.links().stream(), path.end().stream())
         .anyMatch(it -> folder.isIntermediate(it) || folder.isIntermediate(it + "/"));
+  }
+
+  /// The key that a link holds as an absolute path in a run's mount.
+  private Optional<String> absoluteTarget(Listed link) {
+    return resolver.target(link.key().value()).flatMap(resolver::keyOf);
+  }
+
+  /// Rewrites links, each of which keeps its time and its author. One that can't be rewritten stays
+  /// as it is.
+  private void makeRelative(StoredRun run, List<Listed> links) {
+    addToJournal(
+        run,
+        links.stream()
+            .gather(
+                Gatherers.mapConcurrent(
+                    RunService.CONCURRENT_CHANGES,
+                    link -> Failures.emptyOn(Failures.USER_ERRORS, () -> makeRelative(link))))
+            .flatMap(Optional::stream));
+  }
+
+  private Change makeRelative(Listed link) {
+    var unchanged = new Precondition.Matches(link.etag());
+    var request =
+        new Files.PutRequest(
+            bucket, link.key(), Map.of(), unchanged, Optional.empty(), Optional.empty(), _ -> {});
+    String target =
+        absoluteTarget(link).orElseThrow(() -> MillraceException.invalid("it was changed"));
+    byte[] path = relativePath(KeyPaths.parent(link.key().value()), target).getBytes(UTF_8);
+    var body = new ByteArrayInputStream(path);
+    VersionId id = parts.guard().files(caller).put(request.with(link.file()), body).id();
+    return new Change(id, Optional.of(link.version()));
+  }
+
+  /// Returns the path from a folder to a key: `../b/c` from `r/a/` to `r/b/c`.
+  private static String relativePath(String from, String key) {
+    var path = new StringBuilder();
+    String common = from;
+    for (; !key.startsWith(common); common = KeyPaths.parent(common)) {
+      path.append("../");
+    }
+    path.append(key.substring(common.length()).replaceFirst("^/+", ""));
+    return path.isEmpty() ? "." : path.toString();
+  }
+
+  private void addToJournal(StoredRun run, Stream<Change> changes) {
+    changes
+        .gather(Gatherers.windowFixed(WorkflowReportOperations.MAX_CHANGES))
+        .forEach(page ->
+            new Records(parts.catalog())
+                .change(
+                    RunRecords.JOURNAL.put(
+                        run.id() + "/" + page.getFirst().version(),
+                        new RunRecords.JournalPage(page))));
   }
 
   /// Replaces one link, or returns why it stays.
@@ -162,15 +230,7 @@ final class PublishedLinks {
     // The journal comes first, so that no copy exists without its entry.
     Map<String, VersionId> ids = new HashMap<>();
     sources.keySet().forEach(key -> ids.put(key, new VersionId(parts.ids().timeOrdered())));
-    ids.values().stream()
-        .map(id -> new Change(id, Optional.empty()))
-        .gather(Gatherers.windowFixed(WorkflowReportOperations.MAX_CHANGES))
-        .forEach(page ->
-            new Records(parts.catalog())
-                .change(
-                    RunRecords.JOURNAL.put(
-                        run.id() + "/" + page.getFirst().version(),
-                        new RunRecords.JournalPage(page))));
+    addToJournal(run, ids.values().stream().map(id -> new Change(id, Optional.empty())));
     Listed file = sources.get(link.key().value());
     if (file != null) {
       var id = Objects.requireNonNull(ids.get(link.key().value()));

@@ -26,7 +26,6 @@ import java.util.stream.Stream;
 /// Permanently deletes the intermediate files of runs, as a [CleanupPlanner] has listed them. Each
 /// call plans anew, and refuses unless the plan is the one that the caller has seen. Thread-safe.
 record RunCleanup(RunService.Parts parts, RunDirectory directory) {
-  private static final int BATCH_KEYS = 5000;
 
   CleanupPlan plan(Caller caller, CleanupScope request) {
     StoredRun run = directory.require(caller, request.id());
@@ -58,33 +57,37 @@ record RunCleanup(RunService.Parts parts, RunDirectory directory) {
         .ifPresent(why -> {
           throw new MillraceException(ErrorCode.PRECONDITION_FAILED, name + ": " + why);
         });
-    List<Removal> all = planner.removals();
-    if (!CleanupPlanner.token(all).equals(request.token())) {
+    if (!planner.token().equals(request.token())) {
       throw new MillraceException(
           ErrorCode.INPUT_CHANGED,
           name + ": its files have changed since the preview: preview the cleanup again");
     }
-    List<Removal> batch = all.subList(0, Math.min(BATCH_KEYS, all.size()));
+    List<Removal> batch = planner.batch();
     batch.forEach(it -> parts.guard().require(caller, Right.DELETE, folder.bucket(), it.key()));
     if (!batch.isEmpty()) {
+      // A run that is only asleep would otherwise go on with what is left of its files.
+      if (!directory
+          .runs()
+          .overlapping(folder)
+          .allMatch(it -> directory.runs().endIfSilent(it, "cleaned up"))) {
+        throw new MillraceException(
+            ErrorCode.PRECONDITION_FAILED,
+            name + ": a run is using this folder: wait for it to end, or cancel it");
+      }
       parts.audit().record(caller, "clean-workflow", run.subject());
     }
-    FileTotal total =
-        planner.total(
-            batch.stream()
-                .gather(
-                    Gatherers.mapConcurrent(
-                        RunService.CONCURRENT_CHANGES,
-                        it ->
-                            UncheckedVersionLookup.unlessMissing(
-                                () -> destroy(caller, folder.bucket(), it))))
-                .flatMap(Optional::stream)
-                .toList());
-    List<Removal> rest = all.subList(batch.size(), all.size());
-    return new Cleaned(
-        total.files(),
-        total.sizeBytes(),
-        rest.isEmpty() ? Optional.empty() : Optional.of(CleanupPlanner.token(rest)));
+    CleanupPlanner.Tally destroyed = planner.new Tally();
+    batch.stream()
+        .gather(
+            Gatherers.mapConcurrent(
+                RunService.CONCURRENT_CHANGES,
+                it ->
+                    UncheckedVersionLookup.unlessMissing(
+                        () -> destroy(caller, folder.bucket(), it))))
+        .flatMap(Optional::stream)
+        .forEach(destroyed::add);
+    FileTotal total = destroyed.total();
+    return new Cleaned(total.files(), total.sizeBytes(), planner.nextToken());
   }
 
   private CleanupPlanner planner(StoredRun run, boolean allRuns, boolean estimate) {

@@ -14,8 +14,8 @@ import dev.millrace.model.Job;
 import dev.millrace.model.JobOwner;
 import dev.millrace.model.KeyScope;
 import dev.millrace.rights.accounts.PermissionCheck;
-import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -84,23 +84,28 @@ record RunDirectory(RunRecords runs, RunJobs jobs, PermissionCheck permissions, 
 
   Runs list(Caller caller, RunFilter filter) {
     Optional<KeyScope> folder = filter.folder().map(KeyScope::parseFolder);
-    List<Run> found =
-        runs.all()
-            .filter(run -> folder.stream().allMatch(it -> it.covers(run.folder())))
-            .filter(run -> maySee(caller, run))
-            .map(run -> view(caller, run))
-            .collect(Collectors.toCollection(ArrayList::new));
+    var found =
+        new SortedPage<>(
+            Comparator.comparingLong(Run::startedMillis).reversed().thenComparing(Run::id),
+            filter.from(),
+            filter.limit());
+    Map<String, List<Job>> steps = new HashMap<>();
     if (filter.unrecorded() && folder.isEmpty()) {
-      Map<String, List<Job>> steps =
+      steps.putAll(
           jobs.visibleTo(caller)
               .limit(SEARCHED_JOBS)
-              .collect(Collectors.groupingBy(RunJobs::runOf));
+              .collect(Collectors.groupingBy(RunJobs::runOf)));
       steps.remove("");
-      found.forEach(run -> steps.remove(run.id()));
-      steps.values().forEach(newestFirst -> found.add(unrecorded(newestFirst.reversed())));
-      found.sort(Comparator.comparingLong(Run::startedMillis).reversed());
     }
-    return new Runs(RunService.page(found, filter.from(), filter.limit()), found.size());
+    runs.all()
+        .filter(run -> folder.stream().allMatch(it -> it.covers(run.folder())))
+        .filter(run -> maySee(caller, run))
+        .forEach(run -> {
+          steps.remove(run.id());
+          found.add(view(caller, run));
+        });
+    steps.values().forEach(newestFirst -> found.add(unrecorded(newestFirst.reversed())));
+    return new Runs(found.page(), found.total());
   }
 
   /// Describes a run from its steps, oldest first. Only its engine knew how it ended.

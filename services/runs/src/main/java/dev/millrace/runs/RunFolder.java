@@ -4,33 +4,27 @@ import static java.util.stream.Collectors.collectingAndThen;
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.toList;
 
-import dev.millrace.base.ErrorCode;
-import dev.millrace.base.MillraceException;
-import dev.millrace.base.Text;
 import dev.millrace.client.operation.WorkflowOperations.WorkFolder;
 import dev.millrace.model.KeyHistory;
 import dev.millrace.model.KeyScope;
-import dev.millrace.model.Listed;
 import dev.millrace.model.ObjectKey;
+import dev.millrace.records.UncheckedVersionLookup;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// A snapshot of the folder in which some runs have worked, read without permission checks. Not
-/// thread-safe.
+/// The folder in which some runs have worked, read without permission checks. Its files are listed
+/// page by page on each use, because there can be millions. Not thread-safe.
 ///
 /// @param runs all recorded runs in exactly this folder
-/// @param histories in order of their keys: those of the links, of the files in work folders, and
-///   of all files that have changed since the first run began
 record RunFolder(
     KeyScope scope,
     List<StoredRun> runs,
     List<WorkFolder> workFolders,
     Map<String, List<WorkFolder>> workFoldersByAccount,
-    List<KeyHistory> histories,
+    UncheckedVersionLookup versions,
     Authorship authorship) {
-  private static final int MAX_KEYS = 500_000;
 
   static RunFolder read(RunDirectory directory, KeyScope scope) {
     List<StoredRun> runs = directory.runs().all().filter(it -> it.folder().equals(scope)).toList();
@@ -40,37 +34,20 @@ record RunFolder(
             .collect(
                 groupingBy(
                     StoredRun::account, collectingAndThen(toList(), RunFolder::workFoldersOf)));
-    long sinceMillis = runs.stream().mapToLong(StoredRun::startedMillis).min().orElse(0);
-    List<KeyHistory> histories =
-        directory
-            .runs()
-            .records()
-            .versions()
-            .histories(scope, Optional.empty())
-            .filter(it ->
-                it.newest().storedMillis() >= sinceMillis
-                    || it.newest().file().link()
-                    || isIntermediate(scope, workFolders, it.key().value()))
-            .limit(MAX_KEYS + 1L)
-            .toList();
-    if (histories.size() > MAX_KEYS) {
-      throw new MillraceException(
-          ErrorCode.TOO_LARGE,
-          "%s: more than %s files have changed in it since its first run: use a folder for each pipeline"
-              .formatted(Text.printable(scope.toString()), MAX_KEYS));
-    }
+    UncheckedVersionLookup versions = directory.runs().records().versions();
     var authorship =
-        new Authorship(directory, runs, histories.stream().flatMap(it -> it.entries().stream()));
-    return new RunFolder(scope, runs, workFolders, byAccount, histories, authorship);
+        new Authorship(
+            directory, runs, versions.list(scope, /* allVersions= */ true, Optional.empty()));
+    return new RunFolder(scope, runs, workFolders, byAccount, versions, authorship);
   }
 
   private static List<WorkFolder> workFoldersOf(List<StoredRun> runs) {
     return runs.stream().flatMap(run -> run.progress().workFolders().stream()).distinct().toList();
   }
 
-  /// The current versions, including links and folder markers.
-  Stream<Listed> current() {
-    return histories.stream().map(KeyHistory::newest).filter(it -> !it.deleteMarker());
+  /// The histories of all keys, in order.
+  Stream<KeyHistory> histories() {
+    return versions.histories(scope, Optional.empty());
   }
 
   /// Whether a key is that of an intermediate file, in a work folder of any of the runs.

@@ -27,12 +27,14 @@ record RunJobs(Catalog catalog) {
 
   /// A run's steps, oldest first.
   List<Job> of(StoredRun run) {
+    return newestFirst(run).toList().reversed();
+  }
+
+  Stream<Job> newestFirst(StoredRun run) {
     var before = new JobId(IdSource.lastOf(run.lastMillis() + MARGIN_MILLIS));
     return newestFirst(ownedBy(run.account()), Optional.of(before))
         .takeWhile(job -> IdSource.millis(job.id().value()) >= run.startedMillis() - MARGIN_MILLIS)
-        .filter(job -> isStepOf(run, job))
-        .toList()
-        .reversed();
+        .filter(job -> isStepOf(run, job));
   }
 
   /// The jobs that a caller may see, newest first.

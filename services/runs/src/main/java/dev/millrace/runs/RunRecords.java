@@ -5,6 +5,7 @@ import dev.millrace.base.Text;
 import dev.millrace.client.operation.MoveOperations;
 import dev.millrace.client.operation.MoveOperations.Effect;
 import dev.millrace.client.operation.WorkflowOperations.RunState;
+import dev.millrace.client.operation.WorkflowOperations.StepCounts;
 import dev.millrace.client.operation.WorkflowReportOperations.Change;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.KeyScope;
@@ -18,7 +19,6 @@ import dev.millrace.records.move.Move;
 import dev.millrace.records.move.MoveParticipant;
 import dev.millrace.wire.FeatureFormat;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -63,7 +63,7 @@ public final class RunRecords implements MoveParticipant {
         .filter(run -> records.versions().hasBucket(run.folder().bucket(), run.bucketId()));
   }
 
-  /// The runs whose buckets still exist, newest first.
+  /// The runs whose buckets still exist, in no particular order.
   Stream<StoredRun> all() {
     Map<Map.Entry<BucketName, Long>, Boolean> exists = new HashMap<>();
     return stored()
@@ -73,11 +73,9 @@ public final class RunRecords implements MoveParticipant {
                 bucket -> records.versions().hasBucket(bucket.getKey(), bucket.getValue())));
   }
 
-  /// All runs, including those of deleted buckets, newest first.
+  /// All runs, including those of deleted buckets. They are read page by page.
   Stream<StoredRun> stored() {
-    return records.stream(StoredRun.KIND, "")
-        .map(Row::value)
-        .sorted(Comparator.comparingLong(StoredRun::startedMillis).reversed());
+    return records.stream(StoredRun.KIND, "").map(Row::value);
   }
 
   /// The runs whose folder contains a file or folder, or lies inside it.
@@ -104,6 +102,32 @@ public final class RunRecords implements MoveParticipant {
             }));
   }
 
+  /// Gives a run that has stopped reporting an outcome, so that it can't continue.
+  ///
+  /// @param event completes `its folder was`
+  /// @return false if the run is still running, or running again
+  boolean endIfSilent(StoredRun run, String event) {
+    if (run.outcome().isPresent() || isRunning(run)) {
+      return run.outcome().isPresent();
+    }
+    StepCounts steps = StepTable.count(new RunJobs(catalog).of(run));
+    var notes =
+        List.of("the run stopped reporting, and can't continue because its folder was " + event);
+    update(
+        run.id(),
+        it ->
+            it.outcome().isPresent() || isRunning(it)
+                ? it
+                : it.with(
+                    new StoredRun.Outcome(
+                        it.state(clock.currentMillis()),
+                        it.lastMillis(),
+                        Optional.empty(),
+                        steps,
+                        notes)));
+    return find(run.id()).stream().allMatch(it -> it.outcome().isPresent());
+  }
+
   /// Deletes a run. Its record goes last, so that an interrupted removal can be repeated.
   void remove(StoredRun run) {
     RunLog.destroy(catalog, run, Long.MAX_VALUE);
@@ -117,15 +141,16 @@ public final class RunRecords implements MoveParticipant {
   /// Removes the traces of erased files and folders. A run whose whole folder is gone is removed.
   /// Another run in an affected folder loses its log, command and notes, which may quote the files.
   public void forgetErased(Set<KeyScope> erased) {
-    for (StoredRun run : stored().toList()) {
-      boolean whole = run.folder().withAncestors().stream().anyMatch(erased::contains);
-      if (whole && records.versions().isVacant(run.folder())) {
-        remove(run);
-      } else if (whole || erased.stream().anyMatch(run.folder()::covers)) {
-        RunLog.destroy(catalog, run, Long.MAX_VALUE);
-        update(run.id(), StoredRun::redacted);
-      }
-    }
+    stored()
+        .forEach(run -> {
+          boolean whole = run.folder().withAncestors().stream().anyMatch(erased::contains);
+          if (whole && records.versions().isVacant(run.folder())) {
+            remove(run);
+          } else if (whole || erased.stream().anyMatch(run.folder()::covers)) {
+            RunLog.destroy(catalog, run, Long.MAX_VALUE);
+            update(run.id(), StoredRun::redacted);
+          }
+        });
   }
 
   @Override
@@ -145,9 +170,11 @@ public final class RunRecords implements MoveParticipant {
   /// name.
   @Override
   public void finish(Move move) {
-    for (StoredRun run : all().filter(it -> !isRunning(it)).toList()) {
-      move.newNameOf(run.folder())
-          .ifPresent(folder -> update(run.id(), it -> it.movedTo(folder, bucketId(folder))));
+    for (StoredRun run : all().filter(it -> move.newNameOf(it.folder()).isPresent()).toList()) {
+      KeyScope folder = move.newNameOf(run.folder()).orElseThrow();
+      if (endIfSilent(run, "moved")) {
+        update(run.id(), it -> it.movedTo(folder, bucketId(folder)));
+      }
     }
   }
 

@@ -21,6 +21,7 @@ import dev.millrace.model.Job;
 import dev.millrace.model.KeyScope;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.records.audit.Audit;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -66,6 +67,7 @@ record RunReports(
     runs()
         .stored()
         .filter(it -> it.account().equals(caller.id()))
+        .sorted(Comparator.comparingLong(StoredRun::startedMillis).reversed())
         .skip(MAX_ACCOUNT_RUNS)
         .filter(it -> !runs().isRunning(it))
         .forEach(runs()::remove);
@@ -122,8 +124,10 @@ record RunReports(
               report.changes().isEmpty()
                   ? RunRecords.JOURNAL.delete(key)
                   : RunRecords.JOURNAL.put(key, new RunRecords.JournalPage(report.changes())));
+      // A cleanup may have ended the run meanwhile.
+      run = requireOwn(caller, report.id());
     }
-    return new Instructions(run.cancelRequested());
+    return new Instructions(run.cancelRequested() || run.outcome().isPresent());
   }
 
   private static void validate(Report report) {

@@ -13,16 +13,20 @@ import dev.millrace.client.operation.WorkflowOperations.Results;
 import dev.millrace.client.operation.WorkflowReportOperations;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.Job;
+import dev.millrace.model.KeyHistory;
 import dev.millrace.model.KeyPaths;
 import dev.millrace.model.KeyScope;
 import dev.millrace.model.Listed;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.StoredVersion;
 import dev.millrace.records.UncheckedVersionLookup;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -33,47 +37,111 @@ record RunResults(RunDirectory directory) {
 
   Results list(Caller caller, ResultFilter filter) {
     StoredRun run = directory.require(caller, filter.id());
-    BucketName bucket = run.folder().bucket();
+    int size = RunService.pageSize(filter.from(), filter.limit());
     RunFolder folder = RunFolder.read(directory, run.folder());
-    List<Result> all =
-        reportsFirst(
-            folder
-                .current()
-                .filter(
-                    it -> !it.folderMarker() && !("/" + folder.relative(it.key())).contains("/."))
-                .flatMap(file ->
-                    folder.authorship().of(file).stream()
-                        .filter(author -> author.startedMillis() <= run.startedMillis())
-                        .filter(author -> !folder.isIntermediateFor(author, file.key().value()))
-                        .map(author -> result(file, !author.id().equals(run.id()))))
-                .filter(
-                    it -> directory.permissions().may(caller, Right.READ, bucket, it.key().value()))
-                .toList());
-    Optional<String> parent =
-        all.isEmpty()
-            ? Optional.empty()
-            : Optional.of(KeyPaths.commonParent(all.stream().map(it -> it.key().value())));
-    List<String> paths =
-        all.stream()
-            .filter(it -> !it.link())
-            .map(it -> outermostPath(folder, parent.orElseThrow(), it.key().value()))
-            .distinct()
-            .toList();
+    var summary = new Summary(folder, size);
+    results(caller, folder, run).forEach(summary::add);
+    int skipped = filter.from() - summary.reports.size();
+    Stream<Result> others =
+        skipped <= 0
+            ? summary.firstOthers.stream()
+            : results(caller, folder, run).filter(it -> !it.report()).skip(skipped);
     return new Results(
-        RunService.page(all, filter.from(), filter.limit()),
-        all.size(),
-        (int) all.stream().filter(Result::report).count(),
-        all.stream().filter(it -> !it.link()).mapToLong(Result::sizeBytes).sum(),
-        parent.map(path -> new KeyScope(bucket, path)),
-        paths.size() <= MAX_PATHS ? paths : List.of());
+        Stream.concat(summariesFirst(summary.reports).skip(filter.from()), others)
+            .limit(size)
+            .toList(),
+        summary.total,
+        summary.reports.size(),
+        summary.sizeBytes,
+        summary.parent.map(path -> new KeyScope(run.folder().bucket(), path)),
+        summary.paths());
   }
 
-  /// Sorts the reports before the other files. A report on one sample has many neighbours or
-  /// namesakes, as `fastqc/a.html` and `qualimap/a/report.html` do. Those with the fewest come
-  /// first, so that a hundred samples don't bury `multiqc/multiqc_report.html`.
-  private static List<Result> reportsFirst(List<Result> files) {
-    List<String> reports =
-        files.stream().filter(Result::report).map(it -> it.key().value()).toList();
+  private Stream<Result> results(Caller caller, RunFolder folder, StoredRun run) {
+    BucketName bucket = run.folder().bucket();
+    return folder
+        .histories()
+        .filter(it ->
+            !it.key().value().endsWith("/") && !("/" + folder.relative(it.key())).contains("/."))
+        .flatMap(history -> result(folder, run, history).stream())
+        .filter(it -> directory.permissions().may(caller, Right.READ, bucket, it.key().value()));
+  }
+
+  /// Returns the version that a run left under a key, even if it has been replaced since, unless a
+  /// person has deleted the file.
+  private static Optional<Result> result(RunFolder folder, StoredRun run, KeyHistory history) {
+    for (Listed entry : history.entries()) {
+      Optional<StoredRun> author = folder.authorship().of(entry);
+      boolean replaced = !entry.equals(history.newest());
+      if (author.filter(it -> it.startedMillis() <= run.startedMillis()).isPresent()) {
+        return author
+            .filter(
+                it -> !entry.deleteMarker() && !folder.isIntermediateFor(it, entry.key().value()))
+            .map(it -> result(entry, !it.id().equals(run.id()), replaced));
+      }
+      // Someone else's change before the run ended hides the older versions.
+      if (entry.storedMillis() < run.lastMillis()
+          || (!replaced && entry.deleteMarker() && author.isEmpty())) {
+        break;
+      }
+    }
+    return Optional.empty();
+  }
+
+  /// The totals of a run's results. It holds the reports, but only one page of the other files.
+  private static final class Summary {
+    private final RunFolder folder;
+    private final int pageSize;
+    private final List<Result> reports = new ArrayList<>();
+    private final List<Result> firstOthers = new ArrayList<>();
+    private final Set<String> outermostPaths = new LinkedHashSet<>();
+
+    /// The deepest folder that holds all results.
+    private Optional<String> parent = Optional.empty();
+
+    private int total;
+    private long sizeBytes;
+    private boolean anyReplaced;
+
+    Summary(RunFolder folder, int pageSize) {
+      this.folder = folder;
+      this.pageSize = pageSize;
+    }
+
+    void add(Result file) {
+      String key = file.key().value();
+      total++;
+      anyReplaced |= file.replaced();
+      parent =
+          Optional.of(
+              KeyPaths.commonParent(Stream.of(key, parent.map(it -> it + "x").orElse(key))));
+      if (file.report()) {
+        reports.add(file);
+      } else if (firstOthers.size() < pageSize) {
+        firstOthers.add(file);
+      }
+      if (!file.link()) {
+        sizeBytes += file.sizeBytes();
+        if (outermostPaths.size() <= MAX_PATHS) {
+          outermostPaths.add(outermostPath(folder, key));
+        }
+      }
+    }
+
+    /// A path stands for the current files, so there is none if a result has been replaced.
+    List<String> paths() {
+      String deepest = parent.orElse("");
+      return anyReplaced || outermostPaths.size() > MAX_PATHS
+          ? List.of()
+          : outermostPaths.stream().map(it -> deepest.startsWith(it) ? deepest : it).toList();
+    }
+  }
+
+  /// Sorts reports. A report on one sample has many neighbours or namesakes, as `fastqc/a.html` and
+  /// `qualimap/a/report.html` do. Those with the fewest come first, so that a hundred samples don't
+  /// bury `multiqc/multiqc_report.html`.
+  private static Stream<Result> summariesFirst(List<Result> files) {
+    List<String> reports = files.stream().map(it -> it.key().value()).toList();
     Map<String, Long> byFolder = reports.stream().collect(groupingBy(KeyPaths::parent, counting()));
     Map<String, Long> byName = reports.stream().collect(groupingBy(KeyPaths::name, counting()));
     Comparator<Result> bySiblings =
@@ -81,21 +149,14 @@ record RunResults(RunDirectory directory) {
             Math.max(
                 byFolder.getOrDefault(KeyPaths.parent(it.key().value()), 0L),
                 byName.getOrDefault(KeyPaths.name(it.key().value()), 0L)));
-    return Stream.concat(
-            files.stream()
-                .filter(Result::report)
-                .sorted(bySiblings.thenComparingLong(RunResults::depth)),
-            files.stream().filter(it -> !it.report()))
-        .toList();
+    return files.stream().sorted(bySiblings.thenComparingLong(RunResults::depth));
   }
 
   /// Returns the outermost folder of results that contains a file, or else the file's own key.
-  ///
-  /// @param parent the deepest folder that holds all results
-  private static String outermostPath(RunFolder folder, String parent, String key) {
+  private static String outermostPath(RunFolder folder, String key) {
     int root = folder.scope().path().length();
-    int start = Math.max(root, parent.length() - 1);
-    for (int slash = key.indexOf('/', start); slash >= 0; slash = key.indexOf('/', slash + 1)) {
+
+    for (int slash = key.indexOf('/', root); slash >= 0; slash = key.indexOf('/', slash + 1)) {
       String path = key.substring(root, slash + 1);
       if (folder.workFolders().stream().noneMatch(work -> work.path().startsWith(path))) {
         return key.substring(0, slash + 1);
@@ -104,7 +165,7 @@ record RunResults(RunDirectory directory) {
     return key;
   }
 
-  private static Result result(Listed file, boolean earlier) {
+  private static Result result(Listed file, boolean earlier, boolean replaced) {
     return new Result(
         file.key(),
         file.version(),
@@ -112,7 +173,8 @@ record RunResults(RunDirectory directory) {
         file.createdMillis(),
         !file.file().link() && REPORT.matcher(file.key().value()).matches(),
         file.file().link(),
-        earlier);
+        earlier,
+        replaced);
   }
 
   private static long depth(Result result) {

@@ -112,14 +112,17 @@ public final class RunService {
   ///
   /// @param limit 0 for the maximum
   static <T> List<T> page(List<T> all, int from, int limit) {
+    int size = pageSize(from, limit);
+    return all.stream().skip(from).limit(size).toList();
+  }
+
+  /// Validates a request for a page, and returns how many entries the page may have.
+  static int pageSize(int from, int limit) {
     if (from < 0 || limit < 0 || limit > WorkflowOperations.MAX_PAGE_ENTRIES) {
       throw MillraceException.invalid(
           "page: 'from' or 'limit' is out of range: use a limit of 0 to "
               + WorkflowOperations.MAX_PAGE_ENTRIES);
     }
-    return all.stream()
-        .skip(from)
-        .limit(limit == 0 ? WorkflowOperations.MAX_PAGE_ENTRIES : limit)
-        .toList();
+    return limit == 0 ? WorkflowOperations.MAX_PAGE_ENTRIES : limit;
   }
 }

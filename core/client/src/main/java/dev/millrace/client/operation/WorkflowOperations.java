@@ -28,7 +28,7 @@ public final class WorkflowOperations {
     FAILED,
     CANCELLED,
     /// The `millrace workflow` command was killed, or has stopped reporting. The run continues if
-    /// the command reports again.
+    /// the command reports again, unless its folder has been cleaned up or moved.
     INTERRUPTED,
     /// Only the run's steps are known, as for a run that release 0.7.0 started.
     UNKNOWN
@@ -229,12 +229,14 @@ public final class WorkflowOperations {
   /// @param limit at most [#MAX_PAGE_ENTRIES], or 0 for that many
   public record ResultFilter(String id, int from, int limit) {}
 
-  /// A current file that a run created outside the engine's own folders.
+  /// A file that a run created outside the engine's own folders.
   ///
   /// @param report whether it is an HTML or PDF file
   /// @param link whether it is still a symbolic link, which has no content to download
   /// @param earlier whether an earlier run in the folder created it. A resumed run doesn't write
-  ///   the results of finished steps again
+  ///   the results of finished steps again, but the file may also be left over from other inputs
+  /// @param replaced whether `version` is no longer the current one, because a later run or a
+  ///   person has replaced it
   public record Result(
       ObjectKey key,
       VersionId version,
@@ -242,7 +244,21 @@ public final class WorkflowOperations {
       long createdMillis,
       boolean report,
       boolean link,
-      boolean earlier) {}
+      boolean earlier,
+      boolean replaced) {
+
+    /// Creates a result that is the current version of its file.
+    public Result(
+        ObjectKey key,
+        VersionId version,
+        long sizeBytes,
+        long createdMillis,
+        boolean report,
+        boolean link,
+        boolean earlier) {
+      this(key, version, sizeBytes, createdMillis, report, link, earlier, /* replaced= */ false);
+    }
+  }
 
   /// A page of results: first the reports, with summaries before the reports on single samples, and
   /// then the other files by name. The other fields describe all results.
@@ -250,7 +266,8 @@ public final class WorkflowOperations {
   /// @param folder the deepest folder that holds all results
   /// @param paths the folders and files that together hold all results that aren't links, for
   ///   downloading or sharing them. They never include the run's whole folder or a work folder,
-  ///   whose scripts and logs may hold secrets. The list is empty if it would exceed 100 paths
+  ///   whose scripts and logs may hold secrets. The list is empty if it would exceed 100 paths, or
+  ///   if a result has been replaced
   public record Results(
       List<Result> files,
       int total,

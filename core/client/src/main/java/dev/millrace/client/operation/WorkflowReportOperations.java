@@ -27,6 +27,10 @@ public final class WorkflowReportOperations {
   /// step's name is that of a task, and so may be shown to others, unlike a command.
   public static final String PROCESS_VARIABLE = "MILLRACE_PROCESS";
 
+  /// The subfolder of a run's folder that holds *pins*: links that stand for links on the PC, and
+  /// keep a cleanup from deleting their targets. [#REPLACE_LINKS] leaves them alone.
+  public static final String PIN_FOLDER = ".linked-from-pc/";
+
   /// A new run. It requires permission to write in the folder.
   ///
   /// @param id what the run's steps have as their `run`
@@ -47,7 +51,8 @@ public final class WorkflowReportOperations {
   /// A version or delete marker that the engine has created.
   ///
   /// @param source the version that it replaces, if the engine only renamed a file or changed its
-  ///   attributes. The run then counts as its creator only if a run created the source
+  ///   attributes. The run then counts as its creator only if a run created the source. The delete
+  ///   marker of a temporary output names the deleted version in the same way
   public record Change(VersionId version, Optional<VersionId> source) {}
 
   /// What has happened since the previous report. An empty report is a heartbeat.
@@ -63,6 +68,8 @@ public final class WorkflowReportOperations {
       Optional<String> engineVersion) {}
 
   /// The response to a report.
+  ///
+  /// @param cancel whether the engine must stop, because the run was cancelled or has been ended
   public record Instructions(boolean cancel) {}
 
   /// A request to replace the links that runs published in the folder with copies of their targets.

@@ -31,6 +31,7 @@ import dev.millrace.mount.MountPoint;
 import dev.millrace.workflow.ClusterSize;
 import dev.millrace.workflow.EngineCommand;
 import dev.millrace.workflow.JournalingFiles;
+import dev.millrace.workflow.RunLease;
 import dev.millrace.workflow.RunRecorder;
 import dev.millrace.workflow.RunSettings;
 import dev.millrace.workflow.StandIns;
@@ -120,6 +121,10 @@ public final class WorkflowCommand implements Command {
     if (session.json()) {
       throw new UsageException("--json can't be used, because the engine owns standard output");
     }
+    if (new EngineCommand(command).engine().equals("nextflow") && command.contains("-bg")) {
+      throw new UsageException(
+          "nextflow -bg: the folder is only mounted while this command runs: remove -bg, and start the whole command with 'nohup millrace workflow … &'");
+    }
     RunSettings run = settings(arguments, command.getFirst(), session);
     Path state = stateFolder(stored, session);
     var journal = new JournalingFiles(session.files(), stored.path(), workFolders(arguments));
@@ -156,7 +161,12 @@ public final class WorkflowCommand implements Command {
         var recorder =
             new RunRecorder(host, standIns, journal, describe(run, command, folder, arguments));
         runMounted(
-            new WorkflowRun(host, run, folder, standIns), recorder, command, folder, run, session);
+            new WorkflowRun(host, run, folder, standIns, journal),
+            recorder,
+            command,
+            folder,
+            run,
+            session);
       }
     } catch (IOException e) {
       throw new MillraceException(
@@ -199,10 +209,18 @@ public final class WorkflowCommand implements Command {
         Waits.pause("workflow", Duration.ofMillis(10));
       }
       tree.treeSync().storeOpenFiles(/* maxBytes= */ Long.MAX_VALUE, /* pathFilter= */ _ -> true);
-      for (String lost : tree.unsavedFileNames()) {
-        session.report(ErrorCode.IO_ERROR, lost + ": its changes were not saved: write it again");
+      List<String> problems = new ArrayList<>();
+      // Once the lease is lost, nothing can be stored or copied, and only that is reported.
+      if (!recorder.hasLostLease()) {
+        tree.unsavedFileNames()
+            .forEach(it -> problems.add(it + ": its changes were not saved: write it again"));
+        problems.addAll(engine.finish());
       }
-      recorder.finish(engine.outcome(), Optional.of(engine.exitStatus()), tree.unsavedFileNames());
+      problems.forEach(problem -> session.report(ErrorCode.IO_ERROR, problem));
+      recorder.finish(engine.outcome(), Optional.of(engine.exitStatus()), problems);
+    }
+    if (recorder.hasLostLease()) {
+      throw RunLease.lostError();
     }
     session.printNotice(summary(workflow, run));
     if (recorder.isRecording()) {

@@ -173,7 +173,7 @@ public final class RunsCommand implements Command {
               .filter(Result::report)
               .forEach(it ->
                   session.field(
-                      "report", Printable.of("mr://" + folder.bucket() + "/" + it.key())));
+                      "report", Printable.of("mr://" + folder.bucket() + "/" + name(it))));
         });
     Optional.of(
             session.call(
@@ -251,11 +251,17 @@ public final class RunsCommand implements Command {
     session.list(
         all(from ->
             session.call(WorkflowOperations.LIST_RESULTS, new ResultFilter(id, from, 0)).files()),
-        new Table(">SIZE", "CREATED", "FILE"),
+        new Table(">SIZE", "CREATED", "FROM", "FILE"),
         file ->
             List.of(
                 file.link() ? "link" : ByteUnits.format(file.sizeBytes()),
                 session.time(file.createdMillis()),
-                file.key()));
+                file.earlier() ? "earlier run" : "this run",
+                name(file)));
+  }
+
+  /// A result's key, with its version if that is no longer the current one.
+  private static String name(Result file) {
+    return file.key() + (file.replaced() ? "@" + file.version() : "");
   }
 }

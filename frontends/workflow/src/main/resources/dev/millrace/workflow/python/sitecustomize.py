@@ -36,6 +36,27 @@ def report_local_step(event: str, arguments: "tuple[Any, ...]") -> None:
             subprocess.call(["millrace-local-step", *words], stdin=subprocess.DEVNULL)
 
 
+def keep_logs_private(pattern: str) -> None:
+    """Makes each log whose path matches a link to a private file on this PC, because others can read the folder."""
+    folder = os.environ.get("MILLRACE_WORKFLOW_LOGS", "")
+    if not os.path.isdir(folder):
+        return
+    handler = importlib.import_module("logging").FileHandler
+    original = handler._open
+
+    def open_privately(self: Any) -> Any:
+        path = self.baseFilename
+        is_stored = path.startswith(os.environ.get("MILLRACE_SNAKEMAKE_MOUNT", "") + "/")
+        if is_stored and importlib.import_module("re").search(pattern, path) and not os.path.lexists(path):
+            run = os.environ.get("MILLRACE_WORKFLOW_RUN", "")
+            descriptor, private = importlib.import_module("tempfile").mkstemp(".log", run + "-", folder)
+            os.close(descriptor)
+            os.symlink(private, path)
+        return original(self)
+
+    handler._open = open_privately
+
+
 class SnakemakeFinder:
     """An import hook that finds nothing, and adds the package `millrace_snakemake` when Snakemake is imported."""
 
@@ -44,6 +65,7 @@ class SnakemakeFinder:
     def find_spec(self, name: str, *_: Any) -> None:
         if name == "snakemake" and not self.installed:
             self.installed = True
+            keep_logs_private(r"/\.snakemake/log/[^/]+$")
             sys.path.append(str(Path(__file__).parent / "snakemake-hooks"))
             importlib.import_module("millrace_snakemake").install()
 
@@ -64,3 +86,4 @@ if sys.version_info[:2] >= (3, 7):  # noqa: UP036 - a rule may use an older Pyth
 if Path(getattr(sys, "argv", [""])[0]).name in ENGINES:
     report_cluster(int(os.environ["MILLRACE_WORKFLOW_CORES"]), int(os.environ["MILLRACE_WORKFLOW_MEMORY"]))
     sys.addaudithook(report_local_step)
+    keep_logs_private(r"/(workflow|task)\.log(\.json)?$")

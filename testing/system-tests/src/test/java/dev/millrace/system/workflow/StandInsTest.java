@@ -261,7 +261,8 @@ final class StandInsTest {
   void enginesThatAScriptStartsGetTheirSettings() throws Exception {
     Path tools = Files.createDirectory(work.resolve("engines"));
     Files.writeString(
-        tools.resolve("nextflow"), "#!/bin/sh\ngrep -c 'scratch = false' \"$2\"; echo \"$3\"\n");
+        tools.resolve("nextflow"),
+        "#!/bin/sh\ngrep -c 'scratch = false' \"$2\"; shift $(($# - 1)); echo \"$1\"\n");
     Files.writeString(
         tools.resolve("snakemake"),
         "#!/usr/bin/python3 -E\nimport sys\nprint(any('/workflows/' in folder for folder in sys.path_importer_cache))\n");
@@ -403,6 +404,71 @@ final class StandInsTest {
     assertThat(pc.run("runs", "clean", run).err()).contains("--yes");
     assertThat(ok(pc.run("runs", "clean", run, "--yes"))).contains("  temp\n", "deleted 3 files");
     assertThat(ok(pc.run("cat", "anna/recorded/results/table")).lines()).hasSize(1000);
+  }
+
+  /// Runs a command with a shell script as `nextflow`, in which `$log` is the value of `-log`.
+  private Cli.Result withNextflow(String script, String... words) throws Exception {
+    Path tools = Files.createTempDirectory(work, "tools");
+    Files.writeString(
+        tools.resolve("nextflow"),
+        "#!/bin/bash\nwhile [ $1 != -log ]; do shift; done; log=$2\n" + script);
+    assertThat(tools.resolve("nextflow").toFile().setExecutable(true)).isTrue();
+    Map<String, String> variables = new HashMap<>(variables());
+    variables.put("PATH", tools + ":" + OutsideTools.offlinePath());
+    return pc.run(variables, words);
+  }
+
+  @Test
+  void resultsThatArePublishedOnThePcOutlastACrashAndTheCleanup() throws Exception {
+    String crash =
+        """
+        task=$PWD/work/ab/$(printf %030d 0); mkdir -p "$task/dir" "$LOCAL/out"; : > "$task/.command.run"
+        echo 1 > "$task/a b"; echo 2 > "$task/dir/c"
+        for name in 'a b' dir; do
+          echo "TRACE PublishDir - publishing file: $task/$name -[SYMLINK]-> $LOCAL/out/$name" >> "$log"
+          ln -s "$task/$name" "$LOCAL/out/"
+        done
+        until [ "$(ls .linked-from-pc | wc -l)" = 2 ]; do sleep 0.2; done 2> /dev/null
+        echo "$MILLRACE_WORKFLOW_RUN" > "$LOCAL/crashed"; sleep 3; kill -9 $PPID
+        """;
+    withNextflow(crash, "workflow", "anna/outdir", "--", "nextflow", "run");
+    String crashed = Files.readString(work.resolve("crashed")).strip();
+    Await.until(
+        "the end", () -> ok(pc.run("runs", "show", crashed)), it -> it.contains("interrupted"));
+    assertThat(ok(pc.run("runs", "clean", crashed, "--yes"))).contains("that links still need");
+
+    ok(withNextflow("ls -a", words("outdir", "nextflow run")));
+    assertThat(ok(pc.run("runs", "clean", crashed, "--yes")))
+        .doesNotContain("that links still need");
+    assertThat(work.resolve("out/a b")).content().isEqualTo("1\n");
+    assertThat(work.resolve("out/dir/c")).content().isEqualTo("2\n");
+  }
+
+  @Test
+  void anEngineInTheBackgroundIsNoSuccess() throws Exception {
+    assertThat(withNextflow("", "workflow", "anna/bg", "--", "nextflow", "-bg", "run").err())
+        .contains("remove -bg");
+
+    Cli.Result result =
+        withNextflow("sleep 600; :", words("bg", "nextflow run > /dev/null 2>&1 &"));
+    assertThat(result.status()).isOne();
+    assertThat(ok(pc.run("runs", "ls", "anna/bg"))).contains("failed").doesNotContain("succeeded");
+  }
+
+  @Test
+  @Tag("needs:python3")
+  void theLogFilesOfEnginesStayOnThePc() throws Exception {
+    String engines =
+        """
+        echo hidden > "$log"; mkdir -p .snakemake/log; : > "$LOCAL/snakemake.py"
+        echo 'import logging, snakemake, sys; logging.basicConfig(filename=sys.argv[1]); logging.error("hidden")' > "$LOCAL/e.py"
+        /usr/bin/python3 "$LOCAL/e.py" .snakemake/log/1.log; /usr/bin/python3 "$LOCAL/e.py" own.log
+        cat .snakemake/log/1.log
+        """;
+    assertThat(ok(withNextflow(engines, words("logs", "nextflow run")))).contains("hidden");
+    assertThat(pc.run("cat", "anna/logs/.snakemake/log/1.log").out()).doesNotContain("hidden");
+    assertThat(ok(pc.run("cat", "anna/logs/own.log"))).contains("hidden");
+    assertThat(ok(pc.run("ls", "anna/logs/"))).doesNotContain("nextflow");
   }
 
   @Test

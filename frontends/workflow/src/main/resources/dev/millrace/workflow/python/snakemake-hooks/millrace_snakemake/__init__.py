@@ -18,8 +18,10 @@ import functools
 import importlib
 import os
 import re
+import subprocess
 import sys
 import threading
+import time
 from collections.abc import Callable
 from typing import Any
 
@@ -105,6 +107,7 @@ def adapt(options: Any) -> None:
 
         sources.record()
         submit.adapt(options)
+        declare_temporary_outputs()
 
 
 def is_main(options: Any) -> bool:
@@ -132,6 +135,22 @@ def abandon_snakefile_threads() -> None:
         if parsing:
             thread.daemon = True
         original(thread)
+
+
+@once
+def declare_temporary_outputs() -> None:
+    """Tells Millrace when this run deletes a `temp()` output of an earlier one, so that a cleanup can free it."""
+    started = time.time()
+    original = module("io")._IOFile.remove
+
+    def remove(file: Any, *arguments: Any, **options: Any) -> Any:
+        # `handle_temp` may hold the file as another job's input, which lacks the flag.
+        is_temporary = sys._getframe(1).f_code.co_name == "handle_temp" or module("io").is_flagged(file, "temp")
+        if is_temporary and os.path.lexists(file) and os.lstat(file).st_mtime < started:
+            subprocess.call(["millrace-temporary", os.path.abspath(file)], stdin=subprocess.DEVNULL)
+        return original(file, *arguments, **options)
+
+    module("io")._IOFile.remove = remove
 
 
 def unescape_wildcards(targets: list[Any]) -> None:
