@@ -474,6 +474,19 @@ def test_the_advice_after_an_output_conflict_works_for_a_call(mr: millrace.Clien
     assert contents(mr, place) == {"a": "new"}
 
 
+def test_a_call_replaces_a_written_file_only_on_request(mr: millrace.Client, place: str) -> None:
+    def save() -> None:
+        Path("a").write_text("new")
+
+    mr.put(b"mine", f"{place}a")
+    with mr.executor(output=place) as executor:
+        assert "replace=True" in str(executor.submit(save).exception())
+    assert contents(mr, place) == {"a": "mine"}
+    with mr.executor(output=place, replace=True) as executor:
+        executor.submit(save).result()
+    assert contents(mr, place) == {"a": "new"}
+
+
 def test_each_output_of_a_resumed_map_comes_from_its_own_input(mr: millrace.Client, place: str) -> None:
     paths = [millrace.StoredPath(*mr.put(name.encode(), f"{place}in/{name}")) for name in ("a", "bb")]
     with mr.executor(output=f"{place}out") as executor:

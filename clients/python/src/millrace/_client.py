@@ -376,18 +376,20 @@ class Client:
         max_output: int | str | None = None,
         logs: bool = False,
         no_clobber: bool = False,
+        replace: bool = False,
     ) -> Executor:
         """A `concurrent.futures.Executor` whose calls run on the workers.
 
         `environment` is a name of `millrace environments`, or BUCKET/KEY. It must have this version of Python.
         Files that a successful call writes to its working directory are stored in the folder `output`.
-        With `no_clobber`, a call fails instead of replacing a file there, even one that is saved while it runs.
+        They replace only files that your executors wrote: any file with `replace`, and none with `no_clobber`.
         With `logs`, what the calls print is copied to standard error while they run.
         The other arguments are the limits of a call.
         """
         program = _given(environmentArchive=environment and _programs.environment(self._http, environment))
         limits = _limits(memory, seconds, cores, scratch, processes, max_output)
-        options: dict[str, Any] = {"limits": limits, **_set(overwrite=no_clobber and "never")}
+        overwrite = "never" if no_clobber else replace and "always"
+        options: dict[str, Any] = {"limits": limits, **_set(overwrite=overwrite)}
         settings: dict[str, Any] = {"program": program, "options": options}
         if output is not None:
             place = Name.parse(output).child("")
@@ -396,8 +398,8 @@ class Client:
             program |= {"files": True, "callGroup": uuid.uuid4().hex}
             settings["output"] = {"outputBucket": place.bucket, "outputKey": place.key, "needsRelease0.6": True}
             settings["output"] |= _set(**{"needsRelease0.7": no_clobber})
-        elif no_clobber:
-            raise ValueError("no_clobber protects the files in an output folder: add output=")
+        elif overwrite:
+            raise ValueError("no_clobber and replace apply to the files in an output folder: add output=")
         return Executor(lambda: Scheduler(self._stores.get(), settings, logs))
 
     def maps(self) -> list[_executor.Map]:

@@ -34,6 +34,16 @@ public final class DataFolders {
 
   private final LruMap<Path, Optional<Found>> cache = new LruMap<>(CACHED_FOLDERS);
 
+  private final BindMounts mounts;
+
+  public DataFolders() {
+    this(BindMounts.OF_THIS_PROCESS);
+  }
+
+  DataFolders(BindMounts mounts) {
+    this.mounts = mounts;
+  }
+
   /// A data folder that was found.
   ///
   /// @param kind `home`, `disk` or `catalog`
@@ -84,10 +94,25 @@ public final class DataFolders {
   }
 
   /// Finds a data folder that is or contains this path, either as written or after resolving
-  /// symbolic links. The path need not exist.
+  /// symbolic links and bind mounts. The path need not exist.
   public Optional<Found> findEnclosing(Path path) {
     Path absolute = path.toAbsolutePath();
-    return findInAncestors(resolveLinks(absolute)).or(() -> findInAncestors(absolute.normalize()));
+    Path real = resolveLinks(absolute);
+    return findInAncestors(real)
+        .or(() -> findInAncestors(absolute.normalize()))
+        .or(() -> findBehindMounts(real));
+  }
+
+  private Optional<Found> findBehindMounts(Path real) {
+    for (Path folder = real; folder != null; folder = folder.getParent()) {
+      for (Path source : mounts.sourcesOf(folder)) {
+        Optional<Found> found = findInAncestors(source);
+        if (found.isPresent()) {
+          return found;
+        }
+      }
+    }
+    return Optional.empty();
   }
 
   private Optional<Found> findInAncestors(Path path) {

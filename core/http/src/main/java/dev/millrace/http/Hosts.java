@@ -29,6 +29,16 @@ public final class Hosts {
         || literal(host).filter(InetAddress::isLoopbackAddress).isPresent();
   }
 
+  /// Whether an address can't be reached from the Internet.
+  public static boolean isPrivate(InetAddress address) {
+    byte[] bytes = address.getAddress();
+    boolean uniqueLocal = bytes.length == 16 && (bytes[0] & 0xfe) == 0xfc; // RFC 4193
+    return address.isLoopbackAddress()
+        || address.isSiteLocalAddress()
+        || address.isLinkLocalAddress()
+        || uniqueLocal;
+  }
+
   /// Whether a URL's host is loopback, so that it refers to whichever machine opens it.
   public static boolean isLoopbackUrl(String url) {
     return Url.parse(url).filter(it -> isLoopback(it.host())).isPresent();

@@ -174,7 +174,7 @@ public final class LocalTree extends LookaheadIterator<LocalTree.Found> {
     if (homeIdentity.isPresent() && homeIdentity.get().equals(folder.identity())) {
       return new Found.Reserved(folder.prefix(), folder.path(), "Millrace's own folder");
     }
-    Optional<DataFolders.Found> dataFolder = DataFolders.at(folder.path());
+    Optional<DataFolders.Found> dataFolder = dataFolders.findEnclosing(folder.path());
     if (dataFolder.isPresent()) {
       return new Found.Reserved(
           folder.prefix(), folder.path(), "a Millrace " + dataFolder.get().kind());

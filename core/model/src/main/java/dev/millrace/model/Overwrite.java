@@ -130,7 +130,7 @@ public record Overwrite(Mode mode, Optional<Long> cutoff, Optional<JobId> rerunO
                 singleFile ? "that file" : "those files",
                 // A rule's job has this mode too, but no such option.
                 mode == Mode.GENERATED && rerunOf.isPresent()
-                    ? ", or use 'millrace run' with --replace"
+                    ? ", or start a new job with --replace"
                     : ""));
   }
 

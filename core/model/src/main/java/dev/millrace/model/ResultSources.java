@@ -1,6 +1,7 @@
 package dev.millrace.model;
 
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /// Compares the input of an existing result with that of a new one. By default, a result in an
@@ -12,13 +13,22 @@ public final class ResultSources {
   /// from the same local path, are one version that was moved, or have the same content.
   ///
   /// @param contents looks up a version's content, which is absent if it no longer exists
+  /// @param movedAway whether the earlier input now has another name, so that a file under its old
+  ///   name is a different one
   public static boolean isSame(
-      ObjectRef earlier, ObjectRef next, Function<ObjectRef, Optional<ContentTag>> contents) {
-    return (earlier.bucket().equals(next.bucket()) && earlier.key().equals(next.key()))
-        || presentAndEqual(localPath(earlier), localPath(next))
-        || presentAndEqual(
+      ObjectRef earlier,
+      ObjectRef next,
+      Function<ObjectRef, Optional<ContentTag>> contents,
+      BooleanSupplier movedAway) {
+    return presentAndEqual(
             earlier.version().filter(id -> !id.equals(VersionId.NULL)), next.version())
+        || (name(earlier).equals(name(next)) && !movedAway.getAsBoolean())
         || presentAndEqual(contents.apply(earlier), contents.apply(next));
+  }
+
+  /// Identifies an input by its local path if it was uploaded, and otherwise by its stored name.
+  public static String name(ObjectRef input) {
+    return localPath(input).orElseGet(() -> input.bucket() + "/" + input.key());
   }
 
   /// Returns the original path of an uploaded local file, or empty for any other input. Uploads are

@@ -12,15 +12,18 @@ import dev.millrace.model.JobInfo;
 import dev.millrace.model.JobOwner;
 import dev.millrace.model.JobSpec;
 import dev.millrace.model.JobVersions;
+import dev.millrace.model.KeyScope;
 import dev.millrace.model.ListPage;
 import dev.millrace.model.ListRequest;
 import dev.millrace.model.Listed;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.OutputSourceMetadata;
+import dev.millrace.model.ResultSources;
 import dev.millrace.model.StoredVersion;
 import dev.millrace.model.catalog.CatalogCommand.PublishedFile;
 import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.catalog.MoveRecord;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -238,6 +241,20 @@ public record OutputFolder(
     return unlessRemoved(new CatalogQuery.GetVersion(ref))
         .filter(StoredVersion.class::isInstance)
         .map(StoredVersion.class::cast);
+  }
+
+  /// Whether the file that a job read at the time `millis` has since been given a name that isn't
+  /// among the inputs of the new job, so that this job won't produce its result again.
+  ///
+  /// @param inputNames the [ResultSources#name] of each input of the new job
+  public boolean hasMovedAway(ObjectRef input, long millis, Set<String> inputNames) {
+    return MoveRecord.movedSince(
+            catalog::query,
+            KeyScope.of(input.bucket(), input.key()),
+            millis,
+            it -> version(ObjectRef.current(it.bucket(), new ObjectKey(it.path()))).isPresent())
+        .filter(it -> !inputNames.contains(it.toString()))
+        .isPresent();
   }
 
   public Optional<Job> job(JobId id) {

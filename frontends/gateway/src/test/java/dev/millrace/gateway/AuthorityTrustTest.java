@@ -13,8 +13,10 @@ import dev.millrace.http.HttpServer;
 import dev.millrace.http.Response;
 import dev.millrace.http.tls.SelfSignedCertificateStore;
 import dev.millrace.http.tls.ServerCertificates;
+import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -79,6 +81,19 @@ class AuthorityTrustTest {
         .hasMessageContaining("does not support HTTPS");
     assertThat(received).containsExactly("http", "https", "https");
     assertThat(warnings).hasSize(1);
+  }
+
+  @Test
+  void aMemberThatIsNoGatewayNeverGetsTheToken() throws IOException {
+    callAndStop(gateway(Optional.of("ours"), token));
+    Path proven = temp.resolve("proven-gateways");
+    assertThat(proven).isNotEmptyFile();
+    // The certificate now stands for one that the authority has issued to another member.
+    Files.delete(proven);
+
+    assertThatThrownBy(() -> callAndStop(gateway(Optional.of("ours"), BearerToken.random())))
+        .hasMessageContaining("can't prove that it is a gateway");
+    assertThat(received).containsExactly("https");
   }
 
   @Test

@@ -45,7 +45,7 @@ final class FakePlans implements Plans {
               FileAttributes.Kind.FILE, Optional.of(Instant.EPOCH), Optional.of(0644), true),
           Optional.of(new Shortfall(5, 6, "a node is lost", true)),
           ObjectDetails.NONE,
-          false,
+          /* nullVersion= */ true,
           Optional.empty());
 
   private static final Bytes KEY = Bytes.copyOf(new byte[32]);

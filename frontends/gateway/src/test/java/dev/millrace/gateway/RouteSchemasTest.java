@@ -21,6 +21,7 @@ import dev.millrace.client.operation.UploadOperations.Upload;
 import dev.millrace.gateway.schema.FileSchemas;
 import dev.millrace.gateway.schema.JsonSchemas;
 import dev.millrace.model.BucketName;
+import dev.millrace.model.BucketSettings;
 import dev.millrace.model.ChunkPosition;
 import dev.millrace.model.JobFiles;
 import dev.millrace.model.JobId;
@@ -36,6 +37,7 @@ import dev.millrace.model.StepResult;
 import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.VolunteerWork;
 import dev.millrace.model.catalog.CatalogCommand;
+import dev.millrace.model.catalog.ObjectCommand;
 import dev.millrace.model.task.JobHistory;
 import dev.millrace.model.task.ResourceUsage;
 import dev.millrace.testkit.RandomJobs;
@@ -97,6 +99,7 @@ final class RouteSchemasTest {
   void everyRouteTakesAndAnswersExactlyWhatItDeclares() throws Exception {
     try (var api = new DescribedApi(fake)) {
       callFiles(api);
+      callWithSuspendedVersioning(api);
       callTransfers(api);
       callUploads(api);
       callSql(api);
@@ -159,6 +162,23 @@ final class RouteSchemasTest {
     api.call("GET /list/data");
     api.call("GET /list/data?versions=true&limit=2");
     api.call("DELETE /objects/data?key=a&version=" + version);
+  }
+
+  private void callWithSuspendedVersioning(DescribedApi api) throws Exception {
+    fake.catalog.execute(
+        new ObjectCommand.MakeBucket(
+            new BucketName("paused"),
+            new StoragePolicy.Replicated(1),
+            BucketSettings.VERSIONED.with(BucketSettings.Versioning.SUSPENDED)));
+    String version = api.call("PUT /objects/paused?key=a text").get("version").asText();
+    api.call("GET /stat/paused?key=a");
+    api.call("GET /list/paused");
+    api.call("GET /versions/paused?key=a");
+    api.call(
+        json("POST /copy {'source':{'bucket':'paused','key':'a'},'bucket':'paused','key':'b'}"));
+    api.call("POST /restore/paused?key=a&version=" + version + "&current=" + version);
+    api.call("DELETE /objects/paused?key=a");
+    api.call("GET /versions/paused?key=a");
   }
 
   private void callTransfers(DescribedApi api) throws Exception {

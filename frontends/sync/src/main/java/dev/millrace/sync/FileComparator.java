@@ -13,6 +13,7 @@ import dev.millrace.model.BucketName;
 import dev.millrace.model.ByteRange;
 import dev.millrace.model.ContentTag;
 import dev.millrace.model.Listed;
+import dev.millrace.model.ObjectRef;
 import java.io.OutputStream;
 import java.nio.file.Path;
 import java.security.DigestOutputStream;
@@ -20,6 +21,7 @@ import java.security.MessageDigest;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /// Decides whether a folder transfer replaces a file that exists on both sides. Thread-safe.
@@ -29,10 +31,11 @@ import java.util.function.Consumer;
 /// the time while changing the content, so the local change time is compared with the time at which
 /// the version was stored.
 ///
+/// @param content writes the bytes of a stored version
 /// @param verified absent if every file of equal size is to be read
 /// @param overwrite whether a newer target is replaced like any other
 public record FileComparator(
-    Files files,
+    BiConsumer<ObjectRef, OutputStream> content,
     Optional<VerifiedFiles> verified,
     boolean overwrite,
     StopSignal stop,
@@ -47,6 +50,15 @@ public record FileComparator(
     TO_REPLACE,
     /// It differs and is newer, so it must be kept.
     NEWER
+  }
+
+  public FileComparator(
+      Files files,
+      Optional<VerifiedFiles> verified,
+      boolean overwrite,
+      StopSignal stop,
+      Clock clock) {
+    this((ref, sink) -> files.get(ref, ByteRange.whole(), sink), verified, overwrite, stop, clock);
   }
 
   /// Compares the stored file that an upload would replace.
@@ -114,9 +126,7 @@ public record FileComparator(
   private String storedMd5(BucketName bucket, Listed stored) {
     MessageDigest digest = Digests.md5();
     var sink = new DigestOutputStream(OutputStream.nullOutputStream(), digest);
-    var _ =
-        files.get(
-            stored.in(bucket), ByteRange.whole(), new WatchedOutput("digest", sink, stop, _ -> {}));
+    content.accept(stored.in(bucket), new WatchedOutput("digest", sink, stop, _ -> {}));
     return Text.hex(digest.digest());
   }
 

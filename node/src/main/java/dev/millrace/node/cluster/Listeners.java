@@ -128,13 +128,7 @@ public record Listeners(String bind, String apiBind, Addresses addresses) {
 
   /// Whether the address may be reachable from the Internet.
   public boolean isPublic() {
-    InetAddress address = resolve(addresses.host());
-    byte[] bytes = address.getAddress();
-    boolean uniqueLocal = bytes.length == 16 && (bytes[0] & 0xfe) == 0xfc; // RFC 4193
-    return !(address.isLoopbackAddress()
-        || address.isSiteLocalAddress()
-        || address.isLinkLocalAddress()
-        || uniqueLocal);
+    return !Hosts.isPrivate(resolve(addresses.host()));
   }
 
   /// Chooses the node's ports, one after another.

@@ -16,6 +16,7 @@ import dev.millrace.client.operation.MinioUserOperations;
 import dev.millrace.client.operation.Operation;
 import dev.millrace.model.BucketName;
 import dev.millrace.node.HomeAccess;
+import dev.millrace.node.backup.BackupShell;
 import dev.millrace.node.fixture.Lab;
 import dev.millrace.node.fixture.Terminals;
 import dev.millrace.node.s3.AbstractS3LabTest;
@@ -34,6 +35,7 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -187,6 +189,50 @@ final class MinioUsersTest extends AbstractS3LabTest {
     run(0, "users disable parent");
     assertThat(importing(1)).contains("revoke-key minioadmin rooted", "stays disabled");
     assertThat(outcome(key("parent"), "GET /lab/open")).isEqualTo(UNKNOWN);
+  }
+
+  @Test
+  void importingAgainUndoesNothingThatWasRevokedHere() throws IOException {
+    withUser("leaky", "get,make");
+    tables.put(
+        "svcaccts", "{'leaked':{'parent':'leaky','secretKey':'" + SECRET + "','status':'on'}}");
+    importing(0);
+    run(0, "users revoke-key leaky leaked");
+    run(0, "users detach leaky get");
+
+    assertThat(importing(0)).contains("'leaked': its key was revoked", "--access-key leaked");
+    assertThat(outcome(key("leaked"), "GET /lab/open")).isEqualTo(UNKNOWN);
+    assertDenied("leaky", "GET /lab/open");
+
+    withUser("leaky", "get");
+    importing(0);
+    assertAllowed("leaky", "GET /lab/open");
+
+    run(0, "users revoke-key leaky leaky");
+    importing(0);
+    assertThat(outcome(key("leaky"), "GET /lab/open")).isEqualTo(UNKNOWN);
+
+    run(0, "users rm leaky");
+    assertThat(importing(0)).contains("stays disabled");
+    assertThat(outcome(key("leaked"), "GET /lab/open")).isEqualTo(UNKNOWN);
+    run(0, "users enable leaky");
+    assertAllowed("leaked", "GET /lab/open");
+  }
+
+  @Test
+  @Tag("slow")
+  void importingAgainBringsBackTheKeysThatARestoreRevoked(@TempDir Path other) throws IOException {
+    withUser("restored", "get");
+    importing(0);
+    String importing = "import minio-users " + folder.resolve("iam.zip");
+    var shell = new BackupShell(other);
+    shell.ok(importing);
+    shell.init("usb");
+    shell.snapshot();
+    shell.ok("backup restore usb KEY --home new");
+    shell.ok("backup resume --restore-access --home new");
+
+    assertThat(shell.ok(importing + " --home new")).doesNotContain("revoked");
   }
 
   @Test

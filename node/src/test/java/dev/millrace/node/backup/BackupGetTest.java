@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -64,5 +65,36 @@ final class BackupGetTest {
     shell.fails("cat lab/back/pulse");
     assertThat(shell.fails("backup get usb lab/d/ -o mr://lab/d/"))
         .contains("1 left out as erased");
+  }
+
+  @Test
+  void aFolderDownloadKeepsNewerLocalFiles() throws IOException {
+    var shell = new BackupShell(temp);
+    shell.ok("mb lab");
+    shell.init("usb");
+    for (String name : List.of("edited", "stale", "same")) {
+      Files.writeString(temp.resolve(name), "saved");
+      shell.ok("put " + name + " lab/d/");
+    }
+    shell.snapshot();
+    Path out = Files.createDirectory(temp.resolve("out"));
+    Files.writeString(out.resolve("edited"), "later");
+    Files.writeString(out.resolve("same"), "saved");
+    Files.setLastModifiedTime(
+        Files.writeString(out.resolve("stale"), "old"), FileTime.fromMillis(0));
+
+    assertThat(shell.fails("backup get usb lab/d/ -o out"))
+        .contains("edited: kept", "--overwrite")
+        .doesNotContain("same");
+    assertThat(out.resolve("edited")).hasContent("later");
+    assertThat(out.resolve("stale")).hasContent("saved");
+
+    shell.ok("backup get usb lab/d/ -o out --overwrite");
+    assertThat(out.resolve("edited")).hasContent("saved");
+
+    Files.delete(out.resolve("stale"));
+    Path mine = Files.writeString(Files.createDirectory(out.resolve("stale")).resolve("mine"), "x");
+    assertThat(shell.fails("backup get usb lab/d/ -o out --overwrite")).contains("is a folder");
+    assertThat(mine).hasContent("x");
   }
 }

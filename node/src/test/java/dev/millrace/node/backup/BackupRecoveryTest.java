@@ -145,7 +145,7 @@ final class BackupRecoveryTest {
     shell.ok("put in/note lab/patient");
     shell.init("usb");
     String before = shell.snapshot();
-    assertThat(shell.ok("erase lab/patient --yes")).contains("run 'millrace backup run'");
+    assertThat(shell.fails("erase lab/patient --yes")).contains("run 'millrace backup run'");
     shell.snapshot();
     shell.fails("backup get usb lab/patient -o gone KEY --snapshot " + before);
     assertThat(shell.ok("backup prune --keep 1d")).contains("kept 1 snapshot");

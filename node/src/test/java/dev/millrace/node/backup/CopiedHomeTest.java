@@ -64,6 +64,32 @@ final class CopiedHomeTest {
   }
 
   @Test
+  void aCopyThatActsFirstIsRefusedButARenamedHomeIsNot() throws IOException {
+    String first = shell.snapshot();
+    shell.snapshot();
+    copy("home", "copy");
+
+    for (String action : new String[] {"run", "prune --keep 1y"}) {
+      assertThat(shell.fails("backup " + action + " --home copy"))
+          .contains("another copy of this home", "--recovery-key-stdin");
+    }
+
+    Files.move(temp.resolve("home"), temp.resolve("renamed"));
+    shell.ok("backup run --home renamed");
+    assertThat(shell.ok("backup ls usb --home renamed")).contains(first);
+  }
+
+  @Test
+  void aClonedMachineIsRefusedOnceTheOriginalHasWritten() throws IOException {
+    copy("home", "copy");
+    // A disk image keeps inodes and creation times, which is as if nothing had been recorded.
+    Files.delete(temp.resolve("copy/backup.home"));
+    shell.snapshot();
+
+    assertThat(shell.fails("backup run --home copy")).contains("its newest snapshot was written");
+  }
+
+  @Test
   void aHomeWhoseCatalogWentBackInTimeStillBacksUp() throws IOException {
     shell.snapshot();
     copy("home/catalog", "earlier");

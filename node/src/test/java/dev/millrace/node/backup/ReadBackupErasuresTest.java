@@ -89,7 +89,7 @@ final class ReadBackupErasuresTest {
     shell.ok("cp ward/other ward/bed/visitor");
     shell.ok("rm -r --old-versions ward/bed/");
     shell.ok("mv --whole --yes ward/bed/visitor ward/visitor");
-    shell.ok("erase --yes ward/bed/");
+    assertThat(shell.fails("erase --yes ward/bed/")).contains("await a decision");
 
     assertExtracts(snapshot, "bed/visitor", "other", "second-copy");
   }

@@ -531,6 +531,23 @@ final class ConsoleAttentionTest {
   }
 
   @Test
+  void aFindingStaysListedUntilItIsSeenAlthoughItsRecordingIsReplaced() {
+    ConsoleUser rita = console.add("rita", Role.USER);
+    for (int lowest : List.of(61, 96, 95)) {
+      console.put("rita", "bed.csv", night(lowest));
+      analyse("rita/out", List.of("rita/bed.csv"));
+    }
+
+    assertThat(rows(rita)).singleElement().asString().contains("replaced before anyone saw it");
+
+    markFirst(rita);
+    assertThat(rows(rita)).isEmpty();
+    console.put("rita", "bed.csv", night(94));
+    analyse("rita/out", List.of("rita/bed.csv"));
+    assertThat(rows(rita)).isEmpty();
+  }
+
+  @Test
   void anAnalysisKnowsMoreThanAHundredFiles() {
     ConsoleUser pia = console.add("pia", Role.USER);
     List<String> files =

@@ -520,7 +520,11 @@ final class Checks {
   }
 
   private void erase(Trial trial, String key) {
-    trial(Role.ADMINISTRATOR, settings).millrace("erase", "--yes", "--mixed", trial.url(key));
+    // Identical files that were stored separately, such as a trial's input, are only listed.
+    Trial administrator = trial(Role.ADMINISTRATOR, settings);
+    attempt(
+        Reason.UNDECIDED,
+        () -> administrator.millrace("erase", "--yes", "--mixed", trial.url(key)));
   }
 
   /// Runs `check` in a new trial with all permissions, if the driver has this ability.

@@ -70,7 +70,8 @@ interface Driver {
       QUOTA("quota"),
       EXISTING_FILE("exists|kept|would replace|someone saved|is a directory"),
       MISSING_FILE("not found|no such|NoSuchKey|ENOENT"),
-      LINK("symbolic link");
+      LINK("symbolic link"),
+      UNDECIDED("await a decision");
 
       private final Pattern words;
 

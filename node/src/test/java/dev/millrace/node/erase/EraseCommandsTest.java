@@ -61,8 +61,8 @@ final class EraseCommandsTest {
     assertThat(run(1, "erase --yes ward/in")).contains("end a folder with '/'");
     assertThat(run(0, "erase --dry-run ward/in/a.csv"))
         .contains("a log of", "local input", "the analysis of", "--mixed to destroy");
-    assertThat(run(0, "erase --yes ward/in/a.csv"))
-        .contains("ward/both/report.json", "can still be read", "audit log")
+    assertThat(run(1, "erase --yes ward/in/a.csv"))
+        .contains("ward/both/report.json", "incomplete", "can still be read", "audit log")
         .doesNotContain("erased");
     assertThat(run(0, "ls -r ward"))
         .contains("both/b/", "both/report.json", "each/b.csv")
@@ -86,8 +86,21 @@ final class EraseCommandsTest {
     run(0, "analyse mr://ward/in/ -o mr://ward/both/");
     run(0, "mv --whole -r ward/both/a/ ward/single/");
     run(0, "mv --whole -r ward/both/ ward/study/");
-    assertThat(run(0, "erase --yes ward/in/a.csv"))
+    assertThat(run(1, "erase --yes ward/in/a.csv"))
         .contains("ward/single/report.json", "ward/study/report.json", "can still be read");
+  }
+
+  @Test
+  void theStatusIsOneUntilEachRelatedFileIsDecided() {
+    run(0, "put a.csv ward/forms/blank");
+    run(0, "cp ward/forms/blank ward/ann/form");
+    run(0, "cp ward/forms/blank ward/bob/form");
+
+    assertThat(run(1, "erase --yes ward/ann/")).contains("ward/bob/form", "--except");
+    assertThat(run(1, "erase --yes ward/ann/ --except ward/forms/")).contains("ward/bob/form");
+    run(0, "erase --yes ward/ann/ --except ward/forms/ --except ward/bob/ --except ward/in/");
+
+    assertThat(run(0, "ls -r ward")).contains("bob/form", "forms/blank").doesNotContain("ann/");
   }
 
   @Test

@@ -8,7 +8,9 @@ import dev.millrace.node.fixture.Lab;
 import dev.millrace.records.UncheckedVersionLookup;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
@@ -67,7 +69,7 @@ final class EraseInSnapshotsTest {
     shell.ok("run sort mr://lab/adams mr://lab/baker -o mr://lab/both");
     String before = shell.snapshot();
     inNode(node -> node.files().destroy(node.files().stat(Lab.ref("lab/both")).ref()));
-    assertThat(shell.ok("erase --yes lab/adams"))
+    assertThat(shell.fails("erase --yes lab/adams"))
         .contains("--mixed to destroy", "result lab/both: only in backups")
         .doesNotContain("erased lab/adams");
     shell.snapshot();
@@ -76,6 +78,43 @@ final class EraseInSnapshotsTest {
     assertThat(shell.ok("erase --yes --mixed lab/adams")).contains("erased lab/adams");
     shell.snapshot();
     assertThat(contents(before)).containsExactly("baker");
+  }
+
+  @Test
+  void anEarlierPatientsHistoryUnderAFormerNameIsKept() {
+    Map<String, String> snapshots = new HashMap<>();
+    for (String patient : List.of("adams", "baker")) {
+      inNode(node -> Lab.put(node, "lab/bed/note", patient + " draft"));
+      snapshots.put(patient, shell.snapshot());
+      inNode(node -> {
+        node.files().destroy(node.files().stat(Lab.ref("lab/bed/note")).ref());
+        Lab.put(node, "lab/bed/note", patient);
+        Erasing.move(node, "lab/bed/", "lab/" + patient + "/");
+      });
+    }
+
+    shell.ok("erase --yes lab/baker/");
+    shell.snapshot();
+    assertThat(contents(snapshots.getOrDefault("adams", ""))).containsExactly("adams draft");
+    assertThat(contents(snapshots.getOrDefault("baker", ""))).containsExactly("adams");
+
+    shell.ok("erase --yes lab/adams/");
+    shell.snapshot();
+    assertThat(snapshots.values()).allSatisfy(it -> assertThat(contents(it)).isEmpty());
+  }
+
+  @Test
+  void aSnapshotListsNoResultThatLeftTheStoreBeforeTheErasure() {
+    inNode(node -> List.of("adams", "baker").forEach(it -> Lab.put(node, "lab/" + it, it + "\n")));
+    shell.ok("run --each sort mr://lab/adams mr://lab/baker -o mr://lab/sorted/");
+    shell.ok("run sort -r mr://lab/sorted/adams -o mr://lab/derived-adams");
+    shell.snapshot();
+    shell.ok("rm -r --versions lab/sorted/ lab/derived-adams");
+    shell.ok("erase --yes lab/adams");
+
+    assertThat(shell.ok("find a --in lab --backup usb"))
+        .contains("sorted/baker")
+        .doesNotContain("adams");
   }
 
   private void inNode(Consumer<EmbeddedNode> work) {

@@ -31,7 +31,11 @@ import dev.millrace.content.PopularReads;
 import dev.millrace.content.SharedReads;
 import dev.millrace.facade.FrontendService;
 import dev.millrace.files.retention.DownloadCounter;
+import dev.millrace.gateway.ApiConfig;
 import dev.millrace.gateway.ApiServer;
+import dev.millrace.gateway.Site;
+import dev.millrace.http.HttpLimits;
+import dev.millrace.http.TrustedProxies;
 import dev.millrace.http.client.TlsChoice;
 import dev.millrace.local.ResumableFile;
 import dev.millrace.model.BucketName;
@@ -51,7 +55,6 @@ import dev.millrace.net.storage.DiskAdmission;
 import dev.millrace.node.Closer;
 import dev.millrace.node.HomeAccess;
 import dev.millrace.node.fixture.Content;
-import dev.millrace.node.fixture.TestServers;
 import dev.millrace.storage.cache.CachingChunks;
 import dev.millrace.storage.cache.PartCache;
 import dev.millrace.testkit.LoopbackCluster;
@@ -66,6 +69,9 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -85,6 +91,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// `get URL` without a home, a gateway with its links, a leading master, and four storage nodes
 /// with caches on real ports. The test takes the steps of the master and of the caches.
@@ -180,7 +188,22 @@ final class PopularFilesTest {
     FrontendService service =
         closer.add(new FrontendService(parts, new WatchedReads(), new Duties(clock)));
     BearerToken token = BearerToken.random();
-    var config = TestServers.config(token);
+    var site =
+        new Site(
+            List.of(),
+            Optional.empty(),
+            TrustedProxies.parse(List.of("127.0.0.1")),
+            Site.STANDARD.plainHttp());
+    var config =
+        new ApiConfig(
+            "127.0.0.1",
+            0,
+            Optional.empty(),
+            () -> token,
+            List.of(),
+            HttpLimits.standard(),
+            site,
+            Optional.empty());
     port =
         closer
             .add(
@@ -271,6 +294,22 @@ final class PopularFilesTest {
       return files
           .filter(file -> file.startsWith(temp.resolve("cache")) && Files.isRegularFile(file))
           .toList();
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"192.168.1.7,true", "fd00::7,true", "203.0.113.7,false", "2001:db8::7,false"})
+  void onlyAVisitorFromAPrivateNetworkLearnsOfTheNodes(String forwardedFor, boolean direct)
+      throws Exception {
+    var request =
+        HttpRequest.newBuilder(URI.create(share() + "?plan=0"))
+            .header("X-Forwarded-For", forwardedFor)
+            .header("X-Forwarded-Proto", "https");
+    try (var client = HttpClient.newHttpClient()) {
+      String plan = client.send(request.build(), HttpResponse.BodyHandlers.ofString()).body();
+
+      assertThat(plan).contains(version.etag());
+      assertThat(plan.contains("127.0.0.1")).isEqualTo(direct);
     }
   }
 

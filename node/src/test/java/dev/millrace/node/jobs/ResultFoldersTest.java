@@ -107,6 +107,72 @@ final class ResultFoldersTest {
   }
 
   @Test
+  void aJobWithoutEachKeepsTheResultsOfOtherInputs() throws IOException {
+    List<String> names = List.of("a", "b", "c", "shared");
+    for (String name : names) {
+      shell.write("~h/in/" + name, name + "\n");
+    }
+    String split = "run --files --reuse --exec cat>xaa ~h/in/shared ";
+    shell.run(0, split + "~h/in/a -o ~h/out/");
+    // This result can be reused, which must not bypass the check.
+    shell.run(0, split + "~h/in/b -o ~h/other/");
+
+    for (String other : List.of("b", "c")) {
+      assertThat(shell.run(1, split + "~h/in/" + other + " -o ~h/out/"))
+          .contains("xaa", "--replace");
+    }
+    assertThat(shell.read("~h/out/")).isEqualTo(Map.of("xaa", "shared\na\n"));
+
+    shell.run(0, split + "~h/in/a ~h/in/b -o ~h/out/");
+    shell.run(0, split + "~h/in/b -o ~h/out/");
+    shell.run(0, "mv ~h/in/b ~h/in/renamed");
+    shell.run(0, split + "~h/in/renamed -o ~h/out/");
+    shell.run(0, split + "~h/in/c -o ~h/out/ --replace");
+    assertThat(shell.read("~h/out/")).isEqualTo(Map.of("xaa", "shared\nc\n"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "i1, run --each sort, mv",
+    "i2, run --each sort, mv --whole --yes",
+    "i3, run split -l 9, mv",
+    "i4, analyse, mv",
+    "i5, analyse, mv --whole --yes"
+  })
+  void aNewFileAtAMovedInputsPathIsAnotherSource(String at, String command, String move)
+      throws IOException {
+    String input = "~" + at + "/in/bed.csv";
+    String run = "%s %s -o ~%s/out/".formatted(command, input, at);
+    shell.write(input, recording(71));
+    shell.run(0, run);
+    shell.run(0, "%s %s ~%s/done/adams.csv".formatted(move, input, at));
+    shell.write(input, recording(82));
+
+    assertThat(shell.run(1, run)).contains("--replace");
+    assertThat(shell.read("~" + at + "/out/").values()).anyMatch(it -> it.contains(",71"));
+
+    shell.run(0, run + " --replace");
+    shell.write(input, recording(93));
+    shell.run(0, run);
+  }
+
+  @Test
+  void rotatedLogsAndEditorsBackupsNeedNoOption() throws IOException {
+    String sort = "run --each sort ~j/in/ -o ~j/out/";
+    shell.write("~j/in/log", "1\n");
+    shell.run(0, sort);
+    shell.run(0, "mv ~j/in/log ~j/in/log-old");
+    shell.write("~j/in/log", "2\n");
+    shell.run(0, sort);
+    shell.run(0, "mv ~j/in/log ~j/backup");
+    shell.write("~j/in/log", "3\n");
+    shell.delete("~j/backup");
+    shell.run(0, sort);
+
+    assertThat(shell.read("~j/out/")).isEqualTo(Map.of("log", "3\n", "log-old", "1\n"));
+  }
+
+  @Test
   void aMovedInputAndACopiedResultStillCountAsTheSameSource() throws IOException {
     shell.write("~d/in/x", "a\nb\n");
     shell.run(0, "run --each sort ~d/in/ -o ~d/out/");

@@ -47,6 +47,7 @@ record KindFates(Fate move, Fate delete, Fate restore, Fate erasure, Fate depart
       withheld invitation-link:             -      -      -      -      go
       refresh-token:                        -      -      -      -      go
       sign-in-check login-approval:         -      -      -      -      expire
+      minio-import:                         -      -      -      -      stay
       link:                                 follow stop   resume go     stop
       link-of-file:                         follow stay   stay   go     -
       link-vacated:                         stay   stay   stay   go     -

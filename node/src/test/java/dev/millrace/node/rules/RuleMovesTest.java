@@ -24,6 +24,8 @@ import dev.millrace.model.Job;
 import dev.millrace.model.JobId;
 import dev.millrace.model.JobState;
 import dev.millrace.model.KeyScope;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectRef;
 import dev.millrace.model.Program;
 import dev.millrace.model.ProgramSettings;
 import dev.millrace.model.catalog.CatalogQuery;
@@ -44,6 +46,8 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Rules, their outputs and the links to these, when files and folders are moved.
 @Tag("slow")
@@ -68,6 +72,36 @@ final class RuleMovesTest extends AbstractRulesTest {
     assertThat(rows("out/cohort.csv"))
         .containsExactly("bed bed.csv", "moved/discharged/adams adams.csv");
     assertThat(call(RuleOperations.LIST_ORPHANS, "beds").outputs()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void anOutputMakesWayAfterAPlainMove(boolean ruleSeesTheGap) {
+    put("in/a", "adams\n");
+    add("sort", "in/", "out/", SORT);
+    settle("sort");
+
+    call(RuleOperations.PAUSE_RULE, "sort");
+    lab.node()
+        .files()
+        .move(
+            lab.node().files().stat(ObjectRef.current(bucket, new ObjectKey("in/a"))).ref(),
+            bucket,
+            new ObjectKey("done/a"));
+    if (ruleSeesTheGap) {
+      call(RuleOperations.RESUME_RULE, "sort");
+      settle("sort");
+      call(RuleOperations.PAUSE_RULE, "sort");
+    }
+    put("in/a", "baker\n");
+    call(RuleOperations.RESUME_RULE, "sort");
+
+    assertThat(settle("sort").failures()).isEmpty();
+    assertThat(get("out/moved/done/a")).isEqualTo("adams\n");
+    assertThat(get("out/a")).isEqualTo("baker\n");
+    put("in/a", "baker again\n");
+    settle("sort");
+    assertThat(files("out/")).hasSize(2);
   }
 
   @Test

@@ -30,6 +30,7 @@ import java.util.function.BooleanSupplier;
 /// gateways        in a cluster: the addresses of the API, one per line
 /// machines        in a cluster: the name of each node's machine, for messages
 /// authority.pem   in a cluster: the CA certificate for verifying other gateways
+/// proven-gateways the certificates that other gateways have proved to be theirs
 /// tls/            the self-signed certificate for HTTPS, and its key
 /// login           after `millrace login`: the server and the session's token, mode 0600
 /// known-servers   the fingerprints that `millrace login` has accepted

@@ -22,7 +22,7 @@ public final class HomeFolderCheck {
       Pattern.compile(
           "(millrace\\.toml|home|lock|node|socket|token|keys|cluster|gateways|machines|authority\\.pem"
               + "|tls|login|known-servers|catalog|disks?|plugins|plugin-jobs|programs|sandbox|sandbox-level|local"
-              + "|login-gateways|network-access|fuse-refused|kept-images"
+              + "|login-gateways|proven-gateways|network-access|fuse-refused|kept-images"
               + "|monitor|logs|tidied|cache|damaged|scrubbed|resumed|start|backup\\.scratch)"
               + "(\\.(new|removed|restoring|collected|copy|checkpoint|replaced-.*))?");
 

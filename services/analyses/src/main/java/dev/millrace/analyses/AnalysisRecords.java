@@ -3,6 +3,7 @@ package dev.millrace.analyses;
 import static dev.millrace.analyses.StoredAnalysis.KIND;
 import static dev.millrace.records.UncheckedVersionLookup.unlessMissing;
 
+import dev.millrace.analyses.StoredAnalysis.UnseenFinding;
 import dev.millrace.analysis.report.Report;
 import dev.millrace.analysis.report.ResultFiles;
 import dev.millrace.analysis.run.Analyses;
@@ -39,6 +40,7 @@ import dev.millrace.model.Priority;
 import dev.millrace.model.ResultSources;
 import dev.millrace.model.StoredVersion;
 import dev.millrace.model.VolunteerUse;
+import dev.millrace.model.catalog.MoveRecord;
 import dev.millrace.records.FileIndex;
 import dev.millrace.records.Handlers;
 import dev.millrace.records.Kind;
@@ -51,6 +53,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -186,17 +189,20 @@ public final class AnalysisRecords {
         || !mayRead(caller, request.inputs().getFirst())) {
       return; // The request is refused anyway, and must not reveal what the folder holds.
     }
-    Predicate<ObjectRef> isSameSource =
-        earlier ->
+    BiPredicate<ObjectRef, Long> isSameSource =
+        (earlier, readMillis) ->
             ResultSources.isSame(
                 earlier,
                 ref(request.inputs().getFirst()),
-                ref -> byFile.versions().find(ref).map(ContentTag::of));
+                ref -> byFile.versions().find(ref).map(ContentTag::of),
+                () -> hasMovedAway(earlier, readMillis));
     // The record follows a recording that is moved, whereas a job lists the name that it read.
     Optional<StoredAnalysis> earlier =
         records.get(KIND, request.bucket() + "/" + request.path()).map(Row::value);
     boolean sameRecording =
-        earlier.filter(it -> isSameSource.test(ref(it.inputs().getFirst()))).isPresent();
+        earlier
+            .filter(it -> isSameSource.test(ref(it.inputs().getFirst()), it.startedMillis()))
+            .isPresent();
     boolean otherIsRunning =
         !sameRecording
             && earlier
@@ -211,7 +217,10 @@ public final class AnalysisRecords {
             .map(job -> unlessMissing(() -> engine.jobs().explain(job, 1)))
             .anyMatch(job ->
                 job.filter(it -> it.computed().spec().program().isAnalysis())
-                    .filter(it -> sameRecording || isSameSource.test(it.inputs().getFirst().ref()))
+                    .filter(it ->
+                        sameRecording
+                            || isSameSource.test(
+                                it.inputs().getFirst().ref(), it.job().createdMillis()))
                     .isEmpty());
     if (otherIsRunning || holdsOtherResult) {
       throw new MillraceException(
@@ -229,6 +238,19 @@ public final class AnalysisRecords {
                 + ": it was kept, because someone has written or edited it: choose another output folder, move the file, or add --replace");
       }
     }
+  }
+
+  private boolean hasMovedAway(ObjectRef input, long sinceMillis) {
+    return MoveRecord.movedSince(
+            byFile.versions().catalog()::query,
+            KeyScope.of(input.bucket(), input.key()),
+            sinceMillis,
+            it ->
+                byFile
+                    .versions()
+                    .find(ObjectRef.current(it.bucket(), new ObjectKey(it.path())))
+                    .isPresent())
+        .isPresent();
   }
 
   private boolean mayRead(Caller caller, AnalysisOperations.Input input) {
@@ -260,6 +282,10 @@ public final class AnalysisRecords {
     // Don't store reviews while release 0.3 may still use the catalog, because it would not delete
     // their index entries. Once the `MOVES` data format is enabled, that release is ruled out.
     boolean reviewsSupported = records.isFormatEnabled(FeatureFormat.MOVES);
+    Optional<UnseenFinding> replaced =
+        records
+            .get(KIND, request.bucket() + "/" + request.path())
+            .flatMap(row -> unseenFinding(row.value(), request));
     JobProgress progress =
         jobs.submit(
             Analyses.job(
@@ -280,7 +306,8 @@ public final class AnalysisRecords {
             progress.job().id(),
             progress.job().createdMillis(),
             /* contents= */ List.of(),
-            reviewsSupported ? Optional.of(review) : Optional.empty());
+            reviewsSupported ? Optional.of(review) : Optional.empty(),
+            replaced);
     Optional<StoredAnalysis> earlier = byFile.put(started);
     // Closing other analyses' reviews needs write permission on the recording's main file, input 0.
     if (reviewsSupported
@@ -305,6 +332,37 @@ public final class AnalysisRecords {
                       .isPresent());
     }
     return view(started).orElseGet(() -> view(started, State.WAITING, Optional.empty()));
+  }
+
+  /// Returns the finding that `request` would take off the attention list before anyone has seen
+  /// it. Analysing the same content again, as with a corrected template, does replace a finding.
+  private Optional<UnseenFinding> unseenFinding(
+      StoredAnalysis earlier, AnalysisOperations.Start request) {
+    Review review = earlier.review().orElse(Review.CLOSED);
+    if (!review.needsAttention() || !records.isFormatEnabled(FeatureFormat.RELEASE_09)) {
+      return Optional.empty();
+    }
+    List<ContentTag> contents =
+        request.inputs().stream()
+            .limit(StoredAnalysis.MAX_INPUTS)
+            .flatMap(input -> byFile.versions().find(ref(input)).map(ContentTag::of).stream())
+            .toList();
+    boolean announced = review.message().isEmpty();
+    // Read the report, because the review may still be pending.
+    return Optional.of(earlier)
+        .filter(it -> !it.contents().equals(contents) && byFile.hasResult(it, it.resultFolder()))
+        .flatMap(it ->
+            Failures.emptyOn(
+                Failures.USER_ERRORS,
+                () ->
+                    AnalysisSummary.of(
+                        Analyses.report(engine.files(), it.bucket(), it.path().value()))))
+        .filter(summary -> summary.standing() == Review.Status.NEEDS_LOOK)
+        .map(summary -> new UnseenFinding(summary.priority(), announced))
+        .or(() ->
+            earlier
+                .replaced()
+                .map(it -> new UnseenFinding(it.priority(), it.announced() || announced)));
   }
 
   /// Returns the job's overwrite policy, or empty if the data format doesn't support one yet. The

@@ -33,6 +33,18 @@ record AnalysisSummary(
     this(status, priority, severity, text, List.of());
   }
 
+  /// Keeps a result without findings on the attention list, because it replaced an unseen one.
+  AnalysisSummary afterUnseen(StoredAnalysis.UnseenFinding replaced) {
+    return standing == Status.CLOSED || standing == Status.NOT_JUDGED
+        ? new AnalysisSummary(
+            Status.NEEDS_LOOK,
+            replaced.priority(),
+            Optional.empty(),
+            "an earlier version needed review, and was replaced before anyone saw it. The latest version: "
+                + text)
+        : this;
+  }
+
   static AnalysisSummary failed(String why) {
     return new AnalysisSummary(Status.FAILED, 0, Optional.empty(), why);
   }

@@ -137,12 +137,17 @@ public final class Reviewer {
   /// summary, or empty until the job has finished.
   Optional<AnalysisSummary> review(Row<StoredAnalysis> row) {
     StoredAnalysis analysis = row.value();
-    Optional<AnalysisSummary> analysisSummary = analysisSummary(analysis);
+    Optional<AnalysisSummary> own = analysisSummary(analysis);
+    Optional<AnalysisSummary> analysisSummary =
+        own.map(it -> analysis.replaced().map(it::afterUnseen).orElse(it));
+    // A finding that only stays on the list isn't announced a second time.
+    boolean silent = !analysisSummary.equals(own) && analysis.replaced().orElseThrow().announced();
     analysis
         .review()
         .filter(before -> before.standing() != Status.CLOSED)
         .flatMap(before ->
-            nextReview(analysis, before, analysisSummary).filter(it -> !it.equals(before)))
+            nextReview(analysis, silent ? before.with(Optional.empty()) : before, analysisSummary)
+                .filter(it -> !it.equals(before)))
         .ifPresent(after -> {
           var _ = analyses.tryUpdate(row, analysis.with(after));
         });

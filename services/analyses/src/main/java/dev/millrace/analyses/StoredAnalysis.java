@@ -25,6 +25,8 @@ import java.util.stream.Stream;
 /// @param contents the content fingerprints of `inputs`; empty in records written by release 0.2
 /// @param review whether the analysis needs a person's attention; empty in records written by
 ///   earlier releases
+/// @param replaced present if this analysis took the place of a finding about other content that
+///   nobody had seen
 record StoredAnalysis(
     BucketName bucket,
     ObjectKey path,
@@ -33,7 +35,12 @@ record StoredAnalysis(
     JobId job,
     long startedMillis,
     List<ContentTag> contents,
-    Optional<Review> review) {
+    Optional<Review> review,
+    Optional<UnseenFinding> replaced) {
+
+  /// @param announced whether no message about it is still to be sent
+  record UnseenFinding(double priority, boolean announced) {}
+
   static final int MAX_INPUTS = 100;
 
   /// The index term for analyses whose review has a notification that is ready to be sent to the
@@ -99,16 +106,16 @@ record StoredAnalysis(
   StoredAnalysis withResultFolder(KeyScope folder) {
     var place = new ObjectKey(folder.path().substring(0, folder.path().length() - 1));
     return new StoredAnalysis(
-        folder.bucket(), place, inputs, template, job, startedMillis, contents, review);
+        folder.bucket(), place, inputs, template, job, startedMillis, contents, review, replaced);
   }
 
   StoredAnalysis with(List<Input> otherInputs, List<ContentTag> otherContents) {
     return new StoredAnalysis(
-        bucket, path, otherInputs, template, job, startedMillis, otherContents, review);
+        bucket, path, otherInputs, template, job, startedMillis, otherContents, review, replaced);
   }
 
   StoredAnalysis with(Review other) {
     return new StoredAnalysis(
-        bucket, path, inputs, template, job, startedMillis, contents, Optional.of(other));
+        bucket, path, inputs, template, job, startedMillis, contents, Optional.of(other), replaced);
   }
 }

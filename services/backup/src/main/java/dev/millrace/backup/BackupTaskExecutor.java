@@ -160,6 +160,7 @@ final class BackupTaskExecutor {
   private TargetMarker requireOwnedMarker() {
     BackupRecords.StoredTarget target = records.target(address);
     TargetMarker marker = repository.requireOwner(target.owner());
+    new HomeCopyCheck(parts.home()).refuseCopy(repository, target);
     if (upgraded) {
       foreign().refuseNewest(repository, target, disk(marker).stored());
     }
@@ -178,6 +179,7 @@ final class BackupTaskExecutor {
         .filter(marker ->
             records.targets().stream()
                 .filter(it -> it.address().equals(address) && it.owner().equals(marker.owner()))
+                .filter(it -> !new HomeCopyCheck(parts.home()).isCopy(it))
                 .anyMatch(it ->
                     !upgraded || !foreign().includeNewest(repository, it, disk(marker).stored())));
   }

@@ -335,6 +335,9 @@ final class TargetSetup {
                 /* failure= */ Optional.empty(),
                 all.stream().mapToLong(StoredDisk::cleanMillis).min().orElseThrow())));
     records.change(changes);
+    var _ =
+        new HomeCopyCheck(parts.home())
+            .isCopy(new BackupRecords(store.catalog()).target(sealed.target()));
   }
 
   /// Fails if this store still has files that the target's erasure log lists as erased. That can

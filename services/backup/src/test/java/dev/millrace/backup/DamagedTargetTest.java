@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.millrace.backup.FaultyTarget.Fault;
 import dev.millrace.backup.format.BackupKey;
+import dev.millrace.backup.format.Ids;
 import dev.millrace.backup.format.Repository;
 import dev.millrace.backup.format.Snapshots;
 import dev.millrace.backup.format.TargetMarker;
+import dev.millrace.backup.restore.SnapshotFiles;
 import dev.millrace.backup.targets.BackupTarget;
 import dev.millrace.base.IdSource;
 import dev.millrace.client.operation.BackupOperations.BackupAction;
@@ -24,6 +26,7 @@ import dev.millrace.monitoring.backup.VerificationProgress;
 import dev.millrace.net.StorePause;
 import dev.millrace.records.Records;
 import dev.millrace.wire.FeatureFormat;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -125,6 +128,33 @@ final class DamagedTargetTest {
     }
     target.behave();
     assertThat(ids).allSatisfy(id -> assertThat(store.read(id)).isEqualTo(store.contents));
+  }
+
+  @Test
+  void aReaderFollowsItsDataThroughPrunes(@TempDir Path scratch) {
+    IntStream.range(0, 4).forEach(i -> store.put("file" + i, 300_000));
+    store.snapshot();
+    store.remove("file0");
+    String id = store.snapshot();
+    Repository repository = store.open();
+    try (var saved = new SnapshotFiles(repository, Optional.of(id), scratch, () -> {})) {
+      Set<String> before = Set.copyOf(target.files().keySet());
+      assertThat(store.prune("1d", false).failures()).isEmpty();
+      assertThat(before).anyMatch(it -> it.startsWith("packs") && !target.files().containsKey(it));
+
+      Map<String, String> found = new TreeMap<>();
+      saved.forEach(
+          SavedStore.LAB,
+          "",
+          version -> {
+            var bytes = new ByteArrayOutputStream();
+            saved.writeTo(version, bytes);
+            found.put(version.key().value(), Ids.ofContent(bytes.toByteArray()).toString());
+          });
+
+      assertThat(found).isEqualTo(store.contents);
+      assertThat(repository.hasSeenDamage()).isFalse();
+    }
   }
 
   @Test

@@ -48,12 +48,7 @@ final class ErasureMarks {
   /// names, so those names are marked too. Unrelated (*foreign*) files may have the target's names
   /// there, so their versions are exempted.
   private void markNames(FormerNames former, TraceResults results) {
-    former
-        .formerNames()
-        .forEach((name, millis) -> {
-          marks.put(ErasureHashes.name(name), millis);
-          marks.put(ErasureHashes.wholeHistory(name), millis);
-        });
+    former.formerNames().forEach((name, millis) -> marks.put(ErasureHashes.name(name), millis));
     mark(ErasureHashes.name(order.target()));
     order.except().forEach(scope -> mark(ErasureHashes.exemption(ErasureHashes.name(scope))));
     results.sparedVersions().forEach(this::markAsKept);
@@ -72,14 +67,28 @@ final class ErasureMarks {
     }
   }
 
-  /// Protects the history of the files that were moved out of the target. A version that was
-  /// destroyed before the move has no exemption of its own, but a backup may still have it.
+  /// Protects the history of the files that were moved out of the target or a former name. A
+  /// version that was destroyed before the move has no exemption of its own, but a backup may still
+  /// have it.
   private void markVacatedNames(NamedFiles named, ErasedList earlier) {
+    Map<KeyScope, Long> vacated = new HashMap<>(named.former().vacatedNames());
+    named
+        .former()
+        .formerNames()
+        .forEach((name, millis) ->
+            named
+                .former()
+                .foreignUntilMillis(name)
+                // A name has one such mark. If it already reaches further, it must be overridden.
+                .filter(
+                    until -> order.upTo() != Group.POSSIBLE && !earlier.isVacated(name, until + 1))
+                .ifPresentOrElse(
+                    until -> vacated.put(name, until),
+                    () -> marks.put(ErasureHashes.wholeHistory(name), millis)));
     if (order.upTo() == Group.POSSIBLE) {
       mark(ErasureHashes.wholeHistory(order.target()));
       return;
     }
-    Map<KeyScope, Long> vacated = new HashMap<>(named.former().vacatedNames());
     named
         .fileHistory()
         .vacatedNames()

@@ -192,6 +192,7 @@ public final class Erasures implements AutoCloseable {
     if (newestMillis.isEmpty()
         && items.isEmpty()
         && round.trace().results().existing().isEmpty()
+        && !keepsUndecidedFiles(order)
         && !reachesBackups(order)) {
       throw notFoundError(target);
     }
@@ -253,6 +254,12 @@ public final class Erasures implements AutoCloseable {
           Text.printable(target.toString())
               + ": a move is in progress there: try again when it has finished");
     }
+  }
+
+  /// Whether this repeats an erasure in order to exclude the files that it had left undecided.
+  private boolean keepsUndecidedFiles(EraseOrder order) {
+    return !order.except().isEmpty()
+        && ErasedList.read(parts.catalog()).erasedUntilMillis(order.target()).isPresent();
   }
 
   /// Returns whether the target should be added to the [ErasedList], which keeps a restore from

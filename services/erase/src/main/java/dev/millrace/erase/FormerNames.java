@@ -245,6 +245,16 @@ final class FormerNames {
         .anyMatch(times -> times.getOrDefault(name, Long.MIN_VALUE) >= millis);
   }
 
+  /// Returns when the last foreign file left a former name with its whole history, before any file
+  /// of the target left it. What was stored under that name until then isn't the target's.
+  Optional<Long> foreignUntilMillis(KeyScope formerName) {
+    return MoveRecord.movesFrom(catalog::query, formerName)
+        .filter(MoveRecord::whole)
+        .takeWhile(move -> foreignVersions.containsAll(move.versions()))
+        .map(MoveRecord::timeMillis)
+        .max(Long::compare);
+  }
+
   /// Maps each name in the target to the last time that a foreign file was moved away from it.
   Map<KeyScope, Long> vacatedNames() {
     return vacatedMillis;

@@ -117,6 +117,19 @@ final class FollowingLinksTest {
   }
 
   @Test
+  void destroyingAnOldVersionIsNoRemoval() {
+    ObjectInfo first = store.put(LAB, "bed/report", "first");
+    Link file = share(LAB, "bed/report");
+    Link folder = share(LAB, "bed/");
+    store.put(LAB, "bed/report", "second");
+
+    files.destroy(first.ref());
+    store.put(LAB, "bed/report", "third");
+
+    assertThat(List.of(read(file, ""), read(folder, "report"))).containsOnly("third");
+  }
+
+  @Test
   void aFolderThatKeepsAFileStaysShared() {
     ObjectInfo only = store.put(LAB, "bed/report", "text");
     Link folder = share(LAB, "bed/");

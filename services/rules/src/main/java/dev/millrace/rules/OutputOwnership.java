@@ -155,6 +155,29 @@ final class OutputOwnership {
         .isPresent();
   }
 
+  /// If `mv` took an input out of the input folder, and a new file now has its name, returns the
+  /// record of the earlier input, whose output has to make way.
+  Optional<TrackedFile> earlierInput(TrackedFile file) {
+    if (file.versionOf().isPresent()
+        || MoveRecord.movesFrom(parts.catalog()::query, KeyScope.of(scope.bucket(), file.input()))
+            .allMatch(MoveRecord::whole)) {
+      return Optional.empty();
+    }
+    return parts
+        .versions()
+        .find(file.inputRef(scope.bucket()))
+        .filter(current -> !file.version().equals(Optional.of(current.id())))
+        .map(_ -> withSource(file))
+        .filter(
+            it -> nameOutside(new ObjectRef(scope.bucket(), it.input(), it.version())).isPresent());
+  }
+
+  /// Returns the present name of an input version if it has left the input folder. An editor's
+  /// backup copy, which stays in the folder, doesn't count.
+  Optional<KeyScope> nameOutside(ObjectRef input) {
+    return sources.nameAfterMovesAndRenames(input).filter(name -> !scope.input().covers(name));
+  }
+
   /// Checks that the rule may write this input's output. If so, returns the file's record, updated
   /// with the job that produced the existing output. If the path belongs to another input, another
   /// rule or a user's file, returns the record marked as failed.
@@ -269,6 +292,7 @@ final class OutputOwnership {
             .filter(source ->
                 sources.nameAfterMoves(source.input()).stream()
                     .allMatch(KeyScope.of(scope.bucket(), file.input())::equals))
+            .filter(source -> nameOutside(source.input()).isEmpty())
             .isPresent();
   }
 

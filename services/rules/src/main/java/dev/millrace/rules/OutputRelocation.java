@@ -7,6 +7,8 @@ import dev.millrace.client.operation.MoveOperations.Renamed;
 import dev.millrace.model.KeyPaths;
 import dev.millrace.model.KeyScope;
 import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.StoredVersion;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -38,7 +40,9 @@ final class OutputRelocation {
   /// @param file the same record, with the job that produced its output filled in
   /// @param to the input's new name
   /// @param successor the record for the same file under its new name
-  private record Moved(TrackedFile stored, TrackedFile file, KeyScope to, TrackedFile successor) {}
+  /// @param next the record for whatever file now has the old name
+  private record Moved(
+      TrackedFile stored, TrackedFile file, KeyScope to, TrackedFile successor, TrackedFile next) {}
 
   private final RuleParts parts;
   private final TrackedFileStore trackedFiles;
@@ -110,8 +114,23 @@ final class OutputRelocation {
               file.versionOf().isPresent()
                   ? TrackedFile.of(key, file.version().orElseThrow())
                   : TrackedFile.of(key);
-          return new Moved(stored, file, to, successor.seenAt(next.sinceMillis()));
-        });
+          return new Moved(
+              stored, file, to, successor.seenAt(next.sinceMillis()), TrackedFile.of(file.key()));
+        })
+        .or(() -> ownership.earlierInput(stored).flatMap(earlier -> displaced(stored, earlier)));
+  }
+
+  /// Describes an input that `mv` took away. The next record has the new file's version, so that an
+  /// output that can't be moved is tried only once.
+  private Optional<Moved> displaced(TrackedFile stored, TrackedFile earlier) {
+    TrackedFile next =
+        TrackedFile.of(stored.key())
+            .withVersionAndProducer(
+                parts.versions().find(stored.inputRef(scope.bucket())).map(StoredVersion::id),
+                Optional.empty());
+    return ownership
+        .nameOutside(new ObjectRef(scope.bucket(), earlier.input(), earlier.version()))
+        .map(to -> new Moved(stored, earlier, to, TrackedFile.of(new ObjectKey(to.path())), next));
   }
 
   /// Whether the file is still an input of the rule under its new name.
@@ -144,9 +163,7 @@ final class OutputRelocation {
     transitions.add(
         new TrackedFileStore.Transition(
             Optional.of(moved.stored()),
-            wasInput && file.versionOf().isEmpty()
-                ? Optional.of(TrackedFile.of(file.key()))
-                : Optional.empty()));
+            wasInput && file.versionOf().isEmpty() ? Optional.of(moved.next()) : Optional.empty()));
     if (staysInput(moved)) {
       Optional<TrackedFile> existingRecord = trackedFiles.file(successor.key());
       // The new name's record takes over the output, unless the output couldn't get the expected

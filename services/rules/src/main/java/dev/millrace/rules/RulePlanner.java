@@ -147,7 +147,8 @@ record RulePlanner(
     Optional<StoredVersion> found = parts.versions().find(file.inputRef(scope().bucket()));
     // If the name no longer has the version that the rule last saw, the file may have been moved.
     if (!found.map(StoredVersion::id).equals(file.version())
-        && MovedInputName.of(parts, scope().bucket(), file).isPresent()) {
+        && (MovedInputName.of(parts, scope().bucket(), file).isPresent()
+            || ownership.earlierInput(file).isPresent())) {
       return new Plan(file, Optional.empty(), Finding.MOVED);
     }
     if (found.isEmpty()) {

@@ -8,6 +8,7 @@ import dev.millrace.client.operation.RuleOperations;
 import dev.millrace.client.operation.RuleOperations.RuleName;
 import dev.millrace.client.operation.RuleOperations.RuleOptions;
 import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectRef;
 import dev.millrace.model.Program;
 import dev.millrace.model.ProgramSettings;
 import java.util.List;
@@ -19,6 +20,23 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// Which outputs count as orphans, and so may be pruned.
 final class OrphanedOutputsTest extends AbstractRuleTest {
+  @Test
+  void destroyingAnOldVersionOfAnInputPrunesNothing() {
+    put("in/a", "first");
+    add(definition("copy", "in/", "out/", Optional.of(COPY), PRUNE));
+    settle("copy");
+    ObjectRef first = store.files().stat(ObjectRef.current(bucket, new ObjectKey("in/a"))).ref();
+    put("in/a", "second");
+    settle("copy");
+    List<String> outputs = versions("out/");
+
+    store.files().destroy(first);
+    settle("copy");
+
+    assertThat(versions("out/")).isEqualTo(outputs);
+    assertThat(get("out/a")).isEqualTo("second");
+  }
+
   @Test
   void orphansAreListedAndPruned() {
     List.of("in/a", "in/b", "in/c", "in/sub/d", "out/mine").forEach(key -> put(key, key));

@@ -52,6 +52,8 @@ public final class MemoryChunks implements ChunkService, VolumeService {
   @GuardedBy("this")
   private final Set<ChunkId> rotten = new HashSet<>();
 
+  private final Map<ChunkId, Integer> rottenFrames = new HashMap<>();
+
   /// The rotten chunks that were found.
   @GuardedBy("this")
   private final Set<ChunkId> damaged = new HashSet<>();
@@ -133,6 +135,12 @@ public final class MemoryChunks implements ChunkService, VolumeService {
   public synchronized void rot(ChunkId chunk) {
     find(chunk);
     rotten.add(chunk);
+  }
+
+  /// Like [#rot], but only reads that include this frame fail.
+  public synchronized void rotFrame(ChunkId chunk, int frame) {
+    rot(chunk);
+    rottenFrames.put(chunk, frame);
   }
 
   /// Changes a stored byte and its CRC32C, so that the byte is returned as if it were intact.
@@ -224,7 +232,10 @@ public final class MemoryChunks implements ChunkService, VolumeService {
     synchronized (this) {
       checkUp();
       EncryptedChunk chunk = find(id);
-      if (rotten.contains(id)) {
+      int rottenFrame = rottenFrames.getOrDefault(id, firstFrame);
+      if (rotten.contains(id)
+          && rottenFrame >= firstFrame
+          && rottenFrame - firstFrame < Math.max(1, frameCount)) {
         damaged.add(id);
         throw told(ErrorCode.CORRUPT_DATA);
       }

@@ -139,9 +139,18 @@ public final class BearerToken {
   /// certificate. If the client computes the same value, the gateway already knows the token, so it
   /// is safe to send. The value doesn't reveal the token.
   public String proofOf(Fingerprint authority) {
+    return hmac("millrace authority " + authority);
+  }
+
+  /// Like [#proofOf], for a gateway's own certificate. The authority also certifies workers and
+  /// storage nodes, which can't give this proof.
+  public String proofOfGateway(Fingerprint certificate) {
+    return hmac("millrace gateway " + certificate);
+  }
+
+  private String hmac(String message) {
     Mac mac = Digests.hmacSha256(text.getBytes(US_ASCII));
-    return HexFormat.of()
-        .formatHex(mac.doFinal(("millrace authority " + authority).getBytes(US_ASCII)));
+    return HexFormat.of().formatHex(mac.doFinal(message.getBytes(US_ASCII)));
   }
 
   /// Hides the token, which must not reach a log.

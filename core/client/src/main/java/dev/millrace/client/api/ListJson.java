@@ -96,6 +96,9 @@ public final class ListJson {
             .with("sizeBytes", listed.sizeBytes())
             .with("etag", listed.etag())
             .with("createdMillis", listed.createdMillis());
+    if (listed.nullVersion()) {
+      json.with("nullVersion", true);
+    }
     listed
         .shared()
         .ifPresent(it ->
@@ -106,7 +109,7 @@ public final class ListJson {
         : json.with("file", FileJson.of(listed.file()));
   }
 
-  /// Reads one entry. The API doesn't carry the components `nullVersion` and `origin`.
+  /// Reads one entry. The API doesn't carry the component `origin`.
   private static Listed listed(JsonObject json) {
     return new Listed(
         new ObjectKey(json.text("key")),
@@ -117,7 +120,7 @@ public final class ListJson {
         json.text("etag"),
         json.number("createdMillis"),
         FileJson.in(json),
-        false,
+        json.has("nullVersion"),
         Optional.empty(),
         Optional.of("shared")
             .filter(json::has)

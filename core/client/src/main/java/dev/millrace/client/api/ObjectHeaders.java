@@ -27,6 +27,9 @@ public final class ObjectHeaders {
   /// bucket requires.
   private static final String SHORTFALL = "x-millrace-shortfall";
 
+  /// The header that is present if the version was stored while versioning was off or suspended.
+  private static final String NULL_VERSION = "x-millrace-null-version";
+
   private ObjectHeaders() {}
 
   /// Returns the headers that describe a version. They omit its bucket and key, which are in the
@@ -39,6 +42,9 @@ public final class ObjectHeaders {
     fields.put(CREATED, Long.toString(object.createdMillis()));
     fields.put(SIZE, Long.toString(object.sizeBytes()));
     object.producer().ifPresent(job -> fields.put(PRODUCER, job.toString()));
+    if (object.nullVersion()) {
+      fields.put(NULL_VERSION, "true");
+    }
     if (!object.metadata().isEmpty()) {
       fields.put(ApiNames.METADATA, metadata(object.metadata()));
     }
@@ -58,7 +64,7 @@ public final class ObjectHeaders {
   public static ObjectInfo read(ObjectRef ref, Map<String, String> fields) {
     try {
       String etag = fields.getOrDefault("etag", "");
-      // The headers don't carry the last three components: S3 details, `nullVersion` and `origin`.
+      // The headers don't carry the S3 details or `origin`.
       return new ObjectInfo(
           ref.bucket(),
           ref.key(),
@@ -72,7 +78,7 @@ public final class ObjectHeaders {
           json(fields, ApiNames.FILE_ATTRIBUTES).map(FileJson::read).orElse(FileAttributes.NONE),
           json(fields, SHORTFALL).map(VersionJson::shortfall),
           ObjectDetails.NONE,
-          false,
+          fields.containsKey(NULL_VERSION),
           Optional.empty());
     } catch (IllegalArgumentException | IndexOutOfBoundsException | MillraceException e) {
       throw new MillraceException(

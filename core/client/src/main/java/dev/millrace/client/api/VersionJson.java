@@ -27,6 +27,9 @@ public final class VersionJson {
             .with("version", version.id().toString())
             .with("sequence", version.sequence())
             .with("createdMillis", version.createdMillis());
+    if (version.nullVersion()) {
+      json.with("nullVersion", true);
+    }
     return switch (version) {
       case DeleteMarker _ -> json.with("deleteMarker", true);
       case ObjectInfo object -> {
@@ -69,8 +72,7 @@ public final class VersionJson {
     return json.flag("deleteMarker") ? marker(json) : object(json);
   }
 
-  /// Decodes a file version. The JSON omits the last two fields, `nullVersion` and `origin`, so
-  /// they are always false and empty, here and in [#marker].
+  /// Decodes a file version. The JSON omits `origin`, so it is empty, here and in [#marker].
   public static ObjectInfo object(JsonObject json) {
     return new ObjectInfo(
         new BucketName(json.text("bucket")),
@@ -87,7 +89,7 @@ public final class VersionJson {
         json.has("headers")
             ? ObjectDetails.NONE.withHeaders(json.textMap("headers"))
             : ObjectDetails.NONE,
-        false,
+        json.has("nullVersion"),
         Optional.empty());
   }
 
@@ -98,7 +100,7 @@ public final class VersionJson {
         json.parsed("version", VersionId::parse),
         json.number("sequence"),
         json.number("createdMillis"),
-        false,
+        json.has("nullVersion"),
         Optional.empty());
   }
 

@@ -3,6 +3,7 @@ package dev.millrace.client.login;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.client.remote.CertificateTrust;
+import dev.millrace.client.remote.LoginFiles;
 import dev.millrace.http.client.TlsChoice;
 import dev.millrace.http.tls.Fingerprint;
 import java.net.URI;

@@ -6,6 +6,7 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.base.Url;
 import dev.millrace.client.Millrace;
 import dev.millrace.client.api.BearerToken;
+import dev.millrace.client.remote.LoginFiles;
 import dev.millrace.client.remote.RemoteMillrace;
 import dev.millrace.http.Hosts;
 import dev.millrace.model.Endpoint;

@@ -13,6 +13,7 @@ import dev.millrace.client.operation.NetworkOperations.VerifiedGateway;
 import dev.millrace.client.remote.CertificateTrust;
 import dev.millrace.client.remote.Gateway;
 import dev.millrace.client.remote.GatewaySource;
+import dev.millrace.client.remote.LoginFiles;
 import dev.millrace.http.client.TlsChoice;
 import dev.millrace.http.tls.Fingerprint;
 import dev.millrace.http.tls.ServerTrust;

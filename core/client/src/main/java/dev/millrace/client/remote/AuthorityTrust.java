@@ -3,8 +3,10 @@ package dev.millrace.client.remote;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.millrace.base.Bytes;
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Failures;
 import dev.millrace.base.MillraceException;
 import dev.millrace.client.api.ApiNames;
 import dev.millrace.client.api.BearerToken;
@@ -25,6 +27,7 @@ import java.nio.file.StandardCopyOption;
 import java.security.MessageDigest;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -41,10 +44,22 @@ import org.jspecify.annotations.Nullable;
 /// authority is genuine. It sends an HMAC of the authority's fingerprint, which only a holder of
 /// the token can compute. The client doesn't send the token before it has checked this proof.
 ///
+/// The authority also certifies workers and storage nodes, so a gateway gives the same kind of
+/// proof for each new certificate of its own. Gateways of release 0.8 can't, so the proof is
+/// required only from an address that has given one before.
+///
 /// In the error messages, a *home* is a Millrace data directory, such as `~/.millrace`.
 public final class AuthorityTrust implements TlsChoice {
   private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(10);
   private static final int MAX_PROOF_BYTES = 256;
+
+  /// The file beside the authority's that has each gateway's last proven certificate.
+  private static final String PROVEN_FILE = "proven-gateways";
+
+  /// A gateway's response to [ApiNames#AUTHORITY_PROOF].
+  ///
+  /// @param authority the last certificate of the presented chain, which claims to be the authority
+  private record Proof(X509Certificate authority, Bytes ofAuthority, Optional<String> ofGateway) {}
 
   /// The TLS server name (SNI) that asks a gateway for the certificate from the cluster's own
   /// authority.
@@ -111,7 +126,52 @@ public final class AuthorityTrust implements TlsChoice {
   }
 
   private X509Certificate fetchProvenAuthority(Endpoint gateway) throws IOException {
-    // Receives the last certificate of the presented chain, which claims to be the authority.
+    Proof proof = fetchProof(gateway);
+    byte[] expected = token.proofOf(Fingerprint.of(proof.authority())).getBytes(US_ASCII);
+    if (!MessageDigest.isEqual(proof.ofAuthority().toArray(), expected)) {
+      throw new MillraceException(
+          ErrorCode.UNAUTHENTICATED,
+          "gateway %s: it doesn't recognise this home's token: copy the files 'gateways' and 'token' from a gateway's home again, or use 'millrace login'"
+              .formatted(gateway));
+    }
+    return proof.authority();
+  }
+
+  /// Fails unless a certificate from the cluster's authority belongs to a gateway.
+  private void requireGateway(Endpoint gateway, Fingerprint certificate, Path provenFile) {
+    Map<String, String> proven =
+        Failures.emptyOn(ErrorCode.IO_ERROR, () -> LoginFiles.read(provenFile))
+            .orElseGet(HashMap::new);
+    if (proven.containsValue(certificate.text())) {
+      return;
+    }
+    Optional<String> proof;
+    try {
+      proof = fetchProof(gateway).ofGateway();
+    } catch (IOException e) {
+      throw new MillraceException(
+          ErrorCode.UNAVAILABLE, "gateway %s: %s: try again".formatted(gateway, e.getMessage()), e);
+    }
+    if (proof.isEmpty() && !proven.containsKey(gateway.toString())) {
+      return;
+    }
+    if (!MessageDigest.isEqual(
+        proof.orElse("").getBytes(US_ASCII),
+        token.proofOfGateway(certificate).getBytes(US_ASCII))) {
+      throw new MillraceException(
+          ErrorCode.UNAUTHENTICATED,
+          "gateway %s: it can't prove that it is a gateway with this home's token: copy the files 'gateways' and 'token' from a gateway's home again; if it was rolled back to release 0.8, remove %s"
+              .formatted(gateway, provenFile));
+    }
+    proven.put(gateway.toString(), certificate.text());
+    try {
+      LoginFiles.write(provenFile, proven);
+    } catch (MillraceException _) {
+      // The home is read-only, so the next connection asks again.
+    }
+  }
+
+  private Proof fetchProof(Endpoint gateway) throws IOException {
     AtomicReference<X509Certificate> last = new AtomicReference<>();
     TlsChoice acceptAnyCertificate =
         TlsChoice.of(
@@ -130,15 +190,10 @@ public final class AuthorityTrust implements TlsChoice {
       if (response.failed()) {
         throw new IOException("it returned status " + response.status());
       }
-      X509Certificate authority = Objects.requireNonNull(last.get());
-      byte[] expected = token.proofOf(Fingerprint.of(authority)).getBytes(US_ASCII);
-      if (!MessageDigest.isEqual(response.body().readNBytes(MAX_PROOF_BYTES), expected)) {
-        throw new MillraceException(
-            ErrorCode.UNAUTHENTICATED,
-            "gateway %s: it doesn't recognise this home's token: copy the files 'gateways' and 'token' from a gateway's home again, or use 'millrace login'"
-                .formatted(gateway));
-      }
-      return authority;
+      return new Proof(
+          Objects.requireNonNull(last.get()),
+          Bytes.copyOf(response.body().readNBytes(MAX_PROOF_BYTES)),
+          Optional.ofNullable(response.headers().get(ApiNames.GATEWAY_PROOF)));
     }
   }
 
@@ -176,6 +231,10 @@ public final class AuthorityTrust implements TlsChoice {
                               file.map(path -> "; if the cluster was replaced, remove " + path)
                                   .orElse("")));
                 });
-    return TlsChoice.of(ServerTrust.context(chainCheck), SERVER_NAME);
+    Consumer<ServerTrust.PresentedChain> roleCheck =
+        presented ->
+            file.ifPresent(path ->
+                requireGateway(gateway, presented.fingerprint(), path.resolveSibling(PROVEN_FILE)));
+    return TlsChoice.of(ServerTrust.context(chainCheck.andThen(roleCheck)), SERVER_NAME);
   }
 }

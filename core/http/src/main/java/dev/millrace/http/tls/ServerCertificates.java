@@ -113,6 +113,10 @@ public final class ServerCertificates {
     return presented.publiclyTrusted() ? List.of() : configuredKey.chain();
   }
 
+  public X509Certificate internalCertificate() {
+    return internal.get().chain().getFirst();
+  }
+
   /// The authority of the internal certificate.
   public X509Certificate authority() {
     return internal.get().chain().getLast();

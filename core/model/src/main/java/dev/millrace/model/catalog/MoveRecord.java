@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /// The catalog's record of a file's move from one key to another. It is stored as two key-value
@@ -108,6 +109,25 @@ public record MoveRecord(
       sequence = next.get().sequence;
     }
     return new ObjectRef(name.bucket(), new ObjectKey(name.path()), ref.version());
+  }
+
+  /// Returns the present name of the file that had `name` at the time `millis`, following both
+  /// kinds of move. Returns empty if that file hasn't moved, has come back, or has been deleted.
+  ///
+  /// @param exists whether there is a current file under a name
+  public static Optional<KeyScope> movedSince(
+      Function<CatalogQuery.ListRecords, Page<StoredRecord>> catalog,
+      KeyScope name,
+      long millis,
+      Predicate<KeyScope> exists) {
+    KeyScope present = name;
+    var next = movesFrom(catalog, name).filter(it -> it.timeMillis >= millis).findFirst();
+    while (next.isPresent()) {
+      MoveRecord move = next.get();
+      present = move.to;
+      next = movesFrom(catalog, present).filter(it -> it.sequence > move.sequence).findFirst();
+    }
+    return Optional.of(present).filter(it -> !it.equals(name)).filter(exists);
   }
 
   /// Returns the record changes that store this move.

@@ -31,7 +31,7 @@ public final class BackupCommand implements Command {
         "new-key TARGET",
         "cancel",
         "rm TARGET --disk",
-        "get TARGET BUCKET/KEY|PREFIX/ --snapshot --at --output --versions --conflicts --replace --dry-run --recovery-key-stdin --as-of --progress",
+        "get TARGET BUCKET/KEY|PREFIX/ --snapshot --at --output --versions --conflicts --replace --overwrite --dry-run --recovery-key-stdin --as-of --progress",
         "restore TARGET --snapshot --cluster --recovery-key-stdin --as-of --progress",
         "fill --progress",
         "resume --restore-access --dry-run");
@@ -63,6 +63,7 @@ public final class BackupCommand implements Command {
         .flag(
             "get -o mr://…: allow existing files to be permanently overwritten in an unversioned bucket",
             "--replace")
+        .flag("get: also replace files in a local folder that are newer", "--overwrite")
         .value(
             "RULE",
             "schedule, prune: how many hourly, daily, weekly, monthly and yearly snapshots to keep. The initial rule, 7d,4w,12m, keeps 7 daily, 4 weekly and 12 monthly snapshots",

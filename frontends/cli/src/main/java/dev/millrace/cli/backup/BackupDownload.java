@@ -1,6 +1,7 @@
 package dev.millrace.cli.backup;
 
 import dev.millrace.base.ByteUnits;
+import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.cli.command.Arguments;
@@ -13,11 +14,17 @@ import dev.millrace.cli.show.Printable;
 import dev.millrace.cli.show.Progress;
 import dev.millrace.local.AtomicFile;
 import dev.millrace.local.KeyFolder;
+import dev.millrace.local.LocalFile;
+import dev.millrace.local.PathNames;
 import dev.millrace.local.SymbolicLink;
 import dev.millrace.local.WatchedOutput;
+import dev.millrace.model.Listed;
+import dev.millrace.model.ObjectInfo;
+import dev.millrace.sync.FileComparator;
 import java.io.ByteArrayOutputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
@@ -34,6 +41,8 @@ final class BackupDownload {
   /// The local path given with `-o`, or `-` for standard output.
   private final String output;
 
+  private final boolean overwrite;
+
   private @Nullable KeyFolder folder;
 
   /// The number of the snapshot's entries that match `name`, whether or not they could be saved.
@@ -45,6 +54,7 @@ final class BackupDownload {
 
   BackupDownload(Arguments arguments, Session session) {
     this.session = session;
+    this.overwrite = arguments.flag("--overwrite");
     this.name = ObjectName.parse(arguments.word(2));
     this.output =
         arguments
@@ -140,6 +150,13 @@ final class BackupDownload {
 
   /// Writes one file, or recreates a symbolic link, whose stored content is the path it points to.
   private void write(SavedFile file, Path destination, Progress progress) {
+    if (name.folder() && !overwrite && isNewer(destination, file)) {
+      session.report(
+          ErrorCode.PRECONDITION_FAILED,
+          PathNames.shown(destination)
+              + ": kept, because it differs from the file in the snapshot and is newer: add --overwrite to replace it");
+      return;
+    }
     if (file.attributes().link() && file.sizeBytes() <= SymbolicLink.MAX_BYTES) {
       var linkTarget = new ByteArrayOutputStream();
       file.content().accept(linkTarget);
@@ -167,5 +184,31 @@ final class BackupDownload {
     }
     files++;
     bytes += file.sizeBytes();
+  }
+
+  private boolean isNewer(Path local, SavedFile file) {
+    ObjectInfo saved = file.version();
+    var listed =
+        new Listed(
+            saved.key(),
+            saved.id(),
+            /* current= */ true,
+            /* deleteMarker= */ false,
+            saved.sizeBytes(),
+            saved.etag(),
+            saved.createdMillis(),
+            saved.file(),
+            saved.nullVersion(),
+            saved.origin());
+    var comparator =
+        new FileComparator(
+            (_, sink) -> file.content().accept(sink),
+            Optional.empty(),
+            /* overwrite= */ false,
+            session.stop(),
+            Clock.system());
+    return Files.exists(local, LinkOption.NOFOLLOW_LINKS)
+        && comparator.ofDownload(LocalFile.link(local), saved.bucket(), listed)
+            == FileComparator.Target.NEWER;
   }
 }

@@ -28,6 +28,8 @@ final class StoreDestination {
   static boolean isStoreOutput(Arguments arguments) {
     String output = arguments.value("--output").orElse("");
     if (output.startsWith(ObjectName.SCHEME)) {
+      arguments.rejectIfPresent(
+          List.of("--overwrite"), "%s is for a local folder: use --conflicts or --replace");
       return true;
     }
     if (output.startsWith("mr:")) {

@@ -96,6 +96,14 @@ public final class EraseCommand implements Command {
           target
               + ": locked versions can still be read: run the command again when their locks have expired");
     }
+    if (!dryRun
+        && (erasure.apart().size() > erasure.inputs().size()
+            || hasLeftoverOfKind(erasure, "untraced"))) {
+      session.report(
+          ErrorCode.PRECONDITION_FAILED,
+          target
+              + ": the erasure is incomplete, because related files await a decision: destroy them with --mixed, --all or by their own names, or keep them with --except");
+    }
   }
 
   /// Parses a file or folder argument. A whole bucket must be written with a trailing `/`.

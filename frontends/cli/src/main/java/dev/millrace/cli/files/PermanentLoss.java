@@ -13,11 +13,13 @@ import dev.millrace.model.Bucket;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.BucketSettings;
 import dev.millrace.model.ContentTag;
+import dev.millrace.model.KeySelection;
 import dev.millrace.model.ListRequest;
 import dev.millrace.model.Listed;
 import dev.millrace.model.ObjectInfo;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
+import dev.millrace.model.VersionInfo;
 import dev.millrace.sync.Parallel;
 import java.util.List;
 import java.util.Optional;
@@ -26,9 +28,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Finds the files that `rm` or `mv` would destroy because their bucket keeps no versions, and asks
-/// the user first. A bucket with suspended versioning loses only the files stored since then.
+/// the user first. If versioning is suspended, only a key's *null version* is lost: the one that
+/// was stored while versioning was off or suspended, which needn't be the current one.
 final class PermanentLoss {
   private final Session session;
   private final Files files;
@@ -56,12 +60,16 @@ final class PermanentLoss {
     return neverVersioned.contains(bucket);
   }
 
-  /// Whether deleting this current version destroys it.
+  private boolean isSuspended(BucketName bucket) {
+    return unversioned.contains(bucket) && !keepsNoVersions(bucket);
+  }
+
+  /// Whether deleting a file destroys this version of it.
   boolean destroys(BucketName bucket, Listed listed) {
     return isReplaceable(bucket, listed.nullVersion()) && !listed.folderMarker();
   }
 
-  /// A remote node doesn't mark null versions, so the bucket's setting is consulted first.
+  /// A node of release 0.8 doesn't mark null versions, so the bucket's setting is consulted first.
   private boolean isReplaceable(BucketName bucket, boolean nullVersion) {
     return keepsNoVersions(bucket) || (unversioned.contains(bucket) && nullVersion);
   }
@@ -73,17 +81,27 @@ final class PermanentLoss {
     Set<ObjectRef> doomed = ConcurrentHashMap.newKeySet();
     forEach(
         names.stream().filter(name -> unversioned.contains(name.bucket())).toList(),
-        name ->
-            SelectedObjects.of(files, name, options, /* allVersions= */ false)
-                .list(files)
-                .forEachRemaining(listed -> {
-                  session.stop().check();
-                  if (destroys(name.bucket(), listed)) {
-                    doomed.add(listed.in(name.bucket()));
-                  }
-                }));
+        name -> lostByDeleting(name, options, listed -> doomed.add(listed.in(name.bucket()))));
     confirm(doomed, "deleted");
     return doomed;
+  }
+
+  /// Finds the versions that are destroyed when the selected files are deleted.
+  private void lostByDeleting(ObjectName name, SelectionOptions options, Consumer<Listed> found) {
+    KeySelection selection =
+        SelectedObjects.of(files, name, options, /* allVersions= */ false).selection();
+    var versions =
+        new SelectedObjects(name.bucket(), selection, !keepsNoVersions(name.bucket())).list(files);
+    // A key's current version is listed first. A file that is already deleted stays untouched.
+    boolean exists = false;
+    while (versions.hasNext()) {
+      session.stop().check();
+      Listed listed = versions.next();
+      exists = listed.current() ? !listed.deleteMarker() : exists;
+      if (exists && !listed.deleteMarker() && destroys(name.bucket(), listed)) {
+        found.accept(listed);
+      }
+    }
   }
 
   /// Asks before a move replaces files that have other content.
@@ -101,6 +119,18 @@ final class PermanentLoss {
   private Set<ObjectRef> replacedBy(
       List<ObjectName> sources, SelectionOptions options, ObjectName target) {
     Set<ObjectRef> doomed = ConcurrentHashMap.newKeySet();
+    // The delete marker at the old name replaces an earlier null version, which doesn't move.
+    forEach(
+        sources.stream().filter(source -> isSuspended(source.bucket())).toList(),
+        source ->
+            lostByDeleting(
+                source,
+                options,
+                listed -> {
+                  if (!listed.current()) {
+                    doomed.add(listed.in(source.bucket()));
+                  }
+                }));
     if (!unversioned.contains(target.bucket()) || isEmpty(target)) {
       return doomed;
     }
@@ -130,7 +160,7 @@ final class PermanentLoss {
               target.bucket(),
               target.path(),
               /* delimiter= */ "",
-              /* allVersions= */ false,
+              /* allVersions= */ isSuspended(target.bucket()),
               /* after= */ Optional.empty(),
               /* limit= */ 1);
       var page = files.list(first);
@@ -142,11 +172,16 @@ final class PermanentLoss {
 
   private Optional<ObjectRef> replaced(Listed source, BucketName bucket, String key) {
     try {
-      ObjectInfo there = files.stat(ObjectRef.current(bucket, new ObjectKey(key)));
-      return isReplaceable(bucket, there.nullVersion())
-              && !new ContentTag(there.sizeBytes(), there.etag()).equals(ContentTag.of(source))
-          ? Optional.of(there.ref())
-          : Optional.empty();
+      Stream<VersionInfo> versions =
+          isSuspended(bucket)
+              ? files.streamVersions(bucket, new ObjectKey(key)).filter(VersionInfo::nullVersion)
+              : Stream.of(files.stat(ObjectRef.current(bucket, new ObjectKey(key))));
+      return versions
+          .filter(ObjectInfo.class::isInstance)
+          .map(ObjectInfo.class::cast)
+          .findFirst()
+          .filter(it -> !new ContentTag(it.sizeBytes(), it.etag()).equals(ContentTag.of(source)))
+          .map(ObjectInfo::ref);
     } catch (MillraceException e) {
       // A user who may write but not read a folder can't be told what is in it.
       return switch (e.code()) {

@@ -23,6 +23,7 @@ import dev.millrace.console.frame.Url;
 import dev.millrace.console.images.ImagePages;
 import dev.millrace.http.ErrorStatus;
 import dev.millrace.http.Exchange;
+import dev.millrace.http.Hosts;
 import dev.millrace.http.Response;
 import dev.millrace.model.KeyPaths;
 import java.util.Base64;
@@ -126,7 +127,7 @@ public final class SharePages {
       sendPlan(
           folder
               ? LinkPlan.relayed(name + ".zip", /* sizeBytes= */ 0, /* etag= */ "")
-              : link.plan(path, name, planFrom.get()));
+              : forVisitor(link.plan(path, name, planFrom.get())));
     } else if (LinkPreviews.isPreviewRequest(exchange)
         || (acceptsHtml() && !request.query().checked("download"))) {
       link.requireDownloadsLeft();
@@ -218,6 +219,13 @@ public final class SharePages {
         sizeBytes,
         exchange.body());
     exchange.respond(new Response(201, CONTENT_HEADERS, new byte[0]));
+  }
+
+  /// Keeps the storage nodes' addresses from visitors on the Internet, who use the gateway instead.
+  private LinkPlan forVisitor(LinkPlan plan) {
+    return Hosts.literal(exchange.clientAddress()).filter(Hosts::isPrivate).isPresent()
+        ? plan
+        : LinkPlan.relayed(plan.name(), plan.sizeBytes(), plan.etag());
   }
 
   private void sendPlan(LinkPlan plan) {

@@ -52,6 +52,7 @@ public final class FileSchemas {
       long sizeBytes,
       String etag,
       long createdMillis,
+      Optional<Boolean> nullVersion,
       Optional<Attributes> file,
       Optional<SharedContent> shared) {}
 
@@ -70,6 +71,8 @@ public final class FileSchemas {
   /// One version of a file.
   ///
   /// @param sequence the version's position in the order of all commits
+  /// @param nullVersion present if the version was stored while versioning was off or suspended.
+  ///   Unless versioning is enabled, the next write or deletion of its key destroys it
   /// @param producer the id of the job that created the version, if any
   public record Version(
       String bucket,
@@ -77,6 +80,7 @@ public final class FileSchemas {
       String version,
       long sequence,
       long createdMillis,
+      Optional<Boolean> nullVersion,
       boolean deleteMarker,
       long sizeBytes,
       String etag,
@@ -96,6 +100,7 @@ public final class FileSchemas {
       String version,
       long sequence,
       long createdMillis,
+      Optional<Boolean> nullVersion,
       boolean deleteMarker) {}
 
   /// The versions of one key.

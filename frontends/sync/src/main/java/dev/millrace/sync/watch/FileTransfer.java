@@ -12,6 +12,7 @@ import dev.millrace.model.ObjectInfo;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.VersionId;
 import dev.millrace.sync.Destination;
+import dev.millrace.sync.FileComparator;
 import dev.millrace.sync.LocalFileComparison;
 import dev.millrace.sync.Uploads;
 import dev.millrace.sync.watch.UploadDecision.Fate;
@@ -89,7 +90,7 @@ final class FileTransfer {
     Optional<UploadRecord> earlier =
         stored || state.isOutdatedJournal()
             ? Optional.empty()
-            : unchanged.or(this::unrecordedUpload);
+            : unchanged.or(this::unrecordedUpload).or(this::olderThanStored);
     Fate fate =
         earlier
             .map(it -> UploadDecision.fateOf(it, current, context.evidence().lookUp(path, it)))
@@ -169,9 +170,30 @@ final class FileTransfer {
         .map(version -> UploadRecord.stored(original, copyOf(version), 0));
   }
 
-  /// Whether the local file's MD5 equals this ETag. Fails if the file can't be read, because a
-  /// guess could overwrite someone's correction of the stored copy.
+  /// If a file that isn't in the history is older than the stored one, describes it as an upload
+  /// without a known version. Its fate is then unknown, so it waits for the user's decision.
+  private Optional<UploadRecord> olderThanStored() {
+    if (state.upload().isPresent() || distrusted) {
+      return Optional.empty();
+    }
+    Connection store = context.store();
+    var comparator =
+        new FileComparator(
+            store.files(), Optional.empty(), /* overwrite= */ false, store.stop(), context.clock());
+    return current
+        .filter(it -> !LocalFileComparison.sameTime(file, it))
+        .filter(it -> comparator.ofUpload(file, target.bucket(), it) == FileComparator.Target.NEWER)
+        .map(it -> new Copy(md5(), Optional.empty(), it.storedMillis(), Copy.UNCONFIRMED))
+        .map(copy -> UploadRecord.stored(original, copy, 0));
+  }
+
   private boolean hasDigest(String etag) {
+    return md5().equals(etag);
+  }
+
+  /// Returns the local file's MD5. Fails if the file can't be read, because a guess could overwrite
+  /// someone's correction of the stored copy.
+  private String md5() {
     if (md5 == null) {
       try {
         md5 = FileDigest.md5(file, context.store().stop(), context.progress());
@@ -181,7 +203,7 @@ final class FileTransfer {
             ErrorCode.INPUT_CHANGED, "it could not be compared: " + e.getMessage(), e);
       }
     }
-    return md5.equals(etag);
+    return md5;
   }
 
   private FileEvent foundStored(Listed stored, Optional<UploadRecord> unchanged) {
@@ -271,8 +293,11 @@ final class FileTransfer {
 
   private String explain(Fate fate) {
     if (fate == Fate.UNKNOWN) {
-      return "this may be the only copy, so keep it: its stored copy is %s, and the server can't tell whether someone intended that or a recovery caused it: to store it again, upload it with 'millrace put' or a plain 'millrace sync'"
-          .formatted(current.isPresent() ? "different" : "missing");
+      return "this may be the only copy, so keep it: its stored copy is %s: to store it, upload it with 'millrace put'"
+          .formatted(
+              current.isPresent()
+                  ? "different, and may be a newer one"
+                  : "missing, and the server can't tell whether someone intended that or a recovery caused it");
     } else if (fate == Fate.ERASED && current.isEmpty()) {
       return "not uploaded again, because its stored copy was erased: to complete the erasure, delete the local file";
     }

@@ -64,6 +64,22 @@ final class WatchSafetyTest {
   }
 
   @Test
+  void aFileThatWasNeverUploadedDoesNotReplaceANewerOne() throws IOException {
+    watch.store.put("a", "a colleague's edit");
+    watch.write("a", "stale");
+    watch.steps(5);
+    watch.restart();
+    watch.steps(5);
+
+    assertThat(watch.stored("a")).isEqualTo("a colleague's edit");
+    assertThat(watch.err()).contains("may be a newer one", "millrace put");
+
+    watch.write("a", "measured again");
+    watch.steps(5);
+    assertThat(watch.stored("a")).isEqualTo("measured again");
+  }
+
+  @Test
   void withoutChangeTimesARewriteIsFoundByVerificationAndBeforeAMarker() throws IOException {
     watch =
         new WatchFixture(

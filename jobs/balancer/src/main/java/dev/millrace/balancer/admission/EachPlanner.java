@@ -237,7 +237,8 @@ public final class EachPlanner {
       InputGroup next = inputsByOutput.get(set.path());
       if (next != null
           && set.isFolder()
-          && !(ResultSources.isSame(set.source().main(), next.main(), _ -> Optional.empty())
+          && !(ResultSources.isSame(
+                  set.source().main(), next.main(), _ -> Optional.empty(), () -> false)
               && set.writer().spec().program().equals(validated.program()))) {
         replaced.add(set.path());
       }

@@ -142,6 +142,10 @@ public final class JobAdmission {
           owner);
     }
 
+    public List<ObjectRef> inputRefs() {
+      return inputs.refs();
+    }
+
     /// Returns a note if symbolic links in the job's folders were left out.
     public Optional<String> linkNote() {
       return versionCache.linkNote();

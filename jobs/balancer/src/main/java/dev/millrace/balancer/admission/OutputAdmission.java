@@ -33,10 +33,7 @@ record OutputAdmission(Catalog catalog) {
       return request.options().withOverwrite(Optional.empty());
     }
     // In an output folder the user hasn't named the files, so only generated ones are replaced.
-    // Calls of Python functions are exempt, because their code names each file that it writes.
-    if (!singleOutput
-        && request.options().overwrite().isEmpty()
-        && request.program().settings().callGroup().isEmpty()) {
+    if (!singleOutput && request.options().overwrite().isEmpty()) {
       // The job's own id in `rerunOf` tells it apart from a rule's job, which has the same mode.
       return request
           .options()

@@ -18,7 +18,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
@@ -30,7 +32,8 @@ import java.util.stream.Stream;
 /// are published.
 final class ReplacementCheck {
   /// An earlier job, and its inputs by the path of their output if it ran with `--each`.
-  private record Producer(JobSpec spec, List<ObjectRef> inputs, Map<String, InputGroup> byOutput) {
+  private record Producer(
+      JobSpec spec, long createdMillis, List<ObjectRef> inputs, Map<String, InputGroup> byOutput) {
     /// The input from which the job computed this output, if it was a single one.
     Optional<ObjectRef> sourceOf(String output) {
       return Optional.ofNullable(byOutput.get(output))
@@ -42,6 +45,7 @@ final class ReplacementCheck {
   private final ValidatedRequest request;
   private final OutputFolder folder;
   private final Map<String, InputGroup> inputsByOutput;
+  private final Set<String> inputNames;
   private final boolean outputsAreFolders;
   private final Map<JobId, Optional<Producer>> producers = new ConcurrentHashMap<>();
 
@@ -54,6 +58,8 @@ final class ReplacementCheck {
     this.request = request;
     this.folder = folder;
     this.inputsByOutput = inputsByOutput;
+    this.inputNames =
+        request.inputRefs().stream().map(ResultSources::name).collect(Collectors.toSet());
     this.outputsAreFolders = outputsAreFolders;
   }
 
@@ -62,7 +68,8 @@ final class ReplacementCheck {
     Stream<String> ownResults =
         stored.sets().stream()
             .filter(set -> inputsByOutput.containsKey(set.path()))
-            .filter(set -> !isSourceOf(set.path(), set.source().main()))
+            .filter(
+                set -> !isSourceOf(set.path(), set.source().main(), set.writer().createdMillis()))
             .map(set -> set.path());
     Stream<String> otherFiles =
         (outputsAreFolders ? stored.foreignFiles() : stored.foreignOutputs())
@@ -97,8 +104,8 @@ final class ReplacementCheck {
         .filter(job ->
             job.spec().owner().map(JobOwner::id).equals(request.owner().map(JobOwner::id))
                 || job.spec().program().equals(request.program()))
-        .flatMap(job -> job.sourceOf(output))
-        .filter(source -> isSourceOf(output, source))
+        .flatMap(
+            job -> job.sourceOf(output).filter(it -> isSourceOf(output, it, job.createdMillis())))
         .isPresent();
   }
 
@@ -110,15 +117,17 @@ final class ReplacementCheck {
           JobSpec computed = job.reusedFrom().flatMap(folder::job).orElse(job).spec();
           return new Producer(
               job.spec(),
+              job.createdMillis(),
               computed.inputs(),
               computed.program().settings().each() ? InputGroup.byOutput(computed) : Map.of());
         });
   }
 
-  private boolean isSourceOf(String output, ObjectRef earlier) {
+  private boolean isSourceOf(String output, ObjectRef earlier, long readMillis) {
     return ResultSources.isSame(
         earlier,
         Objects.requireNonNull(inputsByOutput.get(output)).main(),
-        ref -> folder.version(ref).map(ContentTag::of));
+        ref -> folder.version(ref).map(ContentTag::of),
+        () -> folder.hasMovedAway(earlier, readMillis, inputNames));
   }
 }

@@ -92,10 +92,11 @@ public final class OutputPublisher {
     if (!spec.program().settings().callGroup().isEmpty()) {
       return publishCalls(spec, publishCommand);
     }
-    if (!spec.program().settings().each()) {
-      return catalog.execute(publishCommand);
-    }
     synchronized (lock(spec)) {
+      if (!spec.program().settings().each()) {
+        keepOtherResults(spec, publishCommand.files());
+        return catalog.execute(publishCommand);
+      }
       Collection<Change> changes =
           changes(publishCommand.id(), spec, _ -> true, publishCommand.files());
       List<PublishedFile> files = changes.stream().flatMap(it -> it.files().stream()).toList();
@@ -128,7 +129,16 @@ public final class OutputPublisher {
     List<PublishedFile> files = outputs.storeReturnValues(publishCommand.files());
     synchronized (lock(spec)) {
       outputs.requireUnusedNames(files);
+      keepOtherResults(spec, files);
       return catalog.execute(withFiles(publishCommand, files, List.of(), Optional.empty()));
+    }
+  }
+
+  private void keepOtherResults(JobSpec spec, List<PublishedFile> files) {
+    if (OtherResults.areProtectedFrom(spec.program(), spec.options())) {
+      var folder = new OutputFolder(catalog, spec.outputBucket(), spec.outputKey(), spec.owner());
+      new OtherResults(folder, spec.program(), spec.inputs())
+          .requireReplaceable(files.stream().map(PublishedFile::key));
     }
   }
 

@@ -2,6 +2,7 @@ package dev.millrace.balancer.reuse;
 
 import dev.millrace.balancer.admission.JobAdmission.ValidatedRequest;
 import dev.millrace.balancer.admission.ReuseCheck;
+import dev.millrace.balancer.outputs.OtherResults;
 import dev.millrace.balancer.run.JobViews;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Failures;
@@ -33,6 +34,7 @@ import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.IfReplaceable;
 import dev.millrace.net.Catalog;
 import dev.millrace.net.LostChunks;
+import dev.millrace.net.OutputFolder;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
@@ -66,6 +68,12 @@ public final class ResultReuse {
         .filter(found ->
             new ReuseCheck(catalog).allows(found.job(), validated.program(), validated.options()))
         .isEmpty()) {
+      return Optional.empty();
+    }
+    // Only a job that runs compares the names of its files with those of other results.
+    var folder = new OutputFolder(catalog, validated.bucket(), validated.key(), validated.owner());
+    if (OtherResults.areProtectedFrom(validated.program(), validated.options())
+        && new OtherResults(folder, validated.program(), validated.inputRefs()).mayExist()) {
       return Optional.empty();
     }
     // `IfReplaceable` makes the command fail if it would overwrite a file that the job's options

@@ -24,6 +24,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /// Tracks the *attempts* (executions of a task on a worker) that are in progress, and updates their
 /// tasks when they end. It is part of the state of the *balancer* (job scheduler), and controls
@@ -299,11 +300,34 @@ final class AttemptTable {
     } else {
       attempt.worker.losses.reset();
     }
+    // A later stage may have failed on a volunteer's malformed result, so check those first.
+    if (attempt.task.stage() > 0
+        && failure.kind() != FailureKind.LOST
+        && repeatPieces(job, job.verifier::recheck, now)) {
+      return;
+    }
     if (job.attempts.containsKey(task)) {
       job.run.stage().updateHistory(task, history -> history.afterFailure(failure));
     } else {
       job.run.failed(attempt.piece, failure, now);
     }
+  }
+
+  /// Recomputes pieces whose results came from volunteer PCs and can't be trusted. All results and
+  /// attempts of later stages are dropped too, because they build on those pieces.
+  ///
+  /// @return whether there were any such pieces
+  boolean repeatPieces(LiveJob job, Predicate<TaskResult> untrusted, long now) {
+    boolean inLaterStage = job.run.stage().stage() > 0;
+    if (!job.run.withdraw(untrusted)) {
+      return false;
+    }
+    job.unreleasedResults.removeIf(
+        accepted -> accepted.result().stage() > 0 || untrusted.test(accepted.result()));
+    if (inLaterStage) {
+      discardAll(job, Outcome.LOST, "pieces of a volunteer are computed again", now);
+    }
+    return true;
   }
 
   /// Records that a worker has stopped responding, or has started responding again. When it stops,

@@ -416,7 +416,7 @@ final class JobTable {
       live.run.abandon(live.lease.failure(live.job), now);
     }
     if (live.verifier.pollReviewDue()) {
-      repeatDistrustedPieces(live, now);
+      var _ = attempts.repeatPieces(live, trust::distrusts, now);
     }
     changed(live, now);
     if (locations.equals(live.locality.locations())) {
@@ -447,21 +447,6 @@ final class JobTable {
       }
     }
     return results;
-  }
-
-  /// Recomputes the pieces whose results were never checked and came from volunteer PCs that have
-  /// since been suspended or revoked. All results of later stages are dropped too, because they
-  /// build on those pieces. If the final merge (the reduction) was running, it is discarded.
-  private void repeatDistrustedPieces(LiveJob live, long now) {
-    boolean reducing = live.run.reducing();
-    if (live.run.withdraw(trust::distrusts)) {
-      live.unreleasedResults.removeIf(
-          accepted -> accepted.result().stage() > 0 || trust.distrusts(accepted.result()));
-      if (reducing) {
-        attempts.discardAll(
-            live, TaskAttempt.Outcome.LOST, "pieces of a volunteer are computed again", now);
-      }
-    }
   }
 
   /// Returns the next catalog operation that a job needs. If part of the job's complete result is

@@ -79,6 +79,22 @@ final class VolunteerResultVerifier {
     withheldFromVolunteers.add(task);
   }
 
+  /// Has the cluster's own workers check a result that was accepted unchecked.
+  ///
+  /// @return false if the result needs no check
+  boolean recheck(TaskResult result) {
+    Optional<Vote> vote =
+        result
+            .evidence()
+            .filter(Evidence::unchecked)
+            .flatMap(it -> it.volunteer().map(volunteer -> new Vote(volunteer, it.digest())));
+    vote.ifPresent(it -> {
+      votes.computeIfAbsent(result.task(), _ -> new LinkedHashSet<>()).add(it);
+      withhold(result.task());
+    });
+    return vote.isPresent();
+  }
+
   /// Returns the result to accept, with its evidence, or empty if the piece must be computed again.
   Optional<TaskResult> verify(TaskResult result, WorkerOffer worker) {
     Optional<Sha256> digest = result.evidence().map(Evidence::digest);

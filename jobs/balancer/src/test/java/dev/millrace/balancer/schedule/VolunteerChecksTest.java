@@ -167,6 +167,21 @@ final class VolunteerChecksTest {
   }
 
   @Test
+  void aResultThatTheReductionCannotReadIsComputedAgain() {
+    volunteer(1, TRUSTED).lies = _ -> true;
+    cluster.workers.forEach(worker -> worker.writes = false);
+    cluster.worker(0).failure =
+        order ->
+            order
+                .reduction()
+                .filter(it -> VolunteerWork.of(it.results().stream()).unchecked() > 0)
+                .map(_ -> ErrorCode.BAD_INPUT);
+
+    assertThat(finishRight(submit(COUNT, VolunteerUse.SAMPLE))).isEqualTo(VolunteerWork.NONE);
+    assertThat(cluster.trust.accepts(token(1))).isFalse();
+  }
+
+  @Test
   void aVolunteerCanNeitherFailAJobNorHoldItUp() {
     volunteer(1, TRUSTED).failure = _ -> Optional.of(ErrorCode.BAD_INPUT);
     volunteer(2, TRUSTED).nanosPerMebibyte = 100 * SECOND;

@@ -15,7 +15,9 @@ import dev.millrace.model.StoredVersion;
 import dev.millrace.wire.crypto.MasterKeys;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 
 /// Lists one page of a folder in a backup snapshot. The snapshot stores a flat list of rows, one
@@ -26,6 +28,9 @@ public final class FolderListing {
 
   /// After this many rows of one subfolder, seeking to its end is cheaper than reading on.
   private static final int MAX_SKIPPED_ROWS = 4096;
+
+  /// Tracing the results of erased files loads the snapshot's whole catalog for each page.
+  private static final int MAX_TRACED_VERSIONS = 100_000;
 
   private final SnapshotFiles files;
   private final Predicate<StoredVersion> erased;
@@ -47,9 +52,9 @@ public final class FolderListing {
   /// Lists a folder, or the buckets if the request names no folder. A request with search terms is
   /// passed to `SnapshotSearch` instead.
   ///
-  /// Files that were erased (permanently removed) after the snapshot was taken are omitted. Their
-  /// copies and derived results are still listed. [FileRestore] traces those too, but doing so
-  /// needs the snapshot's whole catalog.
+  /// Files that were erased (permanently removed) after the snapshot was taken are omitted. So are
+  /// results that had left the store before the erasure, unless the snapshot has more than
+  /// [#MAX_TRACED_VERSIONS]. [FileRestore] always omits them.
   ///
   /// @param storeErasures the running store's erasures, which the backup target may not know about
   ///   yet
@@ -57,11 +62,20 @@ public final class FolderListing {
       SnapshotFiles files, OfSnapshotFolder request, ErasedList storeErasures) {
     ErasedList erasures = files.erasures().plus(storeErasures);
     MasterKeys keys = files.snapshot().keys();
-    if (request.find().isPresent()) {
-      return new SnapshotSearch(files, it -> erasures.covers(it, keys), request).page();
+    if (files.snapshot().totals().versions() > MAX_TRACED_VERSIONS) {
+      return page(files, request, it -> erasures.covers(it, keys));
     }
-    var listing =
-        new FolderListing(files, it -> erasures.covers(it, keys), request.after().orElse(""));
+    var page = new AtomicReference<SnapshotFolder>();
+    files.withErased(storeErasures, erased -> page.set(page(files, request, erased)));
+    return Objects.requireNonNull(page.get());
+  }
+
+  private static SnapshotFolder page(
+      SnapshotFiles files, OfSnapshotFolder request, Predicate<StoredVersion> erased) {
+    if (request.find().isPresent()) {
+      return new SnapshotSearch(files, erased, request).page();
+    }
+    var listing = new FolderListing(files, erased, request.after().orElse(""));
     request
         .folder()
         .map(FileSelection::parseScope)

@@ -12,8 +12,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /// Maps each blob (an encrypted chunk or catalog row) in a backup to its locations in *packs*, the
 /// files that hold many blobs each. The index is rebuilt from the backup target for each task.
@@ -60,7 +62,14 @@ public final class BlobIndex implements AutoCloseable {
   @GuardedBy("this")
   private final BitSet failedPacks = new BitSet();
 
-  private BlobIndex(Repository repository, PackList packs, Path scratch) {
+  private final Supplier<BlobIndex> reload;
+
+  /// A newer index, loaded when a pack turned out to have been deleted by another process's prune.
+  @GuardedBy("this")
+  private @Nullable BlobIndex successor;
+
+  private BlobIndex(Repository repository, PackList packs, Path scratch, Runnable heartbeat) {
+    this.reload = () -> load(repository, scratch, heartbeat);
     this.repository = repository;
     this.packs = packs;
     this.places = new IdTable(scratch, packs.expectedBlobs());
@@ -78,7 +87,7 @@ public final class BlobIndex implements AutoCloseable {
     Runnable close = packs::close;
     try {
       packs.list();
-      var index = new BlobIndex(repository, packs, scratch);
+      var index = new BlobIndex(repository, packs, scratch, heartbeat);
       close = index::close;
       packs.visit(index::add, unindexed.andThen(index::add));
       return index;
@@ -186,7 +195,31 @@ public final class BlobIndex implements AutoCloseable {
                 }));
       }
     }
-    return unread.size();
+    String file = Pack.file(selection.pack());
+    if (unread.isEmpty()
+        || repository.integrity(file) == Integrity.UNREADABLE
+        || repository.has(file)) {
+      return unread.size();
+    }
+    // A prune deletes a pack only after it has copied the needed blobs to a new one.
+    BlobIndex newer = successor();
+    int lost = unread.size();
+    for (Selection moved : newer.locate(List.copyOf(unread))) {
+      if (!moved.pack().equals(selection.pack())) {
+        lost -= moved.blobs().size() - newer.read(reader, moved, sink);
+      }
+    }
+    if (lost == 0) {
+      repository.forgetDamage(file);
+    }
+    return lost;
+  }
+
+  private synchronized BlobIndex successor() {
+    if (successor == null) {
+      successor = reload.get();
+    }
+    return successor;
   }
 
   /// Reads and authenticates every byte of a pack.
@@ -289,8 +322,9 @@ public final class BlobIndex implements AutoCloseable {
   }
 
   @Override
-  public void close() {
-    try (packs) {
+  public synchronized void close() {
+    try (packs;
+        var _ = successor) {
       places.close();
     }
   }

@@ -175,6 +175,7 @@ public final class Accounts {
         StoredKey.PERMANENT,
         StoredKey.TEMPORARY,
         RevokedKeys.KIND,
+        ImportMemory.KIND,
         DisabledCapabilities.KIND,
         AttachedPolicies.KIND,
         NamedPolicies.KIND,

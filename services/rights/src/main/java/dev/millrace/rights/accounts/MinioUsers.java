@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -84,10 +85,12 @@ record MinioUsers(
     if (earlier.isEmpty()) {
       changes.add(groups.changeToCreate(new StoredGroup(name, List.of(), List.of())));
     }
-    changes.add(
-        AttachedPolicies.KIND.put(
-            AttachedPolicies.keyOfGroup(name),
-            translated(group.name(), group.policies(), differences)));
+    Stored policies = translated(group.name(), group.policies(), differences);
+    String entry = "group/" + group.name();
+    if (earlier.isEmpty() || !memory().isUnchanged(entry, policies.toString())) {
+      changes.add(AttachedPolicies.KIND.put(AttachedPolicies.keyOfGroup(name), policies));
+      changes.add(ImportMemory.remember(entry, policies.toString()));
+    }
     changes.add(
         parts
             .audit()
@@ -98,13 +101,16 @@ record MinioUsers(
 
   /// Imports a user with their policies and groups, or updates the account from an earlier import.
   /// In MinIO, a user's name is also the id of their access key. An import can disable an account,
-  /// but never enables one. `differences` tells the administrator how the result differs from
-  /// MinIO.
+  /// but never enables one, and an account that was removed returns disabled. Policies and groups
+  /// are set only if they have changed in MinIO. `differences` tells the administrator how the
+  /// result differs from MinIO.
   private Imported user(Caller caller, MinioUser user) {
     Optional<Row<Account>> earlier = importedAccount(user.name());
     Account before = earlier.map(Row::value).orElseGet(() -> newAccountFor(user.name()));
+    String entry = "user/" + user.name();
+    boolean mayBeEnabled = earlier.isPresent() ? before.enabled() : !memory().has(entry);
     Account account =
-        before.with(before.role(), before.enabled() && user.enabled(), before.mayRunCommands());
+        before.with(before.role(), mayBeEnabled && user.enabled(), before.mayRunCommands());
     List<String> differences = new ArrayList<>();
     if (user.enabled() && !account.enabled()) {
       differences.add("it stays disabled until 'millrace users enable " + account.name() + "'");
@@ -114,15 +120,19 @@ record MinioUsers(
             earlier
                 .map(row -> users.changesToReplace(caller, row, account))
                 .orElseGet(() -> users.changesToCreate(caller, account)));
-    changes.addAll(
-        keys.changesToSetKey(
-            caller,
-            account,
-            new ChosenKey(user.name(), user.secretKey(), new CreateKey(Optional.empty(), LABEL))));
-    changes.add(
-        AttachedPolicies.KIND.put(
-            account.id(), translated(user.name(), user.policies(), differences)));
-    changes.addAll(memberships(account, user.groups()));
+    var key = new ChosenKey(user.name(), user.secretKey(), new CreateKey(Optional.empty(), LABEL));
+    if (earlier.isPresent() && wasRevoked(account, user.name())) {
+      differences.add(staysRevoked(account, user.name()));
+    } else {
+      changes.addAll(keys.changesToSetKey(caller, account, key));
+    }
+    Stored policies = translated(user.name(), user.policies(), differences);
+    String permissions = policies + " " + new TreeSet<>(user.groups());
+    if (earlier.isEmpty() || !memory().isUnchanged(entry, permissions)) {
+      changes.add(AttachedPolicies.KIND.put(account.id(), policies));
+      changes.addAll(memberships(account, user.groups()));
+      changes.add(ImportMemory.remember(entry, permissions));
+    }
     changes.add(
         parts
             .audit()
@@ -137,6 +147,22 @@ record MinioUsers(
                         user.groups())));
     parts.records().change(changes);
     return new Imported(Optional.of(account.name()), differences);
+  }
+
+  private ImportMemory memory() {
+    return new ImportMemory(parts.records());
+  }
+
+  /// Whether someone has revoked or replaced a key that was imported earlier. A key that a restore
+  /// has revoked doesn't count, because importing is the way to get it back.
+  private boolean wasRevoked(Account account, String id) {
+    return keys.findPermanentKey(id).filter(MinioUsers::isImported).isEmpty()
+        && !RevokedKeys.contains(parts.records(), account, id);
+  }
+
+  private static String staysRevoked(Account account, String id) {
+    return "its key was revoked or changed here, and stays so: to use the archive's secret, set it with 'millrace users key %s --access-key %s --secret-stdin'"
+        .formatted(account.name(), id);
   }
 
   /// Adds a user as MinIO's `mc admin` does: creates or enables the account, and sets its secret
@@ -248,7 +274,12 @@ record MinioUsers(
     if (!key.enabled() || lifetimeMillis.orElse(1L) <= 0) {
       keys.findPermanentKey(key.accessKey())
           .filter(MinioUsers::isImported)
-          .ifPresent(row -> parts.records().change(keys.changesToRevokeKey(caller, row)));
+          .ifPresent(row -> {
+            // MinIO may enable it again, so forget that it was imported.
+            List<RecordChange> changes = new ArrayList<>(keys.changesToRevokeKey(caller, row));
+            changes.add(ImportMemory.KIND.delete(keyEntry(row.value().account(), row.key())));
+            parts.records().change(changes);
+          });
       return new Imported(
           Optional.empty(),
           List.of("left out, because it " + (key.enabled() ? "has expired" : "is disabled")));
@@ -258,6 +289,10 @@ record MinioUsers(
         key.ofUser()
             ? importedAccount(key.parent()).orElseThrow(() -> notImported("user", key.parent()))
             : root(key.parent());
+    String entry = keyEntry(parent.key(), key.accessKey());
+    if (memory().has(entry) && wasRevoked(parent.value(), key.accessKey())) {
+      return new Imported(Optional.empty(), List.of(staysRevoked(parent.value(), key.accessKey())));
+    }
     List<String> differences = new ArrayList<>();
     Optional<String> policy =
         key.policy()
@@ -278,8 +313,13 @@ record MinioUsers(
     // Rewrite the account unchanged, so that the commit fails and is retried if the account was
     // changed in the meantime.
     changes.add(Account.KIND.replace(parent, parent.value()));
+    changes.add(ImportMemory.remember(entry, ""));
     parts.records().change(changes);
     return new Imported(Optional.of(parent.value().name()), differences);
+  }
+
+  private static String keyEntry(String accountId, String keyId) {
+    return "key/" + accountId + "/" + keyId;
   }
 
   /// Finds the account that corresponds to MinIO's root user: the administrator who has the access

@@ -40,6 +40,10 @@ public final class RevokedKeys {
         .toList();
   }
 
+  static boolean contains(Records records, Account account, String id) {
+    return records.get(KIND, account.id() + "/" + id).isPresent();
+  }
+
   /// Returns the changes that delete the selected entries for an account.
   static List<RecordChange> changesToForget(
       Records records, Account account, Predicate<AccessKey> which) {

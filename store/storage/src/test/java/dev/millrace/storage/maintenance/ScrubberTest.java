@@ -1,5 +1,6 @@
 package dev.millrace.storage.maintenance;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.base.Bytes;
@@ -14,10 +15,12 @@ import dev.millrace.model.ObjectRef;
 import dev.millrace.model.ScrubSummary;
 import dev.millrace.model.VolumeId;
 import dev.millrace.net.ChunkContext;
+import dev.millrace.net.ChunkService;
 import dev.millrace.net.StorageNodes;
 import dev.millrace.storage.DiskLosses;
 import dev.millrace.storage.DiskSite;
 import dev.millrace.storage.maintenance.Scrubber.Schedule;
+import dev.millrace.testkit.MemoryChunks;
 import dev.millrace.testkit.MemoryNodes;
 import dev.millrace.testkit.SampleChunks;
 import dev.millrace.volumes.ChunkRepair;
@@ -30,6 +33,7 @@ import dev.millrace.wire.EncryptedChunk;
 import dev.millrace.wire.volume.ChunkSet;
 import dev.millrace.wire.volume.VolumeEpoch;
 import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.RandomAccessFile;
@@ -45,6 +49,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class ScrubberTest {
   private static final BucketName BUCKET = new BucketName("bucket");
@@ -167,6 +173,43 @@ final class ScrubberTest {
           .isNotEqualTo(Bytes.EMPTY);
       site.files.get(
           ObjectRef.current(BUCKET, KEY), ByteRange.whole(), OutputStream.nullOutputStream());
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, 3})
+  void copiesThatAreDamagedInDifferentFramesRepairEachOther(int otherFrame) throws IOException {
+    try (DiskSite site = new DiskSite(folder)) {
+      ChunkId chunk = put(site);
+      MemoryChunks other = new MemoryNodes(2).node(2);
+      ChunkContext context = SampleChunks.context(1);
+      other.open(chunk.volume(), 1);
+      other.put(context, site.node.readWhole(context, chunk).orElseThrow());
+      site.catalog.repoint(chunk.volume(), List.of(site.node.node(), other.node()));
+      damage(site, chunk);
+      other.rotFrame(chunk, otherFrame);
+      StorageNodes both =
+          new StorageNodes() {
+            @Override
+            public ChunkService chunks(NodeId node) {
+              return node.equals(other.node()) ? other : site.node;
+            }
+
+            @Override
+            public Reachability reachability(NodeId node) {
+              return Reachability.NETWORK;
+            }
+          };
+      Scrubber scrubber = scrubber(site, new MemberRepair(site.node.node(), site.catalog, both));
+
+      assertThat(scrubber.scrubAll().damaged()).hasSize(1);
+
+      assertThat(scrubber.scrubAll().damaged()).hasSize(otherFrame == 0 ? 1 : 0);
+      if (otherFrame > 0) {
+        var out = new ByteArrayOutputStream();
+        site.files.get(ObjectRef.current(BUCKET, KEY), ByteRange.whole(), out);
+        assertThat(out.toString(UTF_8)).isEqualTo("x".repeat(500_000));
+      }
     }
   }
 

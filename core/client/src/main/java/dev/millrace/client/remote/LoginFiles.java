@@ -1,4 +1,4 @@
-package dev.millrace.client.login;
+package dev.millrace.client.remote;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -14,11 +14,11 @@ import java.util.Map;
 
 /// Reads and writes private (mode 0600) files whose lines consist of a name, a space and a value.
 /// I/O failures are thrown as IO_ERROR.
-final class LoginFiles {
+public final class LoginFiles {
   private LoginFiles() {}
 
   /// Reads the entries of a file. A missing file has none.
-  static Map<String, String> read(Path file) {
+  public static Map<String, String> read(Path file) {
     Map<String, String> entries = new LinkedHashMap<>();
     try {
       new String(Files.readAllBytes(file), UTF_8)
@@ -35,7 +35,7 @@ final class LoginFiles {
   }
 
   /// Writes the entries, or removes the file when there are none.
-  static void write(Path file, Map<String, String> entries) {
+  public static void write(Path file, Map<String, String> entries) {
     StringBuilder text = new StringBuilder();
     entries.forEach((name, value) -> text.append(name).append(' ').append(value).append('\n'));
     try {
