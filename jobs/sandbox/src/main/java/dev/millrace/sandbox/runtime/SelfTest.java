@@ -435,6 +435,7 @@ final class SelfTest {
   /// need a second to finish within its quota.
   private Property testCpuLimit(SupervisedProcess cpuTestProgram) {
     while (cpuTestProgram.throttledPeriods() == 0 && !cpuTestProgram.hasEnded()) {
+      // NOLINT: this has to poll, because no event reports that a cgroup was throttled
       LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
     }
     long throttled = cpuTestProgram.throttledPeriods();
