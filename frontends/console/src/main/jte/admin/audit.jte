@@ -18,9 +18,14 @@
       <button class="button" type="submit">@template.frame.icon("search")Search</button>
     </form>
   <div class="card">
-    @if(view.page().entries().isEmpty())
+    @if(!view.problem().isEmpty())
+      <p class="card--padded job-text" role="alert">${view.problem()}</p>
+    @elseif(view.page().entries().isEmpty())
       <p class="card--padded muted">No entries.</p>
     @else
+      @if(view.namesOnlyFolders())
+        <p class="card--padded" role="alert"><b>No entry names this file, only folders above it. Check its spelling and letter case.</b></p>
+      @endif
       <div class="scroll" tabindex="0" role="group" aria-label="Entries">
         <table class="table table--dense table--stacked audit">
           <thead>

@@ -1,9 +1,8 @@
-@import dev.millrace.client.access.Right
 @param dev.millrace.console.frame.ConsoleRequest request
 @param dev.millrace.console.files.StoragePages.View view
 !{var formats = request.formats();}
 !{var folder = view.folder();}
-!{var deletes = folder.allows(request.caller(), Right.DELETE);}
+!{var deletes = view.mayDestroy();}
 @template.frame.layout(request = request, title = "Storage", above = folder.crumbs(request, true), content = @`
 <div class="page__body">
   <section class="card card--padded stack job-text" aria-labelledby="held">
@@ -16,7 +15,7 @@
         <dt>Unfinished uploads</dt><dd>${formats.size(view.usage().get().uploadBytes())}</dd>
       @endif
     </dl>
-    <p>These count towards quotas, like current files.${view.complete() ? "" : " The folder is too large to count in full, so it may hold more."}${deletes ? "" : " You don’t have permission to delete them: ask an administrator."}</p>
+    <p>These count towards quotas, like current files.${view.complete() ? "" : " The folder is too large to count in full, so it may hold more."}${deletes ? "" : " You don’t have permission to delete them: ask the bucket’s owner or an administrator."}</p>
     <div class="row">
       @if(deletes && (view.old().getCount() > 0 || !view.complete()))
         <button class="button" type="button" hx-get="${folder.url("/old-versions")}">Delete old versions</button>
@@ -33,7 +32,7 @@
       @endif
     </div>
   </section>
-  @if(!request.caller().home())
+  @if(!request.caller().home() && deletes)
     @template.account.space(request = request, name = request.caller().name())
   @endif
 </div>

@@ -74,6 +74,10 @@ final class ConsoleStatementsTest {
       assertThat(history("file", "anna/" + folder))
           .filteredOn(it -> it.contains("download"))
           .hasSize(3);
+      assertThat(admin.get("/audit?file=anna/" + folder + "/ecg.csv").text())
+          .doesNotContain("Check its spelling");
+      assertThat(admin.get("/audit?file=anna/" + folder + "/egc.csv").text())
+          .contains("Check its spelling");
     }
   }
 
@@ -211,6 +215,16 @@ final class ConsoleStatementsTest {
     assertThat(refused.text()).contains("15 B of 17 B are used (10 B in old and deleted versions)");
     Answer page = hugo.get(refused.one("a:contains(Free up space)").attr("href"));
     assertThat(page.text()).contains("Old versions 3 versions, 9 B", "Trash 1 version, 1 B");
+    ConsoleUser editor = console.add("editor", Role.USER);
+    console
+        .node()
+        .call(
+            AccountOperations.GRANT,
+            new AccountOperations.Rights(
+                "editor", bucket, "", Set.of(Right.READ, Right.WRITE, Right.DELETE)));
+    assertThat(editor.get("/files/hugo/storage").text())
+        .contains("ask the bucket’s owner")
+        .doesNotContain("Delete old versions");
     Answer dialog = hugo.get(page.one("button:contains(Delete old versions)").attr("hx-get"));
     console.put("hugo", "edited", "3");
     assertThat(hugo.submit(dialog.one("form")).text())
@@ -252,6 +266,19 @@ final class ConsoleStatementsTest {
     assertThat(ines.get("/").text()).contains("Job failed");
     runOnEach(ines, "compress", "in/");
     assertThat(ines.get("/").text()).doesNotContain("Job failed");
+  }
+
+  @Test
+  void anUnrelatedJobOnTheSameFileCorrectsNothing() throws Exception {
+    ConsoleUser karl = console.add("karl", Role.USER);
+    console.put("karl", "a", "plain text");
+    for (String program : List.of("decompress", "count", "compress")) {
+      awaitEnd(
+          karl, karl.post("/jobs", "program", program, "input", "mr://karl/a").header("Location"));
+      assertThat(karl.get("/").text().contains("Job failed"))
+          .as(program)
+          .isEqualTo(!program.equals("compress"));
+    }
   }
 
   @Test

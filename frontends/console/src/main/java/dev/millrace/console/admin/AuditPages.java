@@ -3,6 +3,8 @@ package dev.millrace.console.admin;
 import static dev.millrace.base.MillraceException.invalid;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
 import dev.millrace.client.operation.AuditOperations;
 import dev.millrace.client.operation.AuditOperations.AuditEntry;
 import dev.millrace.client.operation.AuditOperations.AuditPage;
@@ -11,12 +13,14 @@ import dev.millrace.client.operation.AuditOperations.ReadAudit;
 import dev.millrace.client.operation.AuditOperations.VerifyAudit;
 import dev.millrace.console.frame.ConsoleRequest;
 import dev.millrace.console.frame.Form;
+import dev.millrace.console.frame.Problem;
 import dev.millrace.console.frame.Routes;
 import dev.millrace.console.frame.Url;
 import java.io.BufferedOutputStream;
 import java.time.DateTimeException;
 import java.time.LocalDate;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -29,7 +33,16 @@ public final class AuditPages {
   /// A page of audit log entries.
   ///
   /// @param query the fields of the filter
-  public record View(AuditPage page, Form query, AuditRule rule) {
+  /// @param problem why the filter was refused, or an empty string
+  public record View(AuditPage page, Form query, AuditRule rule, String problem) {
+    /// Whether all entries for a file concern only the folders above it, as for a mistyped name.
+    public boolean namesOnlyFolders() {
+      return page.next().isEmpty()
+          && query.optional("after").isEmpty()
+          && page.entries().stream()
+              .allMatch(it -> it.via().isPresent() && it.subject().matches("(?s).*/( groups=.*)?"));
+    }
+
     /// Returns a URL for `path` that keeps the current filter.
     ///
     /// @param after the position in the log after which the page starts
@@ -66,13 +79,22 @@ public final class AuditPages {
   /// are skipped, so that they aren't mistaken for the final result.
   private static void show(ConsoleRequest request) {
     ReadAudit apiRequest = readFilter(request);
-    AuditPage page = request.call(AuditOperations.READ_AUDIT, apiRequest);
+    var page = new AuditPage(List.of(), Optional.empty());
+    String problem = "";
+    try {
+      page = request.call(AuditOperations.READ_AUDIT, apiRequest);
+    } catch (MillraceException e) {
+      if (e.code() != ErrorCode.NO_SUCH_RECORD) {
+        throw e;
+      }
+      problem = Problem.of(e).text();
+    }
     while (page.entries().isEmpty() && page.next().isPresent()) {
       page = request.call(AuditOperations.READ_AUDIT, apiRequest.following(page).orElseThrow());
     }
     request.page(
         "admin/audit",
-        new View(page, request.query(), request.call(AuditOperations.GET_AUDIT_RULE)));
+        new View(page, request.query(), request.call(AuditOperations.GET_AUDIT_RULE), problem));
   }
 
   private static void export(ConsoleRequest request) {

@@ -7,6 +7,8 @@ import dev.millrace.client.operation.QuotaOperations;
 import dev.millrace.client.operation.QuotaOperations.BucketUsage;
 import dev.millrace.client.operation.RetentionOperations;
 import dev.millrace.client.operation.RetentionOperations.OldVersion;
+import dev.millrace.client.operation.TrashOperations;
+import dev.millrace.client.operation.UseOperations;
 import dev.millrace.console.frame.ConsoleRequest;
 import dev.millrace.console.frame.Routes;
 import dev.millrace.console.frame.Url;
@@ -36,6 +38,7 @@ public final class StoragePages {
   /// @param old the sizes of the folder's old versions
   /// @param trash the sizes of the versions in its trash
   /// @param complete false if the folder has too many files to count them all
+  /// @param mayDestroy whether the user may permanently delete versions in the folder
   /// @param cutoff the catalog position before they were counted (see [ChangePreview])
   public record View(
       Folder folder,
@@ -43,6 +46,7 @@ public final class StoragePages {
       LongSummaryStatistics old,
       LongSummaryStatistics trash,
       boolean complete,
+      boolean mayDestroy,
       Optional<Long> cutoff) {}
 
   private StoragePages() {}
@@ -69,6 +73,7 @@ public final class StoragePages {
         sizes(files.stream().flatMap(it -> oldVersions(it).stream())),
         sizes(files.stream().flatMap(it -> it.trash().stream())),
         files.size() < COUNTED_FILES,
+        mayDestroy(request, folder),
         cutoff);
   }
 
@@ -80,6 +85,14 @@ public final class StoragePages {
             .filter(it -> it.bucket().equals(asked.bucket()))
             .findFirst()
             .orElse(asked);
+  }
+
+  /// Plans the purge of a single name, which changes nothing but needs the same permissions.
+  private static boolean mayDestroy(ConsoleRequest request, Folder folder) {
+    var anyFile = new UseOperations.Paths(folder.bucket(), List.of(folder.prefix() + "file"));
+    return Failures.emptyOn(
+            Failures.USER_ERRORS, () -> request.call(TrashOperations.PLAN_PURGE, anyFile))
+        .isPresent();
   }
 
   private static LongSummaryStatistics sizes(Stream<Listed> versions) {

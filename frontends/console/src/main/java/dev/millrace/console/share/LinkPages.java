@@ -109,7 +109,10 @@ public final class LinkPages {
       case USED_UP -> "Limit reached";
       case SUSPENDED -> {
         if (!link.deleted()) {
-          yield "No permission to share";
+          boolean removed =
+              link.user().startsWith("(removed")
+                  || link.recipient().orElse("").startsWith("(removed");
+          yield removed ? "Account removed" : "No permission to share";
         } else if (!link.items().isEmpty()) {
           yield "Files deleted";
         } else if (!link.folder()) {

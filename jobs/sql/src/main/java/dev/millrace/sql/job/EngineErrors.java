@@ -82,7 +82,7 @@ final class EngineErrors {
               "(?:Missing Extension|Extension Autoloading) Error|[\\w ]+ Error: [\\w ]* extension|Catalog Error: .* is not in the catalog, but it exists in the \\w+ extension",
               "extensions can't be loaded here"),
           remedy(
-              TYPE_ERROR + "VARCHAR",
+              TYPE_ERROR + "(?:VARCHAR|\\(JSON)",
               "if a column is text, \"describe 'mr://BUCKET/KEY'\" says why, and try_cast(COLUMN as double) gives its numbers; decimal commas need replace(COLUMN, ',', '.') first"));
 
   private EngineErrors() {}

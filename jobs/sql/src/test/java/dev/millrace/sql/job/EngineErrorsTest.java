@@ -73,6 +73,8 @@ final class EngineErrorsTest {
     try (var engine = new PlainEngine(folder)) {
       assertThat(failure(engine, "select sum(x) from (select 'a' as x)"))
           .hasMessageContaining("if a column is text");
+      assertThat(failure(engine, "select sum(x) from (select '1'::json as x)"))
+          .hasMessageContaining("if a column is text");
       assertThat(failure(engine, "select x > 1 from (select 'a' as x)"))
           .hasMessageContaining("if a column is text");
       assertThat(failure(engine, "select sum(interval 1 day)"))

@@ -7,6 +7,7 @@ import dev.millrace.client.Jobs;
 import dev.millrace.model.JobId;
 import dev.millrace.model.JobInfo;
 import dev.millrace.model.JobState;
+import dev.millrace.model.Program;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -16,12 +17,14 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /// Finds the failed jobs that their owner has corrected: a later job succeeded on the inputs that
-/// had failed, and stored its result in the same place. An instance serves one request.
+/// had failed, and stored its result in the same place. If the results are temporary, it must also
+/// be nearly the same program. An instance serves one request.
 final class CorrectedJobs {
   /// Reading a job's inputs takes a request, so only this many later jobs are compared.
   private static final int COMPARED_JOBS = 10;
 
   private static final int COMPARED_INPUTS = 200;
+  private static final double MIN_UNCHANGED_SHARE = 0.7;
 
   private final Jobs jobs;
   private final List<JobInfo> oldestFirst;
@@ -41,7 +44,8 @@ final class CorrectedJobs {
                     && job.createdMillis() >= failed.createdMillis()
                     && job.step().isEmpty()
                     && job.spec().program().isQuery() == failed.spec().program().isQuery()
-                    && destination(job).equals(destination(failed)))
+                    && destination(job).equals(destination(failed))
+                    && (destination(job).isPresent() || isCorrectionOf(failed, job)))
             .limit(COMPARED_JOBS)
             .toList();
     if (later.isEmpty()) {
@@ -49,12 +53,44 @@ final class CorrectedJobs {
     }
     Set<String> open = failedInputs(failed);
     if (open.isEmpty()) {
-      return later.stream().anyMatch(job -> job.spec().program().equals(failed.spec().program()));
+      return later.stream().anyMatch(job -> isCorrectionOf(failed, job));
     }
     for (int i = 0; i < later.size() && !open.isEmpty(); i++) {
       inputsOf(later.get(i)).forEach(input -> open.remove(name(input)));
     }
     return open.isEmpty();
+  }
+
+  /// Whether two programs differ by at most one short edit. A query that asked a question must be
+  /// repeated unchanged, because a different query may not need the answer.
+  private static boolean isCorrectionOf(JobInfo failed, JobInfo later) {
+    String before = text(failed.spec().program());
+    String after = text(later.spec().program());
+    if (failed.errorInfo().filter(info -> info.reason().equals("question")).isPresent()) {
+      return before.equals(after);
+    }
+    int shorter = Math.min(before.length(), after.length());
+    int head = 0;
+    while (head < shorter && before.charAt(head) == after.charAt(head)) {
+      head++;
+    }
+    int tail = 0;
+    while (head + tail < shorter
+        && before.charAt(before.length() - 1 - tail) == after.charAt(after.length() - 1 - tail)) {
+      tail++;
+    }
+    return head + tail >= MIN_UNCHANGED_SHARE * Math.max(before.length(), after.length());
+  }
+
+  private static String text(Program program) {
+    return switch (program) {
+      case Program.Executable executable -> executable.command();
+      case Program.Instruction instruction ->
+          instruction.arguments().stream()
+              .filter(it -> program.isQuery() && it.startsWith("--query="))
+              .findFirst()
+              .orElseGet(program::displayName);
+    };
   }
 
   /// A job with one result for each file is run again only on the files that failed.
