@@ -51,6 +51,10 @@ public record Step(
   /// server replaces it with the share of a worker's memory that corresponds to the step's cores.
   public static final long ANY_MEMORY = 1L << 50;
 
+  /// The variable with which Millrace's Snakemake hooks ask the worker to record the paths that the
+  /// command doesn't find. Its value lists further top-level folders to watch, separated by colons.
+  public static final String WATCH_VARIABLE = "MILLRACE_WATCHED_FOLDERS";
+
   /// The limits of a step that doesn't specify any.
   public static final TaskLimits DEFAULT_LIMITS = limits(/* milliCores= */ 1000, ANY_MEMORY);
 

@@ -270,7 +270,8 @@ final class StepJobsTest {
             0,
             Optional.empty(),
             new Content.Chunked(Manifest.EMPTY),
-            FileAttributes.NONE);
+            FileAttributes.NONE,
+            false);
     var report =
         new StepReport(
             3, Optional.empty(), Optional.empty(), List.of(file), List.of(), List.of(), List.of());

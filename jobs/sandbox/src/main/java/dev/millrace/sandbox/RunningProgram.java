@@ -3,7 +3,6 @@ package dev.millrace.sandbox;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
 /// A program that has been started. Thread-safe, but only one thread may use each stream. That
@@ -45,12 +44,6 @@ public interface RunningProgram extends AutoCloseable {
   /// Whether the program's `/tmp` is on disk (a [DiskScratch.Folder]) rather than in memory.
   default boolean scratchOnDisk() {
     return false;
-  }
-
-  /// For a program with [SandboxLimits#survivesOomKill], completes with true once a process has
-  /// been killed at the memory limit, or with false if the program ends without that.
-  default CompletableFuture<Boolean> oomKill() {
-    return CompletableFuture.completedFuture(false);
   }
 
   /// Whether a process or thread failed to start because of the process limit. This is known only

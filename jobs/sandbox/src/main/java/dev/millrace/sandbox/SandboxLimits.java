@@ -12,15 +12,8 @@ import dev.millrace.base.MillraceException;
 /// @param cores CPU seconds per second, summed over all cores; 0.01 to 4096
 /// @param scratchBytes the size of `/tmp` and `/out` together, at least 64 KiB
 /// @param timeMillis the elapsed time, excluding pauses; at least 1
-/// @param survivesOomKill whether exceeding the memory limit kills only the largest process, as in
-///   Docker, instead of the whole program
 public record SandboxLimits(
-    long memoryBytes,
-    int processes,
-    double cores,
-    long scratchBytes,
-    long timeMillis,
-    boolean survivesOomKill) {
+    long memoryBytes, int processes, double cores, long scratchBytes, long timeMillis) {
   private static final long MIN_MEMORY_BYTES = 8 * ByteUnits.MIB;
   private static final long MIN_SCRATCH_BYTES = 64 * ByteUnits.KIB;
   private static final double MIN_CORES = 0.01;
@@ -32,15 +25,6 @@ public record SandboxLimits(
     require(cores >= MIN_CORES && cores <= MAX_CORES, "cores", cores, "0.01 to 4096");
     require(scratchBytes >= MIN_SCRATCH_BYTES, "scratch", scratchBytes, "64 KiB or more");
     require(timeMillis >= 1, "time", timeMillis, "1 ms or more");
-  }
-
-  public SandboxLimits(
-      long memoryBytes, int processes, double cores, long scratchBytes, long timeMillis) {
-    this(memoryBytes, processes, cores, scratchBytes, timeMillis, false);
-  }
-
-  public SandboxLimits survivingOomKill() {
-    return new SandboxLimits(memoryBytes, processes, cores, scratchBytes, timeMillis, true);
   }
 
   /// The number of cores, rounded up.

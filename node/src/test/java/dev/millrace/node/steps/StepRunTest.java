@@ -33,6 +33,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// What the command of a step sees, and what is published of it. Hard links and named pipes in the
 /// work folder are failures that users of Nextflow's Fusion and of shared folders have reported.
@@ -203,6 +206,31 @@ final class StepRunTest {
     assertThat(node.bytes("same/large")).hasSize(9_000_000);
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          echo line >> old                                | true
+          echo line >> new                                | true
+          echo $(($(cat old) + 1)) > tmp; mv tmp old      | true
+          n=$(cat old); echo $((n + 1)) > old             | true
+          echo 2 > old; cat old                           | false
+          n=$(cat old); echo $n > old                     | false
+          touch new old                                   | false
+          echo line >> tmp; mv tmp new                    | false
+          """)
+  void equalBytesConflictIfTheStepsBuiltOnWhatWasThere(String script, boolean conflicts) {
+    String folder = "built" + script.hashCode() + "/";
+    node.put(folder + "old", "1\n");
+    Step step = shell("sleep 1; " + script, writable("/w", folder)).withWorkingDirectory("/w");
+    List<JobId> jobs = Stream.of(1, 2).map(_ -> node.submit(step, Step.DEFAULT_LIMITS)).toList();
+
+    assertThat(jobs.stream().map(node.steps::await).flatMap(job -> job.failure().stream()))
+        .hasSize(conflicts ? 1 : 0)
+        .allMatch(failure -> failure.contains("someone else changed"));
+  }
+
   @Test
   void tooManyFilesGetAWarningAtOnceButMayBeTemporary() {
     String script =
@@ -262,18 +290,26 @@ final class StepRunTest {
   }
 
   /// `yes` never learns that its cached writes fail, so the worker must stop it.
-  @Test
-  void aCachedWriteThatFailsAtTheScratchLimitPublishesNothing() {
-    node.cacheWritesOf("late", /* withImage= */ true);
+  @ParameterizedTest
+  @ValueSource(strings = {"late", "direct"})
+  void aStepThatIsRefusedAWriteFailsAndPublishesNothing(String name) {
+    if (name.equals("late")) {
+      node.cacheWritesOf(name, /* withImage= */ true);
+    }
     var limits = new TaskLimits(ByteUnits.GIB, 64, 1000, ByteUnits.MIB, ByteUnits.GIB, 3_600_000);
+    for (String script :
+        List.of(
+            "dd if=/dev/zero of=/w/cut bs=1M count=2; true",
+            "echo > /w/a; yes > /tmp/endless; sleep 3600",
+            "truncate -s 2M /w/cut; true")) {
+      Step step = shell("echo begun; " + script, writable("/w", name + "/")).withName(name);
 
-    for (String script : List.of("seq 300000 > /w/cut; true", "echo > /w/a; yes > /tmp/endless")) {
-      Step step = shell(script, writable("/w", "late/")).withName("late");
-      JobInfo job = node.steps.await(node.submit(step, limits));
+      StepNode.Ended ended = node.run(step, limits);
 
-      assertThat(job.state()).isEqualTo(JobState.FAILED);
-      assertThat(job.failure().toString()).contains("exceeded 1.00 MiB", "raise its scratch limit");
-      assertThat(node.keys("late/")).isEmpty();
+      assertThat(ended.status()).as(script).isEqualTo(137);
+      assertThat(ended.out()).isEqualTo("begun\n");
+      assertThat(ended.err()).contains("exceeded 1.00 MiB").endsWith("raise its scratch limit\n");
+      assertThat(node.keys(name + "/")).isEmpty();
     }
   }
 
@@ -337,13 +373,44 @@ final class StepRunTest {
     assertThat(node.keys("oom/")).containsExactly("oom/begun");
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"tail /dev/zero | sort", "tail /dev/zero; exit 3", "tail /dev/zero; sleep 3600"})
+  void aStepFailsIfAnyOfItsProcessesIsKilledForMemory(String script) {
+    StepNode.Ended ended = node.run(shell(script), Step.limits(1000, 32 * ByteUnits.MIB));
+
+    assertThat(ended.status()).isEqualTo(137);
+    assertThat(ended.err()).containsOnlyOnce("more than its 32.0 MiB of memory");
+  }
+
   @Test
-  void aStepOutlivesAChildThatIsKilledForMemory() {
-    Step step = shell("tail /dev/zero || echo $?; sleep 1.5; echo after; exit 3");
-    StepNode.Ended ended = node.run(step, Step.limits(1000, 32 * ByteUnits.MIB));
-    assertThat(ended.status()).isEqualTo(3);
-    assertThat(ended.out()).isEqualTo("137\nafter\n");
-    assertThat(ended.err()).containsOnlyOnce("32.0 MiB of memory, so a process was killed");
+  void thePeakMemoryIgnoresThePageCacheWheneverItComesOrGoes() {
+    String cache = "head -c 200M /dev/zero > /tmp/file; cat /tmp/file > /dev/null; ";
+    String memory = "dd if=/dev/zero bs=100M count=1 | sleep 1; ";
+
+    assertThat(peakMib(cache + "rm /tmp/file")).isLessThan(50);
+    assertThat(peakMib(memory + cache)).isBetween(95L, 150L);
+    assertThat(peakMib(cache + "rm /tmp/file; " + memory)).isBetween(95L, 150L);
+  }
+
+  private long peakMib(String script) {
+    JobId job = node.run(shell(script), Step.limits(1000, 512 * ByteUnits.MIB)).job();
+    return node.client.jobs().pieces(job, 0).usage().peakMemoryBytes() / ByteUnits.MIB;
+  }
+
+  @Test
+  void aStepCanAskWhatItHasMissedOutsideItsStoredFolders() {
+    node.put("missed/genome", "");
+    String script =
+        """
+        look() { test -e /data/genome.alt; test -e /w/none; test -e /bulk/a/b; ls /data /w > /dev/null; }
+        for n in 1 2; do look; tr '\\0' ' ' < /tmp/.millrace-missed-$n; echo; done
+        """;
+    Step step = shell(script, readOnly("/data/genome", "missed/genome"), writable("/w", "missed/"));
+
+    assertThat(node.out(step.withVariables(Map.of(Step.WATCH_VARIABLE, "/bulk:/bin:/.."))))
+        .isEqualTo("/data/genome.alt /bulk/a /data/ \n".repeat(2));
+    assertThat(node.run(step).err()).contains("no such file");
   }
 
   @Test

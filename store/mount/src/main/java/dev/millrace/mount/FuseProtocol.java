@@ -103,6 +103,7 @@ final class FuseProtocol {
   private static final int O_ACCMODE = 3;
   private static final int O_RDONLY = 0;
   private static final int O_WRONLY = 1;
+  private static final int O_EXCL = 0200;
   private static final int O_TRUNC = 01000;
   private static final int FMODE_EXEC = 040;
   private static final int RENAME_NOREPLACE = 1;
@@ -518,6 +519,9 @@ final class FuseProtocol {
     private void create() {
       int flags = intAt(0);
       Node node = make(Entry.Kind.FILE, /* mode= */ intAt(4), /* nameOffset= */ 16);
+      if ((flags & (O_TRUNC | O_EXCL)) == 0) {
+        tree().noteCreatedIfMissing(node.number());
+      }
       int tree = treeNumber(nodeId);
       var file = new Location(tree, node.number());
       long handle =

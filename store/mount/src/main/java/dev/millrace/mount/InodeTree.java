@@ -61,6 +61,9 @@ public interface InodeTree {
   /// Creates a file, folder, named pipe or socket.
   Node make(int folder, String name, Entry.Kind kind, int mode);
 
+  /// Notes that a file was created without `O_TRUNC` or `O_EXCL`.
+  void noteCreatedIfMissing(int file);
+
   Node makeSymlink(int folder, String name, String target);
 
   /// Creates a hard link.

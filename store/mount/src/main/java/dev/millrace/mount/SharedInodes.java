@@ -24,12 +24,13 @@ import org.jspecify.annotations.Nullable;
 /// still reads through its own handles. Before a member changes the file, one of two things
 /// happens:
 ///
-/// - If no other member has the file open, it *takes over* the inode, and the others leave.
+/// - If no other tree uses the inode, it *takes over*. Any member may be in the middle of a `stat`,
+///   which the kernel completes from the inode without asking.
 /// - Otherwise it *leaves*. Its request fails with ESTALE, so the kernel looks the name up again,
 ///   gets the tree's own node id, and repeats the request.
 ///
-/// For example, steps A and B have both read `ref`, and A still has it open when it appends to it.
-/// A takes over, so its first descriptor sees the new bytes. B's next lookup gets a new inode.
+/// For example, step A still has `ref` open for reading when it appends to it. A takes over, so its
+/// first descriptor sees the new bytes. If step B looks up `ref` afterwards, it gets a new inode.
 ///
 /// If a member leaves while it has the file open itself, those handles are *stale*: they would miss
 /// its changes, so the changes must be refused.
@@ -184,12 +185,12 @@ final class SharedInodes {
   synchronized void takeOverOrLeave(Location file) {
     Member member = member(file).orElseThrow(Errno.ESTALE::errnoException);
     Shared shared = member.shared;
-    await(() -> member.hasLeft() || member.handles == 0 || member.handles == shared.handles);
-    if (member.hasLeft() || member.handles < shared.handles) {
+    BooleanSupplier isAlone = () -> shared.members.size() == 1 && member.handles == shared.handles;
+    await(() -> member.hasLeft() || member.handles == 0 || isAlone.getAsBoolean());
+    if (member.hasLeft() || !isAlone.getAsBoolean()) {
       shared.members.remove(file.tree());
       throw Errno.ESTALE.errnoException();
     }
-    shared.members.values().removeIf(other -> other != member);
     shared.owner = member;
     byKey.remove(shared.key, shared);
   }

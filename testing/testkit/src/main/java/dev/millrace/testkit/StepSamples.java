@@ -51,7 +51,8 @@ final class StepSamples {
             9000,
             Optional.empty(),
             chunks,
-            FileAttributes.NONE);
+            FileAttributes.NONE,
+            false);
     var file =
         new StepReport.Written(
             new ObjectKey("a/link"),
@@ -59,7 +60,8 @@ final class StepSamples {
             2,
             Optional.of("md5"),
             inline,
-            link);
+            link,
+            false);
     return new PublishStep(
         job,
         new StepReport(

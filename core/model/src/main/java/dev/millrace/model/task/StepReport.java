@@ -43,13 +43,16 @@ public record StepReport(
   ///
   /// @param version from [dev.millrace.model.JobVersions#ofFile]
   /// @param md5 in hexadecimal, if it was computed
+  /// @param extendsMissing whether the command would have kept a file that had this name, as `>>`
+  ///   does
   public record Written(
       ObjectKey key,
       VersionId version,
       long sizeBytes,
       Optional<String> md5,
       Content content,
-      FileAttributes attributes) {}
+      FileAttributes attributes,
+      boolean extendsMissing) {}
 
   /// A file with the bytes of a stored version: it was renamed or linked, or only its attributes
   /// changed.

@@ -171,6 +171,7 @@ public final class StepCodec {
             .setVersion(ValueCodec.write(file.version().value()))
             .setSizeBytes(file.sizeBytes())
             .setExtents(file.content().extents().size())
+            .setExtendsMissing(file.extendsMissing())
             .setAttributes(FileCodec.message(file.attributes()));
     file.md5().ifPresent(row::setMd5);
     if (file.content() instanceof Content.Inline inline) {
@@ -223,7 +224,8 @@ public final class StepCodec {
           row.getSizeBytes(),
           row.hasMd5() ? Optional.of(row.getMd5()) : Optional.empty(),
           row.hasInline() ? ValueCodec.read(row.getInline()) : chunks(row),
-          FileCodec.read(row.getAttributes()));
+          FileCodec.read(row.getAttributes()),
+          row.getExtendsMissing());
     }
 
     private Content chunks(StepReportRow.Written row) {

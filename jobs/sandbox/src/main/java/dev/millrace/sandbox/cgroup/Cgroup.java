@@ -58,6 +58,8 @@ public interface Cgroup {
     return 0;
   }
 
+  /// The most memory in use so far, without the page cache. It is accurate only if it is called
+  /// several times a second.
   long memoryPeakBytes();
 
   /// Whether a process was killed because the group had used all its memory.

@@ -28,7 +28,7 @@ public final class CgroupFiles {
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
   /// Below this memory usage, the page cache isn't subtracted, which saves reading `memory.stat`.
-  private static final long SMALL_USAGE_BYTES = 16L << 20;
+  static final long SMALL_USAGE_BYTES = 16L << 20;
 
   private CgroupFiles() {}
 

@@ -109,6 +109,7 @@ final class CgroupsV1 implements CgroupFactory {
   /// One program's cgroup, with a folder in each hierarchy.
   private final class Group implements Cgroup {
     private final KernelFiles counters = new KernelFiles();
+    private final MemoryPeak memoryPeak = new MemoryPeak(counters);
     private static final long NO_OWN_QUOTA = -1;
     private static final String MEMORY_LIMIT = "memory.limit_in_bytes";
 
@@ -213,8 +214,7 @@ final class CgroupsV1 implements CgroupFactory {
     @Override
     public long memoryPeakBytes() {
       return has(Controller.MEMORY)
-          ? CgroupFiles.withoutPageCache(
-              counters, file(Controller.MEMORY, "memory.max_usage_in_bytes"))
+          ? memoryPeak.sample(file(Controller.MEMORY, "memory.max_usage_in_bytes"), "rss")
           : 0;
     }
 

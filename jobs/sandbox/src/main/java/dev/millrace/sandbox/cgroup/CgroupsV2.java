@@ -155,6 +155,7 @@ final class CgroupsV2 implements CgroupFactory {
 
   private final class Group implements Cgroup {
     private final KernelFiles counters = new KernelFiles();
+    private final MemoryPeak memoryPeak = new MemoryPeak(counters);
     private final Path folder;
 
     private volatile long earlierRefusals = sharedRefusals();
@@ -169,7 +170,7 @@ final class CgroupsV2 implements CgroupFactory {
       if (controllers.contains(Controller.MEMORY)) {
         CgroupFiles.write(file("memory.max"), limits.memoryBytes());
         CgroupFiles.writeIfExists(file("memory.swap.max"), 0);
-        CgroupFiles.writeIfExists(file("memory.oom.group"), limits.survivesOomKill() ? 0 : 1);
+        CgroupFiles.writeIfExists(file("memory.oom.group"), 1);
       }
       if (controllers.contains(Controller.PIDS)) {
         // The sandbox's own processes don't count against the program's limit.
@@ -227,7 +228,7 @@ final class CgroupsV2 implements CgroupFactory {
 
     @Override
     public long memoryPeakBytes() {
-      return CgroupFiles.withoutPageCache(counters, file("memory.peak")); // from Linux 5.19 on
+      return memoryPeak.sample(file("memory.peak"), "anon"); // from Linux 5.19 on
     }
 
     @Override

@@ -51,7 +51,7 @@ public final class KernelFiles implements Closeable {
     return CgroupFiles.parse(readOrEmpty(path), name);
   }
 
-  private String readOrEmpty(Path path) {
+  String readOrEmpty(Path path) {
     try {
       return read(path);
     } catch (IOException _) {

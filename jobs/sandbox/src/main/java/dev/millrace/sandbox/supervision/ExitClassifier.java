@@ -33,9 +33,8 @@ final class ExitClassifier {
     if (observed.cause() == StopCause.OUT_OF_SCRATCH) {
       return new SandboxEnd.OutOfScratch();
     }
-    boolean survived =
-        limits.survivesOomKill() && observed.status() != SIGNAL_STATUS_BASE + SIGKILL;
-    if ((observed.ranOutOfMemory() && !survived) || observed.cause() == StopCause.OUT_OF_MEMORY) {
+
+    if (observed.ranOutOfMemory() || observed.cause() == StopCause.OUT_OF_MEMORY) {
       return new SandboxEnd.OutOfMemory(limits.memoryBytes());
     }
     if (observed.cause() == StopCause.OUT_OF_PROCESSES) {

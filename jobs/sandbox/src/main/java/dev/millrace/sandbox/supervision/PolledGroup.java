@@ -76,7 +76,6 @@ public final class PolledGroup implements Cgroup {
   private long lastBusyPoll;
 
   private volatile long polledMemoryBytes;
-  private volatile boolean killedForMemory;
 
   /// The number of the poll at which shared pages are next measured (see [#sampleMemory]).
   private volatile long nextProportionalPoll;
@@ -165,9 +164,6 @@ public final class PolledGroup implements Cgroup {
     polledMemoryBytes = memoryBytes;
     memoryPeakBytes.accumulateAndGet(memoryBytes, Math::max);
     if (memoryBytes > limits.memoryBytes()) {
-      if (limits.survivesOomKill()) {
-        killForMemory(members);
-      }
       return StopCause.OUT_OF_MEMORY;
     }
     // Measure the scratch folder at the second poll, and every `POLLS_PER_WALK` polls after that.
@@ -178,23 +174,6 @@ public final class PolledGroup implements Cgroup {
       return StopCause.OUT_OF_SCRATCH;
     }
     return cgroup.poll();
-  }
-
-  /// Kills the largest process, as the kernel would. If files in memory exceed the limit by
-  /// themselves, that wouldn't help, so all processes are killed.
-  private synchronized void killForMemory(List<ProcessStat> members) {
-    killedForMemory = true;
-    Map<Long, ProcessHandle> handles = Map.copyOf(seenProcesses);
-    Map<Long, Long> sizes = new HashMap<>();
-    members.forEach(member ->
-        sizes.put(member.id(), memory(List.of(member), 0, /* proportional= */ false).totalBytes()));
-    sizes.entrySet().stream()
-        .sorted(Map.Entry.<Long, Long>comparingByValue().reversed())
-        .limit(temporaryFiles.memoryBytes() > limits.memoryBytes() ? sizes.size() : 1)
-        .map(Map.Entry::getKey)
-        .map(handles::get)
-        .filter(Objects::nonNull)
-        .forEach(ProcessHandle::destroyForcibly);
   }
 
   /// Returns the memory in use, in bytes.
@@ -338,7 +317,7 @@ public final class PolledGroup implements Cgroup {
 
   @Override
   public boolean ranOutOfMemory() {
-    return killedForMemory || cgroup.ranOutOfMemory();
+    return cgroup.ranOutOfMemory();
   }
 
   @Override

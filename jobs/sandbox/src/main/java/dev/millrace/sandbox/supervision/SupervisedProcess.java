@@ -49,6 +49,8 @@ public final class SupervisedProcess implements RunningProgram {
   /// The shortest time between two checks of the limits.
   private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
+  private static final long MEMORY_SAMPLE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
   /// How many times to check whether killed processes are gone, or to try to remove their cgroup.
   /// One check isn't enough, because a process that is in a system call finishes it before dying.
   private static final int MAX_KILL_CHECKS = 2_000;
@@ -77,7 +79,6 @@ public final class SupervisedProcess implements RunningProgram {
   private final Clock clock;
   private final PeekableInput stderr;
   private final CompletableFuture<SandboxEnd> end = new CompletableFuture<>();
-  private final CompletableFuture<Boolean> oomKill = new CompletableFuture<>();
 
   /// Why the program is being stopped, or `NONE` if nothing has tried to stop it. Only the first
   /// cause is kept.
@@ -137,7 +138,7 @@ public final class SupervisedProcess implements RunningProgram {
 
   private void watch() {
     try {
-      while (!parts.process().waitFor(nanosUntilCheck(), TimeUnit.NANOSECONDS)) {
+      while (!exitsWithin(nanosUntilCheck())) {
         checkLimits();
       }
       killRemainingProcesses();
@@ -147,9 +148,18 @@ public final class SupervisedProcess implements RunningProgram {
       kill();
       parts.temporaryFiles().close();
       end.completeExceptionally(e);
-    } finally {
-      oomKill.complete(false);
     }
+  }
+
+  /// Waits for the outermost process, and meanwhile lets the cgroup sample its memory.
+  private boolean exitsWithin(long nanos) throws InterruptedException {
+    for (long left = nanos; left > 0; left -= MEMORY_SAMPLE_NANOS) {
+      if (parts.process().waitFor(Math.min(left, MEMORY_SAMPLE_NANOS), TimeUnit.NANOSECONDS)) {
+        return true;
+      }
+      var _ = parts.cgroup().memoryPeakBytes();
+    }
+    return false;
   }
 
   /// Returns the time until the next limit check. The wait is never longer than the configured time
@@ -165,10 +175,7 @@ public final class SupervisedProcess implements RunningProgram {
   private void checkLimits() {
     StopCause exceeded =
         parts.temporaryFiles().exceedsLimit() ? StopCause.OUT_OF_SCRATCH : parts.cgroup().poll();
-    if (exceeded == StopCause.OUT_OF_MEMORY && parts.limits().survivesOomKill()) {
-      oomKill.complete(true);
-      exceeded = StopCause.NONE;
-    }
+
     if (exceeded != StopCause.NONE) {
       killNow(exceeded);
     } else {
@@ -219,7 +226,7 @@ public final class SupervisedProcess implements RunningProgram {
     // If the program never ran, anything on stderr comes from the failed attempt to start it.
     String startupError = ran ? "" : stderr.head();
     boolean outOfMemory = parts.cgroup().ranOutOfMemory();
-    oomKill.complete(outOfMemory);
+
     boolean outOfScratch = parts.temporaryFiles().exceedsLimit();
     parts.temporaryFiles().close();
     reachedProcessLimit = parts.cgroup().reachedProcessLimit();
@@ -297,11 +304,6 @@ public final class SupervisedProcess implements RunningProgram {
   @Override
   public boolean scratchOnDisk() {
     return parts.temporaryFiles().onDisk().isPresent();
-  }
-
-  @Override
-  public CompletableFuture<Boolean> oomKill() {
-    return oomKill;
   }
 
   @Override

@@ -19,13 +19,13 @@ import java.io.OutputStream;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /// Runs the command of a workflow step in a sandboxed container image, and returns the same exit
-/// statuses as `docker run`. A *step* is a container that a workflow engine has started, and that
-/// Millrace runs as a job. When Millrace refuses or stops the command, the reason is the last line
-/// of standard error.
+/// statuses as `docker run`, except that a command never succeeds after a limit has killed one of
+/// its processes. A *step* is a container that a workflow engine has started, and that Millrace
+/// runs as a job. When Millrace refuses or stops the command, the reason is the last line of
+/// standard error.
 public record ContainerRun(
     Sandbox sandbox,
     JobOptions options,
@@ -64,7 +64,7 @@ public record ContainerRun(
               command,
               variables,
               /* files= */ List.of(),
-              Shell.sandboxLimits(limits).survivingOomKill(),
+              Shell.sandboxLimits(limits),
               /* unsandboxed= */ false,
               /* folders= */ List.of(),
               /* software= */ Optional.empty());
@@ -73,19 +73,7 @@ public record ContainerRun(
       return reportStartFailure(e);
     }
     onStart.accept(running::kill);
-    // This is printed at once, because a program may wait forever for the process that it lost.
-    CompletableFuture<Void> oomReport =
-        running
-            .oomKill()
-            .thenAcceptAsync(
-                killed -> {
-                  if (killed) {
-                    print(
-                        "the step exceeded its %s of memory, so a process was killed and its results may be incomplete"
-                            .formatted(ByteUnits.format(limits.memoryBytes())));
-                  }
-                },
-                Thread::startVirtualThread);
+
     // The first callback writes the command's standard input, and the second reads its output.
     ProgramRun.Ended ended =
         new ProgramRun(running, context, /* maxOutputBytes= */ Long.MAX_VALUE)
@@ -97,23 +85,30 @@ public record ContainerRun(
                   }
                 },
                 pipe -> ProgramRun.copy(pipe, stdout));
-    oomReport.join();
-    if (ended.reached().contains(ReachedLimit.PROCESSES)) {
-      print(
-          "the step was refused a process or thread, because it may have only %d: raise its limit"
-              .formatted(limits.processes()));
-    }
+
     if (ended.reached().contains(ReachedLimit.OPEN_FILES)) {
       print(
           "the step probably reached its limit on open files: keep fewer files open in each process");
     }
-    return status(ended.end(), limits);
+    // bash waits for a free process, and other programs may carry on without the one they wanted.
+    boolean lostProcess =
+        ended.reached().contains(ReachedLimit.PROCESSES)
+            && (!ended.reached().contains(ReachedLimit.FORK_RETRIED)
+                || ended.reached().contains(ReachedLimit.FORK_FAILED));
+    int status = status(ended.end(), limits);
+    return lostProcess
+        ? printReason(
+            status == 0 ? KILLED : status,
+            "the step was refused a process or thread, because it may have only %d: start fewer at once, or raise its limit"
+                .formatted(limits.processes()))
+        : status;
   }
 
-  /// Reports that a write was refused, which doesn't change the exit status, as in Docker.
-  public void reportFullScratch() {
-    print(
-        "the step's files exceeded %s, so a write was refused and its results may be incomplete: raise its scratch limit"
+  /// Reports that the scratch limit has refused a write, and returns the step's exit status.
+  public int reportFullScratch() {
+    return printReason(
+        KILLED,
+        "the step's files exceeded %s, so it was stopped and its changes were discarded: raise its scratch limit"
             .formatted(ByteUnits.format(options.limits().scratchBytes())));
   }
 

@@ -47,6 +47,12 @@ final class Inode {
 
   boolean readOnly;
 
+  /// Whether this is a temporary folder, or an otherwise empty one on the way to a mount point.
+  boolean placeholder;
+
+  /// The path at which a program created this file, if it would have kept an existing one.
+  volatile @Nullable String createdIfMissingAt;
+
   /// Whether this is in a writable attachment, so that the files created in it will be published.
   boolean published;
 

@@ -48,8 +48,9 @@ final class ScratchSpace implements AutoCloseable {
   @GuardedBy("this")
   private boolean closed;
 
-  /// Read without the lock, so that a slow disk can't delay the checks of the command's limits.
-  private volatile boolean wasFull;
+  /// Completes when the size limit first refuses a write. It is read without the lock, so that a
+  /// slow disk can't delay the checks of the command's limits.
+  private final CompletableFuture<Boolean> full = new CompletableFuture<>();
 
   private final CompletableFuture<MillraceException> failure = new CompletableFuture<>();
 
@@ -69,7 +70,7 @@ final class ScratchSpace implements AutoCloseable {
   }
 
   boolean wasFull() {
-    return wasFull;
+    return full.isDone();
   }
 
   /// Takes bytes from the worker's budget for file names and open handles, or fails with ENOSPC.
@@ -113,7 +114,7 @@ final class ScratchSpace implements AutoCloseable {
   synchronized void accountForResize(long oldBytes, long newBytes) {
     long more = blocks(newBytes) - blocks(oldBytes);
     if (more > freeBlocks) {
-      wasFull = true;
+      full.complete(true);
       throw Errno.ENOSPC.errnoException();
     }
     freeBlocks -= more;
@@ -188,7 +189,7 @@ final class ScratchSpace implements AutoCloseable {
   }
 
   void whenFailed(Runnable action) {
-    var _ = failure.thenRunAsync(action, Thread::startVirtualThread);
+    var _ = CompletableFuture.anyOf(failure, full).thenRunAsync(action, Thread::startVirtualThread);
   }
 
   @Override

@@ -15,9 +15,6 @@ import dev.millrace.mount.RandomReadCache;
 import dev.millrace.mount.SharingKey;
 import dev.millrace.program.StoredFile;
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.io.OutputStream;
-import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -74,6 +71,9 @@ public final class ScratchTree implements InodeTree, AutoCloseable {
   @GuardedBy("this")
   private int lastNumber;
 
+  @GuardedBy("this")
+  private @Nullable MissedPaths missed;
+
   private final TreeWrites treeWrites = new TreeWrites();
 
   ScratchTree(ScratchSpace space, RandomReadCache cache, Upload.Source uploads, Clock clock) {
@@ -82,7 +82,18 @@ public final class ScratchTree implements InodeTree, AutoCloseable {
     this.uploads = uploads;
     this.clock = new TreeClock(clock);
     // The first inode is the root. It counts as having one name, so that it is never dropped.
-    newInode(Entry.Kind.FOLDER, TEMPORARY_MODE, now()).links = 1;
+    newPlaceholder().links = 1;
+  }
+
+  private Inode newPlaceholder() {
+    Inode folder = newInode(Entry.Kind.FOLDER, TEMPORARY_MODE, now());
+    folder.placeholder = true;
+    return folder;
+  }
+
+  /// Starts recording the [MissedPaths] in placeholder folders.
+  public synchronized void recordMisses() {
+    missed = new MissedPaths(space);
   }
 
   private synchronized Inode newInode(Entry.Kind kind, int mode, Instant modified) {
@@ -138,7 +149,7 @@ public final class ScratchTree implements InodeTree, AutoCloseable {
 
   /// Like [#attach], for an empty folder.
   public synchronized void attachEmpty(String path) {
-    attach(path, newInode(Entry.Kind.FOLDER, TEMPORARY_MODE, now()));
+    attach(path, newPlaceholder());
   }
 
   @GuardedBy("this")
@@ -175,6 +186,7 @@ public final class ScratchTree implements InodeTree, AutoCloseable {
   private Inode addFolder(Inode parent, String name) {
     Inode folder = newInode(Entry.Kind.FOLDER, FOLDER_MODE, now());
     folder.readOnly = parent.readOnly;
+    folder.placeholder = parent.placeholder;
     folder.published = parent.published;
     add(parent, name, folder);
     return folder;
@@ -182,7 +194,26 @@ public final class ScratchTree implements InodeTree, AutoCloseable {
 
   /// The root folder, for reading the tree without its mount.
   public synchronized TreeEntry root() {
-    return new Contents(inode(ROOT));
+    return new InodeView(this, inode(ROOT));
+  }
+
+  synchronized Entry entry(Inode inode) {
+    return withAttributesLoaded(inode).entry();
+  }
+
+  synchronized Map<String, Inode> copyOfChildren(Inode folder) {
+    return new LinkedHashMap<>(children(folder));
+  }
+
+  synchronized Optional<Inode> child(Inode folder, String name) {
+    return Optional.ofNullable(children(folder).get(name));
+  }
+
+  /// A folder can't have changed if its listing was never loaded, and a link's target never
+  /// changes.
+  synchronized Optional<StoredFile> unchangedOrigin(Inode inode) {
+    return Optional.ofNullable(
+        inode.contentsPending || inode.kind == Entry.Kind.LINK ? inode.origin : null);
   }
 
   @GuardedBy("this")
@@ -268,7 +299,18 @@ public final class ScratchTree implements InodeTree, AutoCloseable {
 
   @Override
   public synchronized Optional<Node> lookUp(int folder, String name) {
-    return Optional.ofNullable(children(inode(folder)).get(name)).map(this::addKernelReference);
+    Inode parent = inode(folder);
+    Inode found = children(parent).get(name);
+    if (found == null && missed != null && parent.placeholder) {
+      if (!name.startsWith(MissedPaths.REPORT_PREFIX)) {
+        missed.add(parent.path() + "/" + name);
+        // The kernel would cache an empty result, and hide the next lookup.
+        throw Errno.ENOENT.errnoException();
+      }
+      found = create(parent, name, Entry.Kind.FILE, ALL_PERMISSIONS, /* target= */ "");
+      found.content.write(missed.drain(), 0, Optional::empty);
+    }
+    return Optional.ofNullable(found).map(this::addKernelReference);
   }
 
   @Override
@@ -301,6 +343,9 @@ public final class ScratchTree implements InodeTree, AutoCloseable {
   @Override
   public synchronized Map<String, Node> list(int number) {
     Inode folder = inode(number);
+    if (missed != null && folder.placeholder) {
+      missed.add(folder.path() + "/");
+    }
     Map<String, Node> names = new LinkedHashMap<>();
     names.put(".", node(folder));
     names.put("..", node(folder.parent));
@@ -313,7 +358,7 @@ public final class ScratchTree implements InodeTree, AutoCloseable {
     return target(inode(inode));
   }
 
-  private synchronized byte[] target(Inode link) {
+  synchronized byte[] target(Inode link) {
     if (link.contentsPending) {
       TreeEntry stored = Objects.requireNonNull(link.origin);
       link.target =
@@ -472,6 +517,11 @@ public final class ScratchTree implements InodeTree, AutoCloseable {
   }
 
   @Override
+  public synchronized void noteCreatedIfMissing(int file) {
+    inode(file).createdIfMissingAt = inode(file).path();
+  }
+
+  @Override
   public synchronized Node makeSymlink(int folder, String name, String target) {
     Inode parent = changeFolder(folder);
     return addKernelReference(create(parent, name, Entry.Kind.LINK, ALL_PERMISSIONS, target));
@@ -561,7 +611,7 @@ public final class ScratchTree implements InodeTree, AutoCloseable {
             Errno.ETXTBSY,
             new MillraceException(
                 ErrorCode.UNAVAILABLE,
-                "file '%s': the step changed it while both this step and another were reading it: it must run again with a copy of its own"
+                "file '%s': the step changed it while reading it, and while another step was using it: it must run again with a copy of its own"
                     .formatted(Text.printable(describe(file))))));
   }
 
@@ -581,8 +631,8 @@ public final class ScratchTree implements InodeTree, AutoCloseable {
     return space.wasFull();
   }
 
-  /// Runs an action on another thread once the tree has a [#failure] or has lost a write. It may
-  /// run twice.
+  /// Runs an action on another thread once the tree has a [#failure], or has refused or lost a
+  /// write. It may run twice.
   public void whenFailed(Runnable action) {
     space.whenFailed(action);
     treeWrites.whenLost(action);
@@ -597,71 +647,5 @@ public final class ScratchTree implements InodeTree, AutoCloseable {
   @Override
   public void close() {
     space.close();
-  }
-
-  /// A view of an inode that lets the worker read it directly, without the mount, before or after
-  /// the command runs.
-  private final class Contents implements TreeEntry {
-    private final Inode inode;
-
-    Contents(Inode inode) {
-      this.inode = inode;
-    }
-
-    @Override
-    public Entry entry() {
-      synchronized (ScratchTree.this) {
-        return withAttributesLoaded(inode).entry();
-      }
-    }
-
-    @Override
-    public Entry.Kind kind() {
-      return inode.kind;
-    }
-
-    @Override
-    public Map<String, TreeEntry> children() {
-      Map<String, TreeEntry> found = new LinkedHashMap<>();
-      synchronized (ScratchTree.this) {
-        ScratchTree.this.children(inode).forEach((name, it) -> found.put(name, new Contents(it)));
-      }
-      return found;
-    }
-
-    @Override
-    public Optional<TreeEntry> child(String name) {
-      synchronized (ScratchTree.this) {
-        return Optional.ofNullable(ScratchTree.this.children(inode).get(name)).map(Contents::new);
-      }
-    }
-
-    /// Returns the entry in the store that has the same contents, if one is known. It is either the
-    /// unchanged origin, or a file's finished upload.
-    @Override
-    public Optional<StoredFile> storedEquivalent() {
-      if (inode.kind == Entry.Kind.FILE) {
-        return inode.content.finishUploadAndGetStored();
-      }
-      synchronized (ScratchTree.this) {
-        // A folder can't have changed if its listing was never loaded, and a link's target never
-        // changes.
-        boolean unchanged = inode.contentsPending || inode.kind == Entry.Kind.LINK;
-        return Optional.ofNullable(unchanged ? inode.origin : null);
-      }
-    }
-
-    @Override
-    public void transferTo(long offset, long length, OutputStream sink) {
-      if (inode.kind != Entry.Kind.LINK) {
-        inode.content.transferTo(offset, length, sink);
-        return;
-      }
-      try {
-        sink.write(target(inode), (int) offset, (int) length);
-      } catch (IOException e) {
-        throw new UncheckedIOException(e);
-      }
-    }
   }
 }

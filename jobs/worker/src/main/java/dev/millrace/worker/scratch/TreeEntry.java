@@ -44,6 +44,12 @@ public interface TreeEntry extends StoredFile {
   /// Notes that a program has opened this file and can see its bytes.
   default void noteOpened() {}
 
+  /// Whether a program created this file under its present name only because there was none, and
+  /// would otherwise have added to the existing one, as `>>` does.
+  default boolean extendsMissing() {
+    return false;
+  }
+
   @Override
   default long sizeBytes() {
     return entry().sizeBytes();

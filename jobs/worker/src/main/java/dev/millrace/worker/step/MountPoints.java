@@ -52,7 +52,7 @@ final class MountPoints {
         .map(end -> path.substring(0, end));
   }
 
-  private static boolean isMissingOrEmpty(String path, ImageFiles image) {
+  static boolean isMissingOrEmpty(String path, ImageFiles image) {
     Optional<Path> real = image.resolve(Path.of(path));
     if (real.isEmpty()) {
       return true;

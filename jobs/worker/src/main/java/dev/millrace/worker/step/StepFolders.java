@@ -1,6 +1,6 @@
 package dev.millrace.worker.step;
 
-import dev.millrace.base.ByteUnits;
+import dev.millrace.base.Check;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Limits;
 import dev.millrace.base.MillraceException;
@@ -46,6 +46,8 @@ final class StepFolders implements AutoCloseable {
   /// How many bound files are looked up at the same time.
   private static final int LOOKUPS_AT_ONCE = 16;
 
+  private static final int MAX_WATCHED_FOLDERS = 64;
+
   /// The sandbox provides this folder in memory.
   private static final String SHARED_MEMORY = "/dev/shm";
 
@@ -53,7 +55,6 @@ final class StepFolders implements AutoCloseable {
   private static final Duration FLUSH_POLL = Duration.ofSeconds(1);
 
   private final Step step;
-  private final long scratchBytes;
 
   /// The stored files, as they were when the step was accepted.
   private final Snapshot snapshot;
@@ -82,7 +83,7 @@ final class StepFolders implements AutoCloseable {
       EncryptedScratch scratch,
       long scratchBytes) {
     this.step = step;
-    this.scratchBytes = scratchBytes;
+
     this.snapshot = snapshot;
     this.writer = writer;
     this.sandbox = sandbox;
@@ -120,6 +121,8 @@ final class StepFolders implements AutoCloseable {
       if (image.isSystem()) {
         paths.add("/var/tmp");
       }
+      List<Path> shared = image.isSystem() ? sandbox.sharedFolders() : List.of();
+      watchFolders(files, shared);
       attachAll();
       NavigableSet<String> needed = new TreeSet<>(paths);
       if (mountPointOf(workingFolder).isPresent()
@@ -134,13 +137,26 @@ final class StepFolders implements AutoCloseable {
         needed.remove(MountPoints.TMP);
       }
       List<Bind> mounts =
-          MountPoints.covering(
-                  needed, files, image.isSystem() ? sandbox.sharedFolders() : List.of())
-              .stream()
+          MountPoints.covering(needed, files, shared).stream()
               .map(path -> mount(host, path))
               .toList();
       return image.withBinds(mounts).withWorkingFolder(workingFolder);
     });
+  }
+
+  /// Implements [Step#WATCH_VARIABLE]. A watched folder never hides files of the image or the
+  /// worker.
+  private void watchFolders(ImageFiles image, List<Path> shared) {
+    String folders = step.variables().get(Step.WATCH_VARIABLE);
+    if (folders != null) {
+      tree.recordMisses();
+      Stream.of(folders.split(":", -1))
+          .filter(path -> path.matches("/\\w[\\w.@+-]{0,99}"))
+          .limit(MAX_WATCHED_FOLDERS)
+          .filter(path -> shared.stream().noneMatch(folder -> folder.startsWith(path)))
+          .filter(path -> MountPoints.isMissingOrEmpty(path, image))
+          .forEach(paths::add);
+    }
   }
 
   /// Looks up each bind in the store, and adds the binds and the empty temporary folders to the
@@ -212,9 +228,15 @@ final class StepFolders implements AutoCloseable {
         .flatMap(key -> writer.beginEarlyUpload(new ObjectKey(key)));
   }
 
-  /// Whether the scratch limit has refused one of the command's writes.
-  boolean wasFull() {
-    return tree.wasFull();
+  /// Waits for the command's last writes, and returns whether the scratch limit has refused any.
+  /// All of its processes must have ended.
+  ///
+  /// @param checkCancelled is called regularly while the kernel flushes those writes
+  boolean wasFull(Runnable checkCancelled) {
+    return runCheckingTree(() -> {
+      awaitFlushed(checkCancelled);
+      return tree.wasFull();
+    });
   }
 
   /// Lets later steps of the same kind benefit from how this command wrote.
@@ -222,12 +244,9 @@ final class StepFolders implements AutoCloseable {
     scratch.writeCachePolicy().record(kind, tree.writes().areCached(), tree.writes().counts());
   }
 
-  /// Returns what the command has changed. All of its processes must have ended.
-  ///
-  /// @param checkCancelled is called regularly while the kernel flushes the command's last writes
-  ChangeDetector changes(Runnable checkCancelled) {
+  /// Returns what the command has changed. Call [#wasFull] first.
+  ChangeDetector changes() {
     return runCheckingTree(() -> {
-      awaitFlushed(checkCancelled);
       var changes = new ChangeDetector(paths, ChangeDetector.MAX_COPIED_INLINE_BYTES);
       TreeEntry root = copy == null ? tree.root() : copy.root();
       for (Step.Bind bind : step.writableBinds()) {
@@ -264,17 +283,6 @@ final class StepFolders implements AutoCloseable {
     tree.whenFailed(action);
   }
 
-  private void requireNoLostWrite() {
-    if (tree.writes().anyLost()) {
-      throw tree.failure()
-          .orElseGet(() ->
-              new MillraceException(
-                  ErrorCode.TOO_LARGE,
-                  "step: its files exceeded %s, so some of its writes were lost: raise its scratch limit"
-                      .formatted(ByteUnits.format(scratchBytes))));
-    }
-  }
-
   /// Returns the error for a removed mount point, which is only possible in a `TreeCopy`.
   private static MillraceException removedMountPoint(Step.Bind bind) {
     return new MillraceException(
@@ -302,7 +310,7 @@ final class StepFolders implements AutoCloseable {
     if (failure.isPresent()) {
       throw failure.get();
     }
-    requireNoLostWrite();
+    Check.that(tree.wasFull() || !tree.writes().anyLost(), "a write was lost without a cause");
   }
 
   @Override

@@ -107,26 +107,20 @@ public final class StepRun {
       } catch (MillraceException e) {
         // A mistake in the step, such as an invalid bind, becomes an exit status and a message on
         // standard error, with no output and no changed files. Other failures are thrown again.
-        int status = container.reportStartFailure(e);
-        return new StepReport(
-            status,
-            /* stdout= */ Optional.empty(),
-            stderr.finishStream(),
-            /* written= */ List.of(),
-            /* copied= */ List.of(),
-            /* removed= */ List.of(),
-            /* opened= */ List.of());
+        return withoutChanges(container.reportStartFailure(e), stdout, stderr, snapshot);
       }
       Optional<StoredFile> stdin = step.stdin().map(file -> open(data, file));
       int status =
           container.run(root, command(unpacked), variables(unpacked), stdin, folders::whenFailed);
+      boolean wasFull = folders.wasFull(context::check);
+      folders.recordWrites(kind);
+      if (wasFull) {
+        // Where the files were cut, and whether they have holes, depends on the kernel's cache.
+        return withoutChanges(container.reportFullScratch(), stdout, stderr, snapshot);
+      }
       // Store the new files. If the tree has had a disk or store failure, `runCheckingTree` throws
       // that failure as the real cause.
-      ChangeDetector changes = folders.changes(context::check);
-      folders.recordWrites(kind);
-      if (folders.wasFull()) {
-        container.reportFullScratch();
-      }
+      ChangeDetector changes = folders.changes();
       return new StepReport(
           status,
           stdout.finishStream(),
@@ -136,6 +130,18 @@ public final class StepRun {
           changes.removed(),
           snapshot.opened());
     }
+  }
+
+  private static StepReport withoutChanges(
+      int status, StepWriter.Version stdout, StepWriter.Version stderr, Snapshot snapshot) {
+    return new StepReport(
+        status,
+        stdout.finishStream(),
+        stderr.finishStream(),
+        /* written= */ List.of(),
+        /* copied= */ List.of(),
+        /* removed= */ List.of(),
+        snapshot.opened());
   }
 
   private static StoredFile open(TaskData data, ObjectRef file) {

@@ -129,7 +129,7 @@ public final class StepWriter implements AutoCloseable {
       // to one upload, only the first can own its chunks, and the others are stored again.
       if (file.content().storedEquivalent().orElse(null) instanceof Version early
           && used.add(early)) {
-        written.add(early.finishAs(file.key(), file.attributes()));
+        written.add(early.finishAs(file));
       } else if (sizeBytes <= Limits.INLINE_BYTES
           && (inlineBytes += sizeBytes + INLINE_OVERHEAD_BYTES) <= maxInlineBytes) {
         inline.add(file);
@@ -152,7 +152,7 @@ public final class StepWriter implements AutoCloseable {
     if (sizeBytes > 0) {
       file.content().transferTo(0, sizeBytes, version);
     }
-    return version.finishAs(file.key(), file.attributes());
+    return version.finishAs(file);
   }
 
   /// Transfers ownership of a report's content to the task's result, so that closing this writer
@@ -262,19 +262,30 @@ public final class StepWriter implements AutoCloseable {
     }
 
     /// Ends the version, and describes it under its final name.
-    synchronized Written finishAs(ObjectKey key, FileAttributes attributes) {
+    Written finishAs(ChangeDetector.NewFile file) {
+      return finishAs(file.key(), file.attributes(), file.content().extendsMissing());
+    }
+
+    private synchronized Written finishAs(
+        ObjectKey key, FileAttributes attributes, boolean extendsMissing) {
       ContentWriter.Written result = finished();
       Optional<String> md5 =
           result.md5().or(() -> Optional.ofNullable(earlyMd5).map(it -> Text.hex(it.digest())));
       return new Written(
-          key, output.version(), result.sizeBytes(), md5, result.content(), attributes);
+          key,
+          output.version(),
+          result.sizeBytes(),
+          md5,
+          result.content(),
+          attributes,
+          extendsMissing);
     }
 
     /// Ends a standard stream. An empty one is not stored.
     Optional<Written> finishStream() {
       return sizeBytes() == 0
           ? Optional.empty()
-          : Optional.of(finishAs(output.key(), FileAttributes.NONE));
+          : Optional.of(finishAs(output.key(), FileAttributes.NONE, /* extendsMissing= */ false));
     }
 
     @Override

@@ -165,6 +165,7 @@ class SharedFilesTest {
   void aDescriptorSeesItsStepsLaterChangesAndLocks() throws IOException {
     Step earlier = steps.start("anna");
     String digest = earlier.eval(READ);
+    earlier.end();
     Step step = steps.start("anna");
     step.eval(HOLD);
 
@@ -174,7 +175,18 @@ class SharedFilesTest {
         .isEqualTo("(b'new', '0o100600')");
     assertThat(step.eval("fcntl.flock(open('ref', O_RDWR), fcntl.LOCK_EX | fcntl.LOCK_NB)"))
         .isEqualTo("EAGAIN");
-    assertThat(earlier.eval(READ)).isEqualTo(digest);
+    assertThat(steps.start("anna").eval(READ)).isEqualTo(digest);
+  }
+
+  /// An `O_PATH` descriptor stands in for a `stat` that has found the name, but not yet returned.
+  @Test
+  void aStepThatHasOnlyFoundAFileNeverSeesAnothersSize() throws IOException {
+    Step other = steps.start("anna");
+    other.eval("found = open('ref', O_PATH); 0");
+
+    steps.start("anna").eval("put('ref', b'x')");
+
+    assertThat(other.eval("fstat(found).st_size")).isEqualTo(ALL);
   }
 
   @Test

@@ -33,11 +33,13 @@ import dev.millrace.wire.FeatureFormat;
 import dev.millrace.wire.catalog.ListingRow;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -66,6 +68,13 @@ final class StepCommit {
   private final Overwrite policy;
 
   private final Map<Long, BucketName> bucketNames;
+
+  /// The ETags of the versions in `bucket` that the step read.
+  private final Map<ObjectKey, String> readEtags = new HashMap<>();
+
+  /// The new files that would have kept the bytes of an existing one.
+  private final Set<ObjectKey> extended;
+
   private long idsTaken;
 
   /// @param records receives the catalog changes that this class decides
@@ -91,6 +100,11 @@ final class StepCommit {
     this.bucket = rows.requireBucket(job.spec().outputBucket());
     this.policy = job.spec().options().overwrite().orElseThrow();
     this.bucketNames = rows.bucketNames();
+    this.extended =
+        report.written().stream()
+            .filter(file -> file.extendsMissing() && file.sizeBytes() > 0)
+            .map(StepReport.Written::key)
+            .collect(Collectors.toSet());
   }
 
   /// Adds the catalog records for the step's file changes and for the files that it read, and
@@ -183,6 +197,9 @@ final class StepCommit {
         .forEach(version -> {
           sources.add(SourceRecords.Source.of(version));
           inputs.add(ObjectRef.of(version));
+          if (version.bucket().equals(bucket.name())) {
+            readEtags.put(version.key(), version.stored().etag());
+          }
         });
     // The files that the program itself needs count as sources, but not as inputs.
     for (ObjectRef needed : SourceRecords.furtherFiles(job.spec().program())) {
@@ -273,6 +290,7 @@ final class StepCommit {
   private boolean isStoredConcurrently(PublishedFile file) {
     Stored stored = file.stored();
     return decider.format() >= FeatureFormat.RELEASE_08
+        && !(decider.format() >= FeatureFormat.RELEASE_09 && buildsOnOldVersion(file))
         && current(file.key())
             .filter(row -> row.sequence() > policy.cutoff().orElseThrow())
             .filter(
@@ -280,6 +298,13 @@ final class StepCommit {
             .filter(row -> row.file().kind() == stored.file().kind())
             .filter(row -> isExecutable(row.file()) || !isExecutable(stored.file()))
             .isPresent();
+  }
+
+  /// Whether a file is a change to what the step found under its name. Two steps that each add 1 to
+  /// a counter write the same bytes, but one after the other they wouldn't.
+  private boolean buildsOnOldVersion(PublishedFile file) {
+    String read = readEtags.get(file.key());
+    return read == null ? extended.contains(file.key()) : !read.equals(file.stored().etag());
   }
 
   private static boolean isExecutable(FileAttributes file) {

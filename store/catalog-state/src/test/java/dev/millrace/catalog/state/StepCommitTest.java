@@ -178,7 +178,8 @@ final class StepCommitTest extends AbstractResultsTest {
             100,
             Optional.of(theirs.etag()),
             own.content(),
-            executable ? SCRIPT : FileAttributes.NONE));
+            executable ? SCRIPT : FileAttributes.NONE,
+            false));
     write("p/own");
 
     Job ended = (Job) run(command());
@@ -351,7 +352,8 @@ final class StepCommitTest extends AbstractResultsTest {
         folder ? 0 : 100,
         Optional.empty(),
         folder ? new Content.Chunked(Manifest.EMPTY) : answer(job).content(),
-        SCRIPT);
+        SCRIPT,
+        false);
   }
 
   private PublishStep command() {

@@ -221,6 +221,7 @@ abstract class AbstractRunContractTest {
     try (var run = start(kind, "result.write(b'cut')\n" + limit.code(), limit.limits())) {
       Cli.Result end = run.await();
       if (kind == RunKind.STEP) {
+        assertThat(end.status()).as(end.err()).isEqualTo(limit == Limit.TIME ? 124 : 137);
         assertThat(end.err()).containsPattern("millrace: the step.*" + limit.label());
       } else {
         assertThat(end.status()).as(end.err()).isEqualTo(1);
