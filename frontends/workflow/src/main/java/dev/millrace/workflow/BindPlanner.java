@@ -90,7 +90,7 @@ final class BindPlanner {
     if (!TEMPORARY.contains(volume.target()) || !volume.writable()) {
       return false;
     }
-    return !folder.contains(source) && folder.isEmptyFolder(source);
+    return !folder.isStored(source) && folder.isEmptyFolder(source);
   }
 
   /// Turns one volume into a bind. A source inside the mount maps to its stored key. If that source
@@ -102,13 +102,18 @@ final class BindPlanner {
     Path source = volume.source();
     // The file type, or empty if the source doesn't exist.
     Optional<Entry.Kind> kind = folder.kind(source);
-    if (folder.contains(source) && (kind.isPresent() || !volume.required())) {
-      String key = folder.key(source);
+    WorkflowFolder mount = folder.mountFor(source);
+    if (mount.contains(source) && (kind.isPresent() || !volume.required())) {
+      String key = mount.key(source);
       // A trailing slash marks a key as a folder. The mount's own key is already in that form.
       boolean needsNoSlash =
-          source.equals(folder.root()) || kind.equals(Optional.of(Entry.Kind.FILE));
+          source.equals(mount.root()) || kind.equals(Optional.of(Entry.Kind.FILE));
+      // Engines ask for writable volumes even for their inputs.
       return new Step.Bind(
-          volume.target(), folder.bucket(), needsNoSlash ? key : key + "/", volume.writable());
+          volume.target(),
+          mount.bucket(),
+          needsNoSlash ? key : key + "/",
+          volume.writable() && folder.contains(source));
     }
     // Report a missing source. One that is optional and writable would have been created as an
     // empty folder, so its real problem is its location, which the next check reports.
@@ -124,7 +129,7 @@ final class BindPlanner {
     if (kind.equals(Optional.of(Entry.Kind.PIPE))) {
       throw refusal(source, "a step can't reach this PC's sockets, pipes or devices: remove it");
     }
-    if (folder.root().startsWith(source)) {
+    if (folder.hasMountBelow(source)) {
       throw refusal(source, "it contains the workflow's folder: bind only the parts that it needs");
     }
     return new Step.Bind(

@@ -57,6 +57,7 @@ final class LocalUploads {
   private final String prefix;
   private final Clock clock;
   private final Feedback feedback;
+  private final SecretFiles secrets;
 
   /// Numbers the uploads, so that each has its own key prefix, `workflows/RUN/NUMBER/`.
   private final AtomicLong uploads = new AtomicLong();
@@ -66,7 +67,13 @@ final class LocalUploads {
   private final Map<List<Item>, Upload> sent = new ConcurrentHashMap<>();
 
   /// @param run the ID of the workflow run
-  LocalUploads(dev.millrace.client.Files store, String run, Clock clock, Feedback feedback) {
+  LocalUploads(
+      dev.millrace.client.Files store,
+      String run,
+      Clock clock,
+      Feedback feedback,
+      SecretFiles secrets) {
+    this.secrets = secrets;
     this.feedback = feedback;
     this.clock = clock;
     this.store = store;
@@ -78,7 +85,8 @@ final class LocalUploads {
   /// `source` must not contain the workflow's folder. That folder is a mount of the store which
   /// this process itself serves, and the process must never read from its own mount.
   ///
-  /// @throws MillraceException TOO_LARGE if `source` exceeds [#MAX_FILES] or [#MAX_BYTES]
+  /// @throws MillraceException TOO_LARGE if `source` exceeds [#MAX_FILES] or [#MAX_BYTES], and
+  ///   PRECONDITION_FAILED if it holds [SecretFiles]
   String upload(Path source) {
     long now = clock.currentMillis();
     sent.values().removeIf(upload -> now - upload.timeMillis() > MAX_AGE.toMillis());
@@ -106,7 +114,7 @@ final class LocalUploads {
 
   /// Lists `source` and everything below it, without following links. Python's bytecode caches,
   /// Git's configuration and special files (sockets, pipes and devices) are left out.
-  private static List<Item> scan(Path source) {
+  private List<Item> scan(Path source) {
     List<Item> items = new ArrayList<>();
     try {
       Files.walkFileTree(
@@ -132,6 +140,7 @@ final class LocalUploads {
             }
 
             private FileVisitResult add(Item item) {
+              secrets.requireNoneAt(item.path());
               items.add(item);
               totalBytes += item.sizeBytes();
               if (items.size() > MAX_FILES || totalBytes > MAX_BYTES) {

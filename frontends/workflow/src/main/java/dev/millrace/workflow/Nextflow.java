@@ -170,7 +170,7 @@ final class Nextflow implements Engine {
   /// inputs and its `bin` folders. Nextflow binds the common ancestor of all these paths, which may
   /// be a whole home directory.
   private List<Volume> narrow(Volume volume, Path taskFolder, List<Path> binFolders) {
-    if (folder.contains(folder.resolve(volume.source()))) {
+    if (folder.isStored(folder.resolve(volume.source()))) {
       return List.of(volume);
     }
     // Nextflow links each input into the task's folder. The task needs both the link's target and
@@ -181,6 +181,7 @@ final class Nextflow implements Engine {
       used.add(folder.resolve(link));
     }
     used.addAll(binFolders);
+    folder.readOnlyFolders().forEach(mount -> used.add(mount.root()));
     // Keep the existing paths that the requested volume covers. Paths inside the mount need no bind
     // of their own, because the whole mount is bound. Only the mount can be writable.
     List<Volume> parts =

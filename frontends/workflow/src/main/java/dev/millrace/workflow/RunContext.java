@@ -15,6 +15,7 @@ record RunContext(
     WorkflowFolder folder,
     StandIns standIns,
     LocalUploads uploads,
+    SecretFiles secrets,
     LocalSteps localSteps) {
   /// The factor by which the cluster's cores and memory are overstated to the engine. The engine
   /// then submits more steps than can run, so that a step is always waiting when another one ends.
@@ -40,7 +41,7 @@ record RunContext(
     return Stream.of(host.variables().getOrDefault("PATH", "").split(":", -1))
         .filter(entry -> entry.startsWith("/"))
         .map(entry -> Path.of(entry, name))
-        .filter(program -> !folder.contains(folder.resolve(program)))
+        .filter(program -> !folder.isStored(folder.resolve(program)))
         .filter(program -> Files.isRegularFile(program) && Files.isExecutable(program))
         .findFirst();
   }

@@ -286,6 +286,7 @@ final class SingularityCommands {
       request.volumes.add(
           new Volume(
               folder.root(), folder.root().toString(), /* writable= */ true, /* required= */ true));
+      request.volumes.addAll(folder.readOnlyVolumes());
     } else if (!contained && folder.contains(directory)) {
       request.volumes.add(
           new Volume(directory, directory.toString(), /* writable= */ true, /* required= */ true));

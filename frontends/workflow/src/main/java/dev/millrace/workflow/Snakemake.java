@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.ToIntFunction;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Adapts Snakemake, mainly through the Python package `millrace_snakemake`, which puts versions 7
@@ -35,11 +36,13 @@ final class Snakemake implements Engine {
               "conda.sh",
               "job.py",
               "local_paths.py",
+              "misses.py",
               "replaced.py",
               "software.py",
               "sources.py",
               "step.py",
-              "submit.py")
+              "submit.py",
+              "variables.py")
           .map(name -> "python/snakemake-hooks/millrace_snakemake/" + name)
           .toList();
 
@@ -79,6 +82,11 @@ final class Snakemake implements Engine {
     variables.put("BASH_ENV", shellStartup.toString());
     variables.put("MILLRACE_SNAKEMAKE_OWN_BASH_ENV", ownStartup());
     variables.put("MILLRACE_SNAKEMAKE_MOUNT", run.folder().root().toString());
+    variables.put(
+        "MILLRACE_SNAKEMAKE_READ_ONLY",
+        run.folder().readOnlyFolders().stream()
+            .map(it -> it.root().toString())
+            .collect(Collectors.joining(":")));
     variables.put("MILLRACE_SNAKEMAKE_ENVIRONMENTS", run.stateFolder("conda").toString());
     variables.put("MILLRACE_SNAKEMAKE_PLACEHOLDERS", run.placeholderFolder().toString());
     variables.put("MILLRACE_SNAKEMAKE_SOURCES", usedSources.toString());
@@ -166,7 +174,7 @@ final class Snakemake implements Engine {
 
   /// Replaces the volumes that Snakemake adds for its own files, which are all read-only.
   private List<Volume> narrow(Volume volume, ContainerRequest request) {
-    if (run.folder().contains(run.folder().resolve(volume.source()))) {
+    if (run.folder().isStored(run.folder().resolve(volume.source()))) {
       return List.of(volume);
     }
     if (volume.target().contains("/snakemake/source-cache")) {

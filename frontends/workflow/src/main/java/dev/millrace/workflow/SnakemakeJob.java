@@ -14,6 +14,7 @@ import java.util.Map;
 /// @param engineIsPortable whether that installation can run in a container image
 /// @param searchPath the entries of Snakemake's `PATH`
 /// @param directory the folder in which Snakemake was started
+/// @param mentionedPaths the paths of this PC in its command and parameters
 /// @param code the files and folders that hold the pipeline's code and configuration. Some may not
 ///   exist
 /// @param cachedSources the downloaded files in Snakemake's source cache that are sent with the job
@@ -37,6 +38,7 @@ record SnakemakeJob(
     List<String> searchPath,
     String directory,
     List<String> inputs,
+    List<String> mentionedPaths,
     List<String> code,
     List<String> cachedSources,
     List<String> outputs,

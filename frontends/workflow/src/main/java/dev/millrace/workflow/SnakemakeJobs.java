@@ -92,6 +92,10 @@ final class SnakemakeJobs {
       folder.writeText(Path.of(script + ".sh"), "export MILLRACE_SNAKEMAKE_NO_CONTAINERS=1\n");
       return RUN_HERE;
     }
+    // On this PC, the job could still copy a secret into its output.
+    Stream.concat(job.inputs().stream(), job.mentionedPaths().stream())
+        .map(Path::of)
+        .forEach(run.secrets()::requireNone);
     Optional<String> image =
         job.hasImage() ? Optional.of(job.images().getLast()) : run.settings().defaultImage();
     Optional<String> obstacle = obstacle(job, image);
@@ -109,7 +113,7 @@ final class SnakemakeJobs {
       announce(job.cachedSources());
       if (!job.mentionedVariables().isEmpty()) {
         notice(
-            "steps get these variables, which the pipeline reads: "
+            "steps get these variables, which the pipeline may read: "
                 + String.join(", ", job.mentionedVariables()));
       }
       status = runner.run(request, call);
@@ -196,6 +200,9 @@ final class SnakemakeJobs {
     }
     String output = request.endedJob.map(step -> output(job, step)).orElse("");
     if (status == SnakemakeSteps.JOB_NOT_STARTED || status == StepRunner.NOT_RUN) {
+      StepFailure.refusal(output).stream()
+          .flatMap(StepFailure::paths)
+          .forEach(run.secrets()::requireNone);
       return StepFailure.refusal(output)
           .map(Text::printable)
           .or(() -> Optional.of("Snakemake couldn't start it in a step, which printed the reason"));
@@ -223,13 +230,14 @@ final class SnakemakeJobs {
                   .formatted(subject(job), reason, option)));
       return Optional.empty();
     }
+    need.stream().flatMap(StepFailure::paths).forEach(run.secrets()::requireNone);
     return need.map(reason -> reason + ": to skip the attempt on the cluster, add " + option);
   }
 
   /// Steps have the system's programs, which error messages also mention, but little of `/etc`.
   private boolean isOnlyHere(Path path) {
     Path real = folder.resolve(path);
-    return !folder.contains(real)
+    return !folder.isStored(real)
         && (real.startsWith("/etc") || !SnakemakeSteps.isSystem(real))
         && folder.kind(real).isPresent();
   }

@@ -26,8 +26,8 @@ import java.util.stream.Stream;
 /// | the job script, and cached sources | an archive on standard input |
 /// | `.snakemake` | a temporary folder, because only the PC keeps locks and metadata |
 final class SnakemakeSteps {
-  /// The step's exit status if Snakemake failed before it started the job, or if the job has called
-  /// a program that only this PC has.
+  /// The step's exit status if Snakemake failed before it started the job, or if the job has used
+  /// something that only this PC has.
   static final int JOB_NOT_STARTED = 121;
 
   /// The step's exit status if Snakemake's Python doesn't run there.
@@ -46,7 +46,8 @@ final class SnakemakeSteps {
       PATH=$2:$PATH
       /bin/sh %s/job.sh < /dev/null
       status=$?
-      if [ -e %<s/refusal ]; then cat %<s/refusal >&2
+      if [ -e %<s/failure ]; then cat %<s/failure >&2; exit 1
+      elif [ -e %<s/refusal ]; then cat %<s/refusal >&2
       elif [ $status = 0 ]; then exit 0
       elif [ -e %<s/started ]; then exit 1
       fi
@@ -82,7 +83,7 @@ final class SnakemakeSteps {
     List<Path> software =
         Stream.concat(job.engineEnvironments().stream(), job.environments().stream())
             .map(Path::of)
-            .filter(path -> !isSystem(path) && !folder.contains(folder.resolve(path)))
+            .filter(path -> !isSystem(path) && !folder.isStored(folder.resolve(path)))
             .distinct()
             .toList();
     // An image has its own programs. Otherwise, a rule finds those that it would find on this PC,
@@ -90,7 +91,7 @@ final class SnakemakeSteps {
     Stream<String> programs =
         job.searchPath().stream()
             .filter(entry -> image.isEmpty())
-            .filter(entry -> isBelow(Path.of(entry), software) || folder.contains(Path.of(entry)));
+            .filter(entry -> isBelow(Path.of(entry), software) || folder.isStored(Path.of(entry)));
     String path =
         Stream.concat(Stream.of(JOB_FOLDER + "/bin"), programs).collect(Collectors.joining(":"));
     var request =
@@ -119,7 +120,7 @@ final class SnakemakeSteps {
 
   private Path requireStorable(Path environment) {
     Path real = folder.resolve(environment);
-    if (folder.root().startsWith(real) || real.equals(home())) {
+    if (folder.hasMountBelow(real) || real.equals(home())) {
       throw MillraceException.invalid(
           "%s holds more than software, so it isn't stored: install Snakemake and its modules in a conda environment"
               .formatted(WorkflowFolder.shown(environment)));
@@ -156,10 +157,12 @@ final class SnakemakeSteps {
         .forEach(path -> {
           Path real = folder.resolve(path);
           // A link in the mount still leads to its target in the step.
-          sources.put(folder.contains(path) ? real : path, real);
+          sources.put(folder.isStored(path) ? real : path, real);
         });
     List<Path> covered = new ArrayList<>(software);
     covered.add(folder.root());
+    folder.readOnlyFolders().forEach(mount -> covered.add(mount.root()));
+    request.volumes.addAll(folder.readOnlyVolumes());
     sources.forEach((target, real) -> {
       boolean exists = folder.kind(real).filter(kind -> kind != Entry.Kind.PIPE).isPresent();
       if (exists && !isSystem(target) && !isBelow(target, covered)) {
@@ -180,7 +183,7 @@ final class SnakemakeSteps {
             job.temporaryFolders().stream())
         .map(path -> Path.of(path).normalize())
         .filter(path -> !isSystem(path) && !isBelow(path, software))
-        .filter(path -> !folder.contains(folder.resolve(path)) || path.endsWith(".snakemake"))
+        .filter(path -> !folder.isStored(folder.resolve(path)) || path.endsWith(".snakemake"))
         .forEach(path -> request.temporaryDirectories.add(path.toString()));
   }
 

@@ -4,8 +4,8 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.regex.MatchResult;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /// Recognizes, in the output of a failed step, that it needed something which only this PC has.
 final class StepFailure {
@@ -30,7 +30,7 @@ final class StepFailure {
           "(?:(?:No module named|there is no package called) ['‘]|does not have the conda environment )([\\w./-]+)");
   private static final Pattern NO_FILE =
       Pattern.compile("No such file or directory|Read-only file system");
-  private static final Pattern ABSOLUTE_PATH = Pattern.compile("(?<![\\w./])/[^\\s:'\"‘’]+");
+  private static final Pattern ABSOLUTE_PATH = Pattern.compile("(?<![\\w./])/[^\\s\\x00,:'\"‘’]+");
 
   private StepFailure() {}
 
@@ -65,10 +65,14 @@ final class StepFailure {
             output
                 .lines()
                 .filter(NO_FILE.asPredicate())
-                .map(ABSOLUTE_PATH::matcher)
-                .flatMap(Matcher::results)
-                .map(MatchResult::group)
-                .filter(path -> path.indexOf('\0') < 0 && hasPath.test(Path.of(path)))
+                .flatMap(StepFailure::paths)
+                .filter(hasPath)
+                .map(Path::toString)
                 .findFirst());
+  }
+
+  /// The absolute paths in a message.
+  static Stream<Path> paths(String message) {
+    return ABSOLUTE_PATH.matcher(message).results().map(MatchResult::group).map(Path::of);
   }
 }

@@ -10,6 +10,7 @@ import dev.millrace.mount.BucketTree;
 import dev.millrace.mount.Entry;
 import dev.millrace.mount.Errno;
 import dev.millrace.mount.FileTree;
+import dev.millrace.workflow.ContainerRequest.Volume;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -21,6 +22,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// Gives access to this PC's files as a workflow engine, such as Nextflow, sees them. They include
 /// a folder of the store that `millrace workflow` has mounted with FUSE. This process serves that
@@ -33,7 +35,13 @@ import java.util.Optional;
 /// @param root the mount point, without symbolic links
 /// @param prefix the folder in `bucket` that is mounted there: empty, or ending with a slash
 /// @param tree the file system that serves the mount
-public record WorkflowFolder(Path root, BucketName bucket, String prefix, BucketTree tree) {
+/// @param readOnlyFolders the other stored folders that this process has mounted for the run
+public record WorkflowFolder(
+    Path root,
+    BucketName bucket,
+    String prefix,
+    BucketTree tree,
+    List<WorkflowFolder> readOnlyFolders) {
   /// Linux's limit on the number of symbolic links in one path.
   private static final int MAX_LINKS = 40;
 
@@ -44,6 +52,32 @@ public record WorkflowFolder(Path root, BucketName bucket, String prefix, Bucket
   /// Whether a path is inside the mount.
   boolean contains(Path real) {
     return real.startsWith(root);
+  }
+
+  /// Returns the read-only mount that contains a path, or else this one.
+  WorkflowFolder mountFor(Path real) {
+    return mounts().filter(mount -> mount.contains(real)).findFirst().orElse(this);
+  }
+
+  /// Whether a path is inside this mount or a read-only one.
+  boolean isStored(Path real) {
+    return mountFor(real).contains(real);
+  }
+
+  /// Whether this mount or a read-only one is at or below a path.
+  boolean hasMountBelow(Path real) {
+    return mounts().anyMatch(mount -> mount.root.startsWith(real));
+  }
+
+  private Stream<WorkflowFolder> mounts() {
+    return Stream.concat(Stream.of(this), readOnlyFolders.stream());
+  }
+
+  /// The volumes that show the read-only mounts at their own paths.
+  List<Volume> readOnlyVolumes() {
+    return readOnlyFolders.stream()
+        .map(it -> Volume.readOnly(it.root, it.root.toString()))
+        .toList();
   }
 
   /// Converts an absolute path inside the mount to a path relative to the mount point, as `tree`
@@ -85,9 +119,10 @@ public record WorkflowFolder(Path root, BucketName bucket, String prefix, Bucket
   /// Returns the file type at a path whose parent folders contain no symbolic links, or empty if
   /// nothing exists there. Any special file, such as a device, is reported as `PIPE`.
   Optional<Entry.Kind> kind(Path real) {
-    if (contains(real)) {
+    WorkflowFolder mount = mountFor(real);
+    if (mount.contains(real)) {
       try {
-        return Optional.of(tree.kind(relativePath(real)));
+        return Optional.of(mount.tree.kind(mount.relativePath(real)));
       } catch (Errno.ErrnoException _) {
         return Optional.empty();
       }
@@ -105,9 +140,10 @@ public record WorkflowFolder(Path root, BucketName bucket, String prefix, Bucket
   }
 
   Path linkTarget(Path link) {
+    WorkflowFolder mount = mountFor(link);
     try {
-      return contains(link)
-          ? Path.of(new String(tree.readLink(relativePath(link)), UTF_8))
+      return mount.contains(link)
+          ? Path.of(new String(mount.tree.readLink(mount.relativePath(link)), UTF_8))
           : Files.readSymbolicLink(link);
     } catch (IOException e) {
       throw LocalErrors.reading(link, e);
@@ -145,8 +181,9 @@ public record WorkflowFolder(Path root, BucketName bucket, String prefix, Bucket
     if (!kind(real).equals(Optional.of(Entry.Kind.FOLDER))) {
       return false;
     }
-    if (contains(real)) {
-      return tree.list(relativePath(real)).isEmpty();
+    WorkflowFolder mount = mountFor(real);
+    if (mount.contains(real)) {
+      return mount.tree.list(mount.relativePath(real)).isEmpty();
     }
     try (var names = Files.list(real)) {
       return names.findAny().isEmpty();
@@ -161,8 +198,9 @@ public record WorkflowFolder(Path root, BucketName bucket, String prefix, Bucket
     if (!kind(real).equals(Optional.of(Entry.Kind.FILE))) {
       return Optional.empty();
     }
-    if (contains(real)) {
-      try (FileTree.Handle file = tree.openToRead(relativePath(real))) {
+    WorkflowFolder mount = mountFor(real);
+    if (mount.contains(real)) {
+      try (FileTree.Handle file = mount.tree.openToRead(mount.relativePath(real))) {
         var bytes = ByteBuffer.allocate((int) Math.min(file.stat().sizeBytes(), MAX_TEXT_BYTES));
         file.read(bytes, 0);
         return Optional.of(UTF_8.decode(bytes.flip()).toString());

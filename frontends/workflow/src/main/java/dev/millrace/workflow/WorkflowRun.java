@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
@@ -70,9 +71,12 @@ public final class WorkflowRun {
     this.standIns = standIns;
     this.mount = folder.root();
     this.localSteps = new LocalSteps(host.feedback(), run);
+    var secrets =
+        new SecretFiles(folder, Optional.ofNullable(host.variables().get("HOME")).map(Path::of));
     var uploads =
-        new LocalUploads(host.millrace().files(), run.id(), Clock.system(), host.feedback());
-    var context = new RunContext(host, run, folder, standIns, uploads, localSteps);
+        new LocalUploads(
+            host.millrace().files(), run.id(), Clock.system(), host.feedback(), secrets);
+    var context = new RunContext(host, run, folder, standIns, uploads, secrets, localSteps);
     this.engines = new Engines(context);
     this.variables = engines.variables();
     run.defaultImage().ifPresent(host.images()::findOrPull);

@@ -66,11 +66,19 @@ public final class WorkflowCommand implements Command {
 
   /// The options that the command for resuming a run repeats as they were typed.
   private static final List<String> REPEATED_OPTIONS =
-      List.of(NAME, DEFAULT_IMAGE, "--memory", "--time", "--env", LOCAL_RULES, WORK_DIR);
+      List.of(
+          NAME,
+          DEFAULT_IMAGE,
+          "--memory",
+          "--time",
+          "--env",
+          LOCAL_RULES,
+          WORK_DIR,
+          ReadOnlyMounts.OPTION);
 
   /// How long the mount waits for the store. It is long enough for the masters to elect a leader,
   /// or for a node to restart.
-  private static final Duration MOUNT_TIMEOUT = Duration.ofMinutes(2);
+  static final Duration MOUNT_TIMEOUT = Duration.ofMinutes(2);
 
   private static final int MAX_NAME_CHARS = 40;
 
@@ -104,6 +112,10 @@ public final class WorkflowCommand implements Command {
             "LIST",
             "Run these comma-separated Snakemake rules on this PC, for example because they download files. A * matches any text",
             LOCAL_RULES)
+        .values(
+            "[DIR=]BUCKET[/PREFIX]",
+            "Let the pipeline read another stored folder, such as shared references. DIR is an absolute path, or starts with ../ (default: ../NAME, next to the workflow's folder)",
+            ReadOnlyMounts.OPTION)
         .value(
             "DIR",
             "Where to mount the folder. To resume a run, use the same path again (default: a fixed path under ~/.local/state/millrace)",
@@ -148,8 +160,12 @@ public final class WorkflowCommand implements Command {
       // The stand-ins are scripts named `docker`, `podman` and so on. The engine calls them instead
       // of the real tools, and they forward each call to this process.
       try (tree;
+          var others = new ReadOnlyMounts(session, point.path(), state);
           StandIns standIns = new StandIns(state.resolve(run.id()), cancelCommand(session))) {
-        var folder = new WorkflowFolder(point.path(), stored.bucket(), stored.path(), tree);
+        arguments.values(ReadOnlyMounts.OPTION).forEach(others::add);
+        var folder =
+            new WorkflowFolder(
+                point.path(), stored.bucket(), stored.path(), tree, others.folders());
         var host =
             new WorkflowHost(
                 session.millrace(),
@@ -365,7 +381,7 @@ public final class WorkflowCommand implements Command {
 
   /// Fails if a path contains spaces or special characters, because engines put these paths into
   /// shell commands and lists without quoting them.
-  private static Path requireShellSafe(Path folder, String setting) {
+  static Path requireShellSafe(Path folder, String setting) {
     if (!folder.toString().matches("[\\p{L}\\p{N}_./@+-]+")) {
       throw MillraceException.invalid(
           "%s: engines can't handle spaces or special characters in this path: choose another with %s"

@@ -127,7 +127,7 @@ final class CondaPipelineTest {
 
     assertThat(sh(RUN + " 2>&1"))
         .contains("steps ran on the cluster, and 1 on this PC")
-        .doesNotContain("runs on this PC", "has discarded");
+        .doesNotContain("runs on this PC");
 
     assertThat(inFolder("conda", RESULTS)).isEqualTo(expected);
     assertThat(inFolder("conda", "grep -rlx sandbox places").lines())
@@ -201,12 +201,13 @@ final class CondaPipelineTest {
         work.resolve("code/workflow/Snakefile"),
         """
         import os
-        GREETING = os.environ.get("GREETING", "unset") + os.environ.get("GITHUB_TOKEN", "")
+        GREETING = os.environ.get("GREETING", "unset")
+        TOKEN = os.environ.get("GITHUB_TOKEN", "")
         CACHE = getattr(workflow.sourcecache, "cache_path", None) or workflow.sourcecache.cache
         rule look:
             input: [workflow.source_path("scripts/tool")] * 21
             output: "seen"
-            shell: "sh {workflow.basedir}/scripts/tool > {output}; echo {GREETING} {CACHE} >> {output}; grep -rls 'SECRET[-]' ~ {workflow.basedir}/.. /millrace >> {output} || env | grep -c 'SECRET[-]' >> {output} || :"
+            shell: "sh {workflow.basedir}/scripts/tool > {output}; echo {GREETING} {CACHE} >> {output}; grep -rls 'SECRET[-]' {CACHE} {workflow.basedir}/scripts /millrace >> {output} || env | grep -c 'SECRET[-]' >> {output} || :"
         """);
     String printed =
         sh(
@@ -218,7 +219,9 @@ final class CondaPipelineTest {
             GREETING=hello GITHUB_TOKEN=SECRET-2 $MILLRACE workflow anna/code -- snakemake -s $PWD/code/workflow/Snakefile 2>&1
             """);
 
-    assertThat(printed).contains("sending " + work + "/code/workflow/scripts from this PC");
+    assertThat(printed)
+        .contains("sending " + work + "/code/workflow/scripts from this PC")
+        .doesNotContain("/code from this PC", "/code/notes", "/code/.git");
     // A step finds downloaded wrappers only if its source cache has the same path as on the PC.
     assertThat(inFolder("code", "cat seen"))
         .isEqualTo("sandbox\nhello " + work + "/user/cache/snakemake/snakemake/source-cache\n0\n");
@@ -323,25 +326,148 @@ final class CondaPipelineTest {
         .contains("the group of consume, produce must run on this PC", "use temp() instead");
   }
 
+  /// No command or parameter reveals what the first seven rules need, and each would succeed
+  /// without it.
   @Test
-  void aFileThatAScriptLeavesInTheHomeFolderIsReportedAsDiscarded() throws Exception {
-    store(
-        "stray",
+  void aJobThatLooksForWhatOnlyThisPcHasRunsThere() throws Exception {
+    sh(
         """
-        import pathlib
-        rule all:
-            input: "stray", "tidy"
-        rule stray:
-            output: touch("stray")
-            run: (pathlib.Path.home() / "summary.txt").write_text("wanted")
-        rule tidy:
-            output: touch("tidy")
-            run: (pathlib.Path.home() / ".history").write_text("unwanted")
+        mkdir -p panels index user/.hidden user/.config; echo panel | tee panels/a user/.hidden/a > user/.config/tool
+        echo main > index/genome; echo alt > index/genome.alt
+        echo 'import glob; print(len(glob.glob(snakemake.config[snakemake.rule] + "/*")), file=open(snakemake.output[0], "w"))' |
+          $MILLRACE put - anna/misses/listing.py
+        echo 'echo ${SORT_KEY:-none}' | $MILLRACE put - anna/misses/scripts/key.sh
+        echo 'echo ${COLOUR:-none} $(uname -n)' | $MILLRACE put - anna/misses/scripts/colour.sh
+        """);
+    sh("$MILLRACE put \"$WORKFLOWS/misses/Snakefile\" anna/misses/");
+
+    String run =
+        "SORT_KEY=3 LEVEL=high COLOUR=red TOOLDB=$PWD/panels $MILLRACE workflow anna/misses ";
+    assertThat(sh(run + "-- snakemake 2>&1"))
+        .contains(
+            "listed runs on this PC, because it uses " + work + "/panels,",
+            "beside runs on this PC, because it uses " + work + "/index/genome.alt,",
+            "shared runs on this PC, because it writes " + work + "/user/state/",
+            "--env SORT_KEY",
+            "--env LEVEL",
+            "and 7 on this PC");
+    assertThat(
+            inFolder(
+                "misses",
+                "cat listed hidden beside ../shared/summary key computed database colour tidy"))
+        .isEqualTo("1\n1\nalt\nwanted\n3\nhigh\na\nred sandbox\nsandbox\n");
+    assertThat(sh(run + "--env SORT_KEY -- snakemake -f key 2>&1"))
+        .contains("1 step ran on the cluster:");
+  }
+
+  @Test
+  void aSampleSheetCannotSendKeysToTheClusterOrIntoAResult() throws Exception {
+    store(
+        "sheet",
+        """
+        rule copy:
+            input: open("sheet").read().split()
+            output: "out"
+            shell: "cat {input} > {output}"
+        """);
+    sh("mkdir -p user/.ssh; echo private > user/.ssh/id");
+
+    for (String secret : List.of("pc/login", "user/.ssh/id")) {
+      sh("echo $PWD/" + secret + " | $MILLRACE put - anna/sheet/sheet");
+      assertThat(sh("! $MILLRACE workflow anna/sheet -- snakemake 2>&1"))
+          .contains(secret + ": jobs can't use it", "no step ran on the cluster")
+          .doesNotContain("sending ", "on this PC");
+    }
+  }
+
+  @Test
+  void stepsReadOtherStoredFoldersInPlace() throws Exception {
+    store(
+        "borrows",
+        """
+        import glob
+        rule align:
+            input: glob.glob("../genomes/*.fa")
+            output: "out"
+            resources: mem_mib=1700
+            shell: "cat {input} {input}.alt > {output}; awk '/MemTotal/ {{ print $2 / 1024 }}' /proc/meminfo >> {output}"
+        """);
+    sh("for f in g.fa g.fa.alt; do echo $f | $MILLRACE put - anna/genomes/$f; done");
+
+    assertThat(sh("$MILLRACE workflow anna/borrows --with anna/genomes -- snakemake 2>&1"))
+        .contains("1 step ran on the cluster:")
+        .doesNotContain("sending ");
+    assertThat(inFolder("borrows", "cat out")).startsWith("g.fa\ng.fa.alt\n");
+    assertThat(Double.parseDouble(inFolder("borrows", "tail -1 out"))).isGreaterThan(1700);
+  }
+
+  @Test
+  void aJobWhoseChildIsKilledLeavesNoOutputAndIsRetriedWithMoreMemory() throws Exception {
+    store(
+        "killed",
+        """
+        rule numbers:
+            output: "out"
+            retries: 1
+            resources: mem_mb=lambda wildcards, attempt: 250 * attempt ** 2
+            shell: "sort -n <(python -c 'print(1, flush=True); b\\"x\\" * (600 << 20); print(2)') > {output}"
         """);
 
-    assertThat(sh("$MILLRACE workflow anna/stray -- snakemake 2>&1"))
-        .contains("has discarded " + work + "/user/summary.txt,", "--local-rules stray")
-        .containsOnlyOnce("has discarded");
+    assertThat(sh("$MILLRACE workflow anna/killed --memory 200MiB -- snakemake 2>&1"))
+        .contains("needs more memory", "2 steps ran on the cluster:");
+    assertThat(inFolder("killed", "cat out")).isEqualTo("1\n2\n");
+  }
+
+  @Test
+  void anEnvironmentMayBeBehindALinkAndHaveAnUnsetVariable() throws Exception {
+    store(
+        "linked",
+        """
+        rule shout:
+            output: "out"
+            conda: "shout.yaml"
+            shell: "echo a | shout > {output}; echo ${{SHOUT_VARIABLE-unset}} $(uname -n) >> {output}"
+        """);
+    String run =
+        "$MILLRACE workflow anna/linked -- " + SNAKEMAKE + " --conda-prefix $PWD/link/envs -F";
+
+    sh(
+        """
+        $MILLRACE put "$WORKFLOWS/conda-pipeline/workflow/envs/shout.yaml" anna/linked/
+        mkdir target; ln -s target link
+        %s --conda-create-envs-only
+        conda env config vars unset SHOUT_VARIABLE --prefix target/envs/*/
+        %<s
+        """
+            .formatted(run));
+
+    assertThat(inFolder("linked", "cat out")).isEqualTo("A\nunset sandbox\n");
+  }
+
+  @Test
+  void aReplacedDownloadOrFileInAnInputFolderCountsAsChanged() throws Exception {
+    store(
+        "swapped",
+        """
+        rule join:
+            input: "reference", "reads"
+            output: "out"
+            shell: "cat reference reads/lane/a > {output}; date +%N > reads/index"
+        rule download:
+            output: "reference"
+            shell: "echo downloaded > {output}"
+        """);
+    String run = "$MILLRACE workflow anna/swapped -- snakemake >&2; $MILLRACE cat anna/swapped/out";
+    String put = "echo %s > old; touch -d '%d days ago' old; $MILLRACE put old anna/swapped/%s;";
+    sh(put.formatted("one", 3, "reads/lane/a") + run);
+
+    assertThat(sh(put.formatted("own", 3, "reference") + run)).endsWith("own\none\n");
+    assertThat(sh(put.formatted("two", 4, "reads/lane/a") + run)).endsWith("own\ntwo\n");
+    assertThat(sh("$MILLRACE workflow anna/swapped -- snakemake 2>&1"))
+        .contains("Nothing to be done");
+    assertThat(
+            sh("$MILLRACE workflow anna/swapped -- sh -c 'snakemake -c1 -F && snakemake -c1' 2>&1"))
+        .contains("Nothing to be done");
   }
 
   @Test

@@ -161,6 +161,63 @@ final class StandInsTest {
     assertThat(result.err()).contains("outside the workflow's folder", "can't use GPUs");
   }
 
+  @Test
+  void keysAndTokensAreNeverSent() throws Exception {
+    String script =
+        """
+        ln -s "$LOCAL/home" linked; mkdir "$LOCAL/copies"; cp -r "$LOCAL/pc" "$LOCAL/copies"
+        for path in "$LOCAL/pc/login" "$PWD/linked/home" "$LOCAL/copies" /proc/self/environ; do
+          docker run -v "$path:/in:ro" busybox true || echo "$?"
+        done
+        """;
+
+    Cli.Result result = run("secrets", script);
+
+    assertThat(ok(result)).isEqualTo("125\n".repeat(4));
+    assertThat(result.err()).contains("holds keys or tokens").doesNotContain("sending");
+  }
+
+  @Test
+  void otherStoredFoldersCanBeReadButNotChanged() throws Exception {
+    ok(pc.shell("echo acgt | $MILLRACE put - anna/genomes/human/genome"));
+    String script =
+        """
+        cat ../genomes/human/genome; touch ../genomes/new || echo refused
+        docker run -v "$LOCAL/human:/ref" busybox sh -c 'cat /ref/genome; touch /ref/new' || echo refused
+        ln -s ../genomes/human/genome link; singularity exec docker://busybox cat link
+        """;
+
+    Cli.Result result =
+        pc.run(
+            variables(),
+            "workflow",
+            "anna/borrows",
+            "--with",
+            "anna/genomes",
+            "--with",
+            work + "/human=anna/genomes/human",
+            "--",
+            "bash",
+            "-c",
+            script);
+
+    assertThat(ok(result)).isEqualTo("acgt\nrefused\nacgt\nrefused\nacgt\n");
+    assertThat(result.err()).doesNotContain("sending");
+    assertThat(
+            pc.run(variables(), "workflow", "anna/borrows", "--with=anna/none", "--", "true").err())
+        .contains("no files in this folder");
+    assertThat(
+            pc.run(
+                    variables(),
+                    "workflow",
+                    "anna/borrows",
+                    "--with=./in=anna/genomes",
+                    "--",
+                    "true")
+                .err())
+        .contains("overlaps another folder");
+  }
+
   /// cwltool hangs if the ID file is missing after a quick step or a refused one
   /// (common-workflow-language/cwltool#1961, #1887 and #2001), and pulls images again if `inspect`
   /// doesn't find them (#1884).

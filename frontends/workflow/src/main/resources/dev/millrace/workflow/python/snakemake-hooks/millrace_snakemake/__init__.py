@@ -4,9 +4,10 @@
 options, so they see the settings of profiles too, and work however it was started:
 
 - `sources` records the files that the pipeline is made of.
-- `local_paths` and `replaced` find what Snakemake would overlook: undeclared files of the PC, and older inputs.
+- `local_paths`, `variables` and `replaced` find what Snakemake would overlook: undeclared files and variables of the
+  PC, and older inputs.
 - `submit` makes the main process, on the PC, hand each job to Millrace.
-- `step` prepares the process that runs one such job on a worker.
+- `step` prepares the process that runs one such job on a worker, and `misses` stops it if it needs the PC.
 
 This package runs in the engine's own Python, which may be as old as 3.7. `library-internals.md` lists what it assumes.
 """
@@ -25,7 +26,10 @@ import time
 from collections.abc import Callable
 from typing import Any
 
-MIN_VERSION = 7
+MIN_VERSION, MAX_VERSION = 7, 9
+
+# Lets any version start. The main process sets it too, because a tool in a rule may bring its own Snakemake.
+ANY_VERSION = "MILLRACE_SNAKEMAKE_ANY_VERSION"
 
 # Set if `millrace workflow` has enabled containers, and the user has not. Jobs inherit it.
 IMPLIED_CONTAINERS = "MILLRACE_SNAKEMAKE_IMPLIED_CONTAINERS"
@@ -79,6 +83,8 @@ def install() -> None:
 
 def adapt(options: Any) -> None:
     """Changes Snakemake's options. With a profile, they are parsed twice."""
+    if ANY_VERSION not in os.environ and STEP_FOLDER not in os.environ:
+        require_supported_version()
     if major_version() < MIN_VERSION:
         return
     methods = {str(method).lower() for method in getattr(options, "software_deployment_method", None) or ()}
@@ -108,6 +114,15 @@ def adapt(options: Any) -> None:
         sources.record()
         submit.adapt(options)
         declare_temporary_outputs()
+
+
+def require_supported_version() -> None:
+    if not MIN_VERSION <= major_version() <= MAX_VERSION:
+        sys.exit(
+            f"millrace: Snakemake {sys.modules['snakemake'].__version__} isn't supported: install a version from "
+            f"{MIN_VERSION} to {MAX_VERSION}, or set {ANY_VERSION}=1 to try this one"
+        )
+    os.environ[ANY_VERSION] = "1"
 
 
 def is_main(options: Any) -> bool:

@@ -19,7 +19,8 @@ from collections.abc import Iterable
 from pathlib import Path
 from typing import Any
 
-from . import IMPLIED_CONTAINERS, STEP_FOLDER, Deployment, local_paths, module, once, software, sources, step
+from . import IMPLIED_CONTAINERS, STEP_FOLDER, Deployment, local_paths, misses, module, once, software, sources, step
+from . import variables as user_variables
 
 # The folder in a step for its job script, these hooks, and the scripts that replace conda and Apptainer.
 FOLDER = "/millrace"
@@ -38,18 +39,22 @@ class Launch:
     options: Any = None
 
 
+def real_path(path: str | Path) -> str:
+    return os.path.realpath(os.path.expanduser(os.path.expandvars(path)))
+
+
 def is_in_mount(path: str | Path) -> bool:
-    expanded = os.path.expanduser(os.path.expandvars(path))
-    return software.is_inside(os.path.realpath(expanded), os.environ["MILLRACE_SNAKEMAKE_MOUNT"])
+    return software.is_inside(real_path(path), os.environ["MILLRACE_SNAKEMAKE_MOUNT"])
 
 
 def write(executor: Any, job: Any, script: str) -> None:
     workflow = executor.workflow
     jobs = sorted(job.jobs, key=str) if job.is_group() else [job]
+    scripts: list[str] = []
     for one in jobs:
         # The step reports a missing script, with its rule.
         with contextlib.suppress(Exception):
-            sources.fetch(one)
+            scripts += [sources.cached[entry] or entry for entry in sources.fetch(one)]
     text = f"#!/bin/sh\n{executor.format_job_exec(job)}\n"
     outputs = [file for one in jobs for file in one.output]
     # The script runs on the PC, perhaps after a step has given up. Snakemake would accept that step's partial outputs.
@@ -65,26 +70,34 @@ def write(executor: Any, job: Any, script: str) -> None:
     downloaded = [entry for entry, original in dict(sources.cached).items() if not original]
     entries = sorted({*downloaded, *(entry for entry in list(sources.cached) if os.path.abspath(entry) in awaited)})
     engine = software.engine()
-    mentioned = sources.mentioned_variables()
     has_image = any(one.container_img for one in jobs) or "MILLRACE_DEFAULT_IMAGE" in os.environ
     commands = sources.without_tokens(" ".join(map(step.command, jobs)))
+    own_code = [commands, *user_variables.code_of(commands, scripts)]
+    named = user_variables.named_in([*own_code, *map(user_variables.read, list(sources.cached))])
+    with_paths = set() if has_image else user_variables.with_paths()
+    mentioned = sorted(name for name in named | with_paths if not user_variables.is_secret(name))
     # Some values are known only when the job runs: its temporary folder, and what depends on the files of its group.
-    may_differ = local_paths.probed and not job.is_group() and "<TBD>" not in commands
+    is_comparable = not job.is_group() and "<TBD>" not in commands
     persistence = workflow.persistence
     folders = [executor.tmpdir, persistence.path, persistence.shadow_path, persistence.conda_env_path]
     folders += [persistence.container_img_path, os.environ.get("SNAKEMAKE_OUTPUT_CACHE"), cache_home(cache)]
-    folders += [one.resources.get("tmpdir") for one in jobs]
-    temporary = [str(folder) for folder in folders if str(folder).startswith("/")]
-    mount = os.environ["MILLRACE_SNAKEMAKE_MOUNT"]
-    user_folders = [] if has_image else [os.path.expanduser("~"), str(workflow.workdir_init)]
+    engine_folders = [str(folder) for folder in folders if str(folder).startswith("/")]
+    scratch = absolute(path for path in (str(one.resources.get("tmpdir")) for one in jobs) if path.startswith("/"))
+    local_inputs = [path for path in inputs if not software.is_inside(path, cache)]
+    code = pipeline_files(workflow, jobs, [*engine.folders, cache])
+    provided = absolute([*engine_folders, *engine.folders, *environments.values()])
+    texts = [*own_code, str(workflow.globals["config"]), *(os.environ[name] for name in mentioned)]
+    local_names = local_paths.mentioned(commands)
     rules = sorted({one.rule.name for one in jobs})
     plan = {
         "rules": ",".join(rules),
-        "userFolders": [one for one in user_folders if local_paths.is_local(os.path.realpath(one))],
-        "engineFolders": absolute([mount, "/tmp", *temporary, *engine.folders, *environments.values()]),
+        **watch_plan(jobs, [*local_inputs, *code], provided, scratch, texts),
+        "secretVariables": sorted(filter(user_variables.is_secret, user_variables.named_in(own_code))),
+        "hasImage": has_image,
         "jobs": {step.identity(one): len(one.input) for one in jobs},
-        "digest": step.digest(sources.without_tokens(f"{commands} {job.input}")) if may_differ else "",
-        "localPaths": [] if has_image else local_paths.mentioned(commands),
+        "digest": step.digest(sources.without_tokens(step.state(job))) if is_comparable else "",
+        "hasProbed": bool(local_paths.probed),
+        "localPaths": [] if has_image else local_names,
         "localPrograms": {} if has_image else software.local_programs(),
         "hasEnvironments": all(conda_environments([one]) for one in jobs),
         "modulePath": engine.module_path,
@@ -114,13 +127,14 @@ def write(executor: Any, job: Any, script: str) -> None:
         "engineIsPortable": engine.is_portable,
         "searchPath": os.environ.get("PATH", "").split(":"),
         "directory": str(workflow.workdir_init),
-        "inputs": [path for path in inputs if not software.is_inside(path, cache)],
-        "code": pipeline_files(workflow, jobs, [*engine.folders, cache]),
+        "inputs": local_inputs,
+        "mentionedPaths": [] if has_image else local_names,
+        "code": code,
         "cachedSources": [sources.without_tokens(entry) for entry in downloaded],
         "outputs": [os.getcwd(), *absolute(outputs), *logs, *benchmarks],
         "logs": logs,
-        "temporaryFolders": temporary,
-        "variables": variables(cache),
+        "temporaryFolders": [*engine_folders, *scratch],
+        "variables": variables(cache, jobs),
         "mentionedVariables": mentioned,
         "usesConda": Deployment.conda,
         "localNeed": next(filter(None, map(local_need, jobs)), ""),
@@ -129,6 +143,30 @@ def write(executor: Any, job: Any, script: str) -> None:
         "hasPipe": any(module("io").is_flagged(file, "pipe") and is_in_mount(file) for file in outputs),
     }
     Path(script + ".json").write_text(json.dumps(description), encoding="utf-8")
+
+
+def watch_plan(
+    jobs: list[Any], files: list[str], provided: list[str], scratch: list[str], texts: list[str]
+) -> dict[str, Any]:
+    """The part of the plan for `misses.py`. In its own image, a rule wouldn't see this PC's files anyway."""
+    temporary = ["/tmp", "/var/tmp", *scratch]
+    absent = {misses.digest(local_paths.SALT, f"${name}") for name in user_variables.of_user()}
+    folders: list[str] = []
+    if not any(one.container_img for one in jobs):
+        # A link in a stored folder leads to its target in the step.
+        paths = (os.path.realpath(path) if software.is_stored(path) else path for path in files)
+        data = [*software.stored_folders(), *filter(local_paths.is_local, paths)]
+        folders = local_paths.placeholders(data, provided)
+        scripts = [os.path.join(str(one.rule.basedir), str(one.rule.script or "")) for one in jobs]
+        code_folders = {*absolute(sys.path), *absolute(map(os.path.dirname, scripts))}
+        absent |= local_paths.absent(folders, [*data, *provided], temporary, code_folders)
+        absent.update(*map(local_paths.named_settings, texts))
+    return {
+        "salt": local_paths.SALT,
+        "absent": sorted(absent),
+        "temporaryFolders": temporary,
+        "watchedFolders": [folder for folder in folders if folder not in temporary],
+    }
 
 
 def absolute(paths: Iterable[Any]) -> list[str]:
@@ -143,8 +181,8 @@ def name_of(job: Any, jobs: list[Any]) -> str:
 
 def memory_megabytes(job: Any) -> int:
     """The value is a placeholder text while it depends on files that don't exist yet."""
-    value = job.resources.get("mem_mb")
-    return int(value) if isinstance(value, (int, float)) else 0
+    values = (job.resources.get(name) for name in ("mem_mb", "mem_mib"))
+    return max((int(value) for value in values if isinstance(value, (int, float))), default=0)
 
 
 def has_container_options() -> bool:
@@ -190,11 +228,13 @@ def cache_home(source_cache: str) -> str:
     return str(Path(source_cache).parents[2])
 
 
-def variables(cache: str) -> dict[str, str]:
+def variables(cache: str, jobs: list[Any]) -> dict[str, str]:
     passed = {name: value for name, value in os.environ.items() if PASSED_VARIABLES.fullmatch(name)}
     # The paths of cached sources are part of the job.
     passed["XDG_CACHE_HOME"] = cache_home(cache)
     passed[STEP_FOLDER] = FOLDER
+    if not any(one.container_img for one in jobs):
+        passed["MILLRACE_WATCHED_FOLDERS"] = ":".join(local_paths.top_folders())
     return passed
 
 
@@ -225,7 +265,7 @@ def with_neighbours(file: Path, project: Path) -> Path:
 def step_files() -> dict[str, str]:
     """The files that are the same for all steps, by their paths in `FOLDER`."""
     here = Path(__file__).parent
-    hooks = [HOOKS / "sitecustomize.py", here / "__init__.py", here / "step.py"]
+    hooks = [HOOKS / "sitecustomize.py", here / "__init__.py", here / "misses.py", here / "step.py"]
     files = {f"python/{file.relative_to(HOOKS)}": file.read_text() for file in hooks}
     platform = module("deployment.conda").Conda().platform if Deployment.conda else ""
     conda = (here / "conda.sh").read_text().replace("@PLATFORM@", shlex.quote(platform))

@@ -16,6 +16,9 @@ from . import module, once, sources
 
 SYSTEM_FOLDER = re.compile(r"/(bin|dev|etc|lib(32|64|x32)?|proc|sbin|sys|usr)(/.*)?")
 
+# The value that `conda env config vars unset` leaves.
+UNSET = "***unset***"
+
 
 class Engine(NamedTuple):
     # The folders to store as environments. The workers must have any part that is in a system folder.
@@ -28,6 +31,17 @@ class Engine(NamedTuple):
 
 def is_inside(path: str | Path, folder: str | Path) -> bool:
     return f"{path}/".startswith(f"{folder}/")
+
+
+@once
+def stored_folders() -> list[str]:
+    """The workflow's folder, and those that are mounted read-only."""
+    others = os.environ["MILLRACE_SNAKEMAKE_READ_ONLY"].split(":")
+    return [os.environ["MILLRACE_SNAKEMAKE_MOUNT"], *filter(None, others)]
+
+
+def is_stored(path: str | Path) -> bool:
+    return any(is_inside(path, folder) for folder in stored_folders())
 
 
 def is_system(path: str | Path) -> bool:
@@ -50,8 +64,7 @@ def engine() -> Engine:
         is_installed = name.startswith("snakemake") or str(location.parent) in sources.initial_path[1:]
         if is_installed and not any(is_inside(location, folder) for folder in [*folders, str(hooks)]):
             folders.add(str(location.parent))
-    mount = os.environ["MILLRACE_SNAKEMAKE_MOUNT"]
-    stored = sorted(folder for folder in folders if not is_system(folder) and not is_inside(folder, mount))
+    stored = sorted(folder for folder in folders if not is_system(folder) and not is_stored(folder))
     return Engine(
         stored,
         [entry for entry in search_path if any(is_inside(entry, folder) for folder in stored)],
@@ -62,7 +75,7 @@ def engine() -> Engine:
 @once
 def local_programs() -> dict[str, list[str]]:
     """The programs that `PATH` finds in folders that steps don't have, by folder."""
-    provided = [*engine().folders, os.environ["MILLRACE_SNAKEMAKE_MOUNT"]]
+    provided = [*engine().folders, *stored_folders()]
     found: dict[str, str] = {}
     for folder in (entry for entry in os.environ.get("PATH", "").split(":") if entry.startswith("/")):
         with contextlib.suppress(OSError):
@@ -111,7 +124,7 @@ def activation(environments: dict[str, str]) -> str:
             variables.update(json.loads(file.read_text()))
         state = Path(folder, "conda-meta/state")
         variables.update(json.loads(state.read_text()).get("env_vars", {}) if state.exists() else {})
-        assignments = " ".join(shlex.quote(f"{name}={value}") for name, value in variables.items())
+        assignments = " ".join(shlex.quote(f"{name}={value}") for name, value in variables.items() if value != UNSET)
         lines.append(f"  {shlex.quote(address)}) export {assignments} ;;")
     lines += [
         '  *) echo "millrace: this step does not have the conda environment $1" >&2; exit 1 ;;',

@@ -6,9 +6,7 @@ Snakemake's source cache is shared by all of a user's projects, and its Git clon
 from __future__ import annotations
 
 import os
-import re
 import sys
-from pathlib import Path
 from typing import Any
 
 from . import module, once, parsing, track_parsing, wrap
@@ -19,16 +17,8 @@ cached: dict[str, str | None] = {}
 # The files that the Snakefiles have read. A step parses them again.
 parsed: set[str] = set()
 
-# The ways in which a Snakefile or a script reads an environment variable.
-VARIABLE = re.compile(r"""(?:\$\{*|(?:environ(?:\.get)?|getenv)[\[(]\s*["'])(\w+)|(\w+)["'] (?:not )?in os\.environ""")
-
-# Variables that may be secret, or that describe this PC. Only `envvars:` and `--env` pass them on.
-PRIVATE_VARIABLE = re.compile(
-    r"(?i).*(TOKEN|SECRET|PASS|KEY|AUTH|CREDENTIAL|PROXY).*|(LD|CONDA|MILLRACE|SSH|XDG|BASH|PYTHON).*"
-    r"|_|(OLD)?PWD|SHLVL|PATH|HOME|TE?MP(DIR)?|DISPLAY"
-)
-
-MAX_SOURCE_BYTES = 1 << 20
+# The cache entries that Snakemake has used since `fetch` last began.
+fetched: list[str] = []
 
 # The folders that Python searched for modules before any Snakefile could add one.
 initial_path = list(sys.path)
@@ -41,6 +31,7 @@ def record() -> None:
     @wrap(module("sourcecache").SourceCache, "_cache")
     def cache(original: Any, sourcecache: Any, source: Any, *arguments: Any, **options: Any) -> Any:
         entry = original(sourcecache, source, *arguments, **options)
+        fetched.append(str(entry))
         if str(entry) not in cached:
             is_local = type(source).__name__ == "LocalSourceFile"
             cached[str(entry)] = os.path.abspath(source.path) if is_local else None
@@ -59,8 +50,9 @@ def record() -> None:
         sys.addaudithook(note_open)
 
 
-def fetch(job: Any) -> None:
-    """Caches a job's script, which Snakemake would otherwise download in the step."""
+def fetch(job: Any) -> list[str]:
+    """Caches a job's script, which Snakemake would otherwise download in the step, and returns the entries."""
+    fetched.clear()
     workflow, rule = job.dag.workflow, job.rule
     if rule.wrapper:
         prefix = getattr(workflow, "workflow_settings", workflow).wrapper_prefix
@@ -68,18 +60,7 @@ def fetch(job: Any) -> None:
     elif rule.script or rule.notebook:
         path = rule.script or rule.notebook
         module("script").get_source(path, workflow.sourcecache, rule.basedir, job.wildcards, job.params)
-
-
-def mentioned_variables() -> list[str]:
-    """The variables of this process that the pipeline reads. Without them, a step might compute something else."""
-    names = set().union(*map(variables_in, list(cached)))
-    return sorted(name for name in names if name in os.environ and not PRIVATE_VARIABLE.fullmatch(name))
-
-
-@once
-def variables_in(entry: str) -> set[str]:
-    with Path(entry).open(encoding="utf-8", errors="replace") as source:
-        return {first or second for first, second in VARIABLE.findall(source.read(MAX_SOURCE_BYTES))}
+    return list(fetched)
 
 
 def without_tokens(text: str) -> str:

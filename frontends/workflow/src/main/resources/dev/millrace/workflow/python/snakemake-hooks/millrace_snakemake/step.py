@@ -15,11 +15,10 @@ import re
 import shlex
 import sys
 import tempfile
-from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
-from . import STEP_FOLDER, module, once, wrap
+from . import STEP_FOLDER, misses, module, once, wrap
 
 # `SnakemakeSteps.java` prints the file `refusal`, and `StepFailure.java` reads that line.
 REFUSE = """#!/bin/sh
@@ -92,30 +91,37 @@ def add_hooks(folder: Path) -> None:
             return type(resources)(fromdict={**dict(resources.items()), "tmpdir": os.environ["TMPDIR"]})
         return resources
 
+    watch_job(folder, plan)
+
+
+def watch_job(folder: Path, plan: dict[str, Any]) -> None:
+    """Runs the job only as long as it does what it would on the PC."""
+    watch = misses.Watch(folder, plan)
+    watch.watch_variables()
+    forget_own_misses = once(lambda: (folder / "started").exists() or watch.missed_paths())
+
+    @wrap(module("workflow").Workflow, "include")
+    def include(original: Any, *arguments: Any, **options: Any) -> Any:
+        forget_own_misses()
+        return original(*arguments, **options)
+
     @wrap(module("workflow").JobScheduler, "schedule")
     def schedule(original: Any, scheduler: Any) -> Any:
         dag = getattr(scheduler, "dag", None) or scheduler.workflow.dag
         if (folder / "started").exists():
             return original(scheduler)
-        reason = difference(dag, plan)
+        reason = difference(dag, plan, watch)
         if reason:
             # `StepFailure.java` reads this line. For any exception, Snakemake would add a traceback.
             print(f"millrace: a step can't run this job, because {reason}", file=sys.stderr, flush=True)
             os._exit(1)
         (folder / "started").touch()
         intercept_local_programs(folder, plan)
-        before = set(user_files(plan))
-        result = original(scheduler)
-        lost = sorted(set(user_files(plan)) - before)
-        if lost:
-            names = lost[0] + (f" and {len(lost) - 1} more" if lost[1:] else "")
-            print(
-                f"millrace: warning: the step has discarded {names}, outside the workflow's folder: to keep such "
-                f"files, run the job again with --local-rules {plan['rules']} before the engine's command",
-                file=sys.stderr,
-                flush=True,
-            )
-        return result
+        watch.begin()
+        try:
+            return original(scheduler)
+        finally:
+            watch.end()
 
 
 def intercept_local_programs(folder: Path, plan: dict[str, Any]) -> None:
@@ -138,15 +144,6 @@ def intercept_local_programs(folder: Path, plan: dict[str, Any]) -> None:
     os.environ["PATH"] = f"{path}:{scripts}" if plan["hasEnvironments"] else f"{scripts}:{path}"
 
 
-def user_files(plan: dict[str, Any]) -> Iterator[str]:
-    """The visible files in the temporary folders that stand in for the user's own."""
-    skipped = set(plan["engineFolders"])
-    for root in set(plan["userFolders"]) - skipped:
-        for parent, folders, files in os.walk(root):
-            folders[:] = [name for name in folders if name[0] != "." and os.path.join(parent, name) not in skipped]
-            yield from (os.path.join(parent, name) for name in files if name[0] != ".")
-
-
 def identity(job: Any) -> str:
     return repr((job.rule.name, sorted((name, str(value)) for name, value in job.wildcards_dict.items())))
 
@@ -159,20 +156,27 @@ def command(job: Any) -> str:
         return ""
 
 
+def state(job: Any) -> str:
+    """All that a job gets from the Snakefiles, unless it has a `run:` block."""
+    config = "" if job.rule.shellcmd else job.dag.workflow.globals["config"]
+    return f"{command(job)} {job.input} {config}"
+
+
 def digest(text: str) -> str:
     """Ignores what differs between any two processes: the order of sets, and the addresses of objects."""
     words = set(re.findall(r"[\w./-]+", re.sub(r" at 0x\w+", "", text)))
     return hashlib.sha256(ascii(sorted(words)).encode()).hexdigest()
 
 
-def difference(dag: Any, plan: dict[str, Any]) -> str:
+def difference(dag: Any, plan: dict[str, Any], watch: misses.Watch) -> str:
     """Says why the job could give another result than on the PC, whose files the step lacks. Otherwise, it is empty."""
-    for path in plan["localPaths"]:
-        if not any(glob.iglob(glob.escape(path) + "*")):
-            return f"it uses {path}, which is outside the workflow's folder and isn't one of its inputs"
-    for job in (job for job in dag.jobs if identity(job) in plan["jobs"]):
-        if len(job.input) != plan["jobs"][identity(job)]:
-            return "it has different inputs without the files of this PC"
-        if plan["digest"] and digest(f"{command(job)} {job.input}") != plan["digest"]:
-            return "it has different parameters without the files of this PC"
-    return ""
+    jobs = [job for job in dag.jobs if identity(job) in plan["jobs"]]
+    if any(len(job.input) != plan["jobs"][identity(job)] for job in jobs):
+        return "it has different inputs without the files of this PC"
+    differs = plan["digest"] and any(digest(state(job)) != plan["digest"] for job in jobs)
+    if differs and plan["hasProbed"]:
+        return "it has different parameters without the files of this PC"
+    has_code = any(not (job.rule.shellcmd or job.rule.script or job.rule.wrapper or job.rule.notebook) for job in jobs)
+    early_miss = watch.early_miss(differs or has_code or not plan["digest"])
+    lacking = (path for path in plan["localPaths"] if not any(glob.iglob(glob.escape(path) + "*")))
+    return early_miss or next(map(misses.path_reason, lacking), "")

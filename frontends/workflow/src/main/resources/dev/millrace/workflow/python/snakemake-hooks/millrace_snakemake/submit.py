@@ -34,10 +34,15 @@ def adapt(options: Any) -> None:
         correct_benchmarks()
     if is_main(options):
         replaced.watch()
+        if not options.dryrun and getattr(options, "executor", None) != "dryrun":
+            replaced.record_outputs()
     if not is_main(options) or wants_local_execution(options):
         return
     if Deployment.conda and (not options.conda_prefix or job.is_in_mount(options.conda_prefix)):
         options.conda_prefix = os.environ["MILLRACE_SNAKEMAKE_ENVIRONMENTS"]
+    elif Deployment.conda:
+        # A step has no links on the way to an environment, and Snakemake uses both forms of the path.
+        options.conda_prefix = job.real_path(options.conda_prefix)
     if options.dryrun or options.touch or getattr(options, "executor", None) in ("dryrun", "touch"):
         return
     options.cores = options.cores or options.jobs or int(os.environ["MILLRACE_WORKFLOW_CORES"])
@@ -45,7 +50,8 @@ def adapt(options: Any) -> None:
     options.max_threads = options.max_threads or int(os.environ["MILLRACE_SNAKEMAKE_THREADS"])
     options.jobscript = None
     options.immediate_submit = False
-    options.max_jobs_per_second = None if has_plugins else 100
+    # Version 8.17 has replaced this limit with one that suits Millrace.
+    options.max_jobs_per_second = None if hasattr(options, "max_jobs_per_timespan") else 100
     if has_plugins:
         options.executor = "millrace"
     else:

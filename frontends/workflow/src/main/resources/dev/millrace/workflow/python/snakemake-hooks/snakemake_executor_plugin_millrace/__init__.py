@@ -19,8 +19,9 @@ common_settings = CommonSettings(
     implies_no_shared_fs=False,
     job_deploy_sources=False,
     auto_deploy_default_storage_provider=False,
-    pass_group_args=True,
 )
+# The interface of Snakemake 8.0 has no such argument.
+common_settings.pass_group_args = True
 
 
 class Executor(RemoteExecutor):  # type: ignore[misc]  # Snakemake isn't installed for the linter
