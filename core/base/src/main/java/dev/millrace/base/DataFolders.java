@@ -71,9 +71,10 @@ public final class DataFolders {
 
   private static Optional<Found> loginAt(Path folder) {
     // A machine that only uses the command line and runs no node has a home with just a login:
-    // `token` and `gateways`.
-    return Files.isRegularFile(folder.resolve("token"))
-            && isMarked(folder, new Marker("gateways", "http", "home"))
+    // `token` and `gateways`, or the file that `millrace login` writes.
+    return (Files.isRegularFile(folder.resolve("token"))
+                && isMarked(folder, new Marker("gateways", "http", "home")))
+            || isMarked(folder, new Marker("login", "server http", "home"))
         ? Optional.of(new Found(folder, "home"))
         : Optional.empty();
   }

@@ -55,6 +55,14 @@ final class DataFoldersTest {
   }
 
   @Test
+  void theTokenOfALoginIsNeverUploaded() throws IOException {
+    shell.write("pc/notes", "mine");
+    shell.write("pc/.millrace/login", "server https://lab.example:9001\ntoken secret\nuser anna\n");
+    shell.run("put", "pc/", "lab/pc/");
+    assertThat(shell.run("ls", "-r", "lab/pc/").out()).contains("notes").doesNotContain("login");
+  }
+
+  @Test
   void aSyncDownNeitherDeletesNorOverwritesThem() {
     shell.store("lab", "u/b", "new");
     shell.store("lab", "u/millrace/volumes/1/segment", "stale");

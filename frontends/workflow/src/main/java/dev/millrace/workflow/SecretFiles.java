@@ -3,12 +3,10 @@ package dev.millrace.workflow;
 import dev.millrace.base.DataFolders;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
-import dev.millrace.client.login.Login;
 import dev.millrace.mount.Entry;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// Recognizes the files of this PC that hold keys and tokens. Anyone who can edit a stored sample
@@ -26,8 +24,6 @@ final class SecretFiles {
           """
               .strip()
               .split("\\s+"));
-
-  private static final Pattern LOGIN_TOKEN = Pattern.compile("(?m)^token\\b");
 
   private final DataFolders dataFolders = new DataFolders();
   private final WorkflowFolder folder;
@@ -66,18 +62,12 @@ final class SecretFiles {
             .filter(real::startsWith)
             .findFirst()
             .map(WorkflowFolder::shown)
-            .or(() -> dataFolders.findEnclosing(own).map(Object::toString))
-            .or(() -> isLogin(real) ? Optional.of("a Millrace login") : Optional.empty());
+            .or(() -> dataFolders.findEnclosing(own).map(Object::toString));
     if (place.isPresent()) {
       throw new MillraceException(
           ErrorCode.PRECONDITION_FAILED,
           "%s: jobs can't use it, because %s holds keys or tokens: check the pipeline's inputs, and if a job does need this file, store it with 'millrace put - TARGET < FILE', or add its Snakemake rule to --local-rules"
               .formatted(WorkflowFolder.shown(real), place.get()));
     }
-  }
-
-  private boolean isLogin(Path real) {
-    return real.endsWith(Login.FILE)
-        && folder.readText(real).filter(LOGIN_TOKEN.asPredicate()).isPresent();
   }
 }
