@@ -176,7 +176,8 @@ final class MovesTest {
             "GAINS archive gains permission to read.",
             "FOLLOWS The permission for doctor to read in lab/beds/1/ will move with the files.",
             "LOSES ward loses permission to read, write.",
-            "FOLLOWS The share of lab/beds/1/ with colleague will move with the files.");
+            "FOLLOWS The share of lab/beds/1/ with colleague will move with the files.",
+            "FOLLOWS colleague keeps access.");
     move(store, request);
     assertThat(places("doctor")).containsExactly("lab/discharged/adams/");
     assertThat(places("colleague"))
