@@ -326,13 +326,13 @@ final class CondaPipelineTest {
         .contains("the group of consume, produce must run on this PC", "use temp() instead");
   }
 
-  /// No command or parameter reveals what the first seven rules need, and each would succeed
+  /// No command or parameter reveals what the first eight rules need, and each would succeed
   /// without it.
   @Test
   void aJobThatLooksForWhatOnlyThisPcHasRunsThere() throws Exception {
     sh(
         """
-        mkdir -p panels index user/.hidden user/.config; echo panel | tee panels/a user/.hidden/a > user/.config/tool
+        mkdir -p panels index modules user/.hidden user/.config; touch modules/fast.py; echo panel | tee panels/a user/.hidden/a > user/.config/tool
         echo main > index/genome; echo alt > index/genome.alt
         echo 'import glob; print(len(glob.glob(snakemake.config[snakemake.rule] + "/*")), file=open(snakemake.output[0], "w"))' |
           $MILLRACE put - anna/misses/listing.py
@@ -342,7 +342,7 @@ final class CondaPipelineTest {
     sh("$MILLRACE put \"$WORKFLOWS/misses/Snakefile\" anna/misses/");
 
     String run =
-        "SORT_KEY=3 LEVEL=high COLOUR=red TOOLDB=$PWD/panels $MILLRACE workflow anna/misses ";
+        "PYTHONPATH=$PWD/modules SORT_KEY=3 LEVEL=high COLOUR=red TOOLDB=$PWD/panels $MILLRACE workflow anna/misses ";
     assertThat(sh(run + "-- snakemake 2>&1"))
         .contains(
             "listed runs on this PC, because it uses " + work + "/panels,",
@@ -350,12 +350,13 @@ final class CondaPipelineTest {
             "shared runs on this PC, because it writes " + work + "/user/state/",
             "--env SORT_KEY",
             "--env LEVEL",
-            "and 7 on this PC");
+            "optional runs on this PC, because it uses " + work + "/modules,",
+            "and 8 on this PC");
     assertThat(
             inFolder(
                 "misses",
-                "cat listed hidden beside ../shared/summary key computed database colour tidy"))
-        .isEqualTo("1\n1\nalt\nwanted\n3\nhigh\na\nred sandbox\nsandbox\n");
+                "cat listed hidden beside ../shared/summary key computed database colour optional tidy"))
+        .isEqualTo("1\n1\nalt\nwanted\n3\nhigh\na\nred sandbox\nfast\nsandbox\n");
     assertThat(sh(run + "--env SORT_KEY -- snakemake -f key 2>&1"))
         .contains("1 step ran on the cluster:");
   }

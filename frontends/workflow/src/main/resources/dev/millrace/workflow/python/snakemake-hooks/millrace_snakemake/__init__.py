@@ -54,6 +54,11 @@ def module(name: str) -> Any:
     return importlib.import_module("snakemake." + name)
 
 
+def dag_of(scheduler: Any) -> Any:
+    """Version 8 moved the graph of jobs from the scheduler to the workflow."""
+    return scheduler.dag if hasattr(scheduler, "dag") else scheduler.workflow.dag
+
+
 def wrap(owner: Any, name: str) -> Callable[[Callable[..., Any]], None]:
     """A decorator that replaces a method. The new function gets the original one as its first argument."""
     original = getattr(owner, name)

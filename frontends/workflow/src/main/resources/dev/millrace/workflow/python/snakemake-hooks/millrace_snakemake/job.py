@@ -25,6 +25,8 @@ from . import variables as user_variables
 # The folder in a step for its job script, these hooks, and the scripts that replace conda and Apptainer.
 FOLDER = "/millrace"
 
+STUB_FOLDER = FOLDER + "/stubs"
+
 HOOKS = Path(__file__).parents[2]
 
 # The variables that Snakefiles and tools commonly read. Any others stay on the PC.
@@ -103,8 +105,10 @@ def write(executor: Any, job: Any, script: str) -> None:
         "modulePath": engine.module_path,
         "runtimeCache": str(workflow.sourcecache.runtime_cache_path),
     }
+    modules = {} if has_image else software.local_modules([*local_inputs, *code, *provided])
     files = {
-        f"{FOLDER}/job.sh": prologue(mentioned) + sources.without_tokens(text),
+        f"{FOLDER}/job.sh": prologue(mentioned, modules) + sources.without_tokens(text),
+        **module_stubs(modules),
         f"{FOLDER}/plan.json": json.dumps(plan),
         f"{FOLDER}/bin/activate": software.activation(environments),
         **{f"{FOLDER}/{name}": content for name, content in step_files().items()},
@@ -214,9 +218,23 @@ def conda_environments(jobs: list[Any]) -> dict[str, str]:
     return {str(one.address): software.folder_of(str(one.address)) for one in used if not one.is_containerized}
 
 
-def prologue(mentioned: list[str]) -> str:
+def module_stubs(modules: dict[str, list[str]]) -> dict[str, str]:
+    """Stands in for the folders on `PYTHONPATH` that the step lacks.
+
+    Python searches them for every import, which would stop every job. A stub looks for the real module instead, so
+    `misses.py` stops only a job that imports it.
+    """
+    return {
+        f"{STUB_FOLDER}{folder}/{name.partition('.')[0]}.py": f"import os\nos.stat({os.path.join(folder, name)!a})\n"
+        for folder, names in modules.items()
+        for name in names
+    }
+
+
+def prologue(mentioned: list[str], modules: dict[str, list[str]]) -> str:
     """Adds the hooks, and sets those of the pipeline's variables that the step doesn't have already."""
     own_path = [entry for entry in os.environ.get("PYTHONPATH", "").split(":") if entry and Path(entry) != HOOKS]
+    own_path = [STUB_FOLDER + entry if entry in modules else entry for entry in own_path]
     lines = [f'[ "${{{name}+set}}" ] || export {name}={shlex.quote(os.environ[name])}' for name in mentioned]
     lines.append('export MILLRACE_STEP_PYTHONPATH="${PYTHONPATH-}"')
     lines.append("export PYTHONPATH=" + shlex.quote(":".join([f"{FOLDER}/python", *own_path])))

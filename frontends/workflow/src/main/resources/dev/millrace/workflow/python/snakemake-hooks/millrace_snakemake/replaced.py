@@ -17,7 +17,7 @@ import time
 from pathlib import Path
 from typing import Any
 
-from . import job, module, once, software, wrap
+from . import dag_of, job, module, once, software, wrap
 
 RECORDS = Path(".snakemake/millrace-sources.json")
 
@@ -64,7 +64,7 @@ def record_outputs() -> None:
 
     @wrap(module("workflow").JobScheduler, "schedule")
     def schedule(original: Any, scheduler: Any) -> Any:
-        dag = getattr(scheduler, "dag", None) or scheduler.workflow.dag
+        dag = dag_of(scheduler)
         needed = dag.needrun_jobs() if callable(dag.needrun_jobs) else dag.needrun_jobs
         # If this process is killed, the next run records these outputs as it finds them.
         for output in (str(file) for one in needed for file in one.output):

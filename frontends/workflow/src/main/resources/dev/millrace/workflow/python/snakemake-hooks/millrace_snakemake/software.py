@@ -92,6 +92,21 @@ def local_programs() -> dict[str, list[str]]:
     }
 
 
+def local_modules(sent: list[str]) -> dict[str, list[str]]:
+    """The modules and packages in each folder on `PYTHONPATH` of which a step has nothing."""
+    present = [*sent, *stored_folders(), str(Path(__file__).parents[2])]
+    return {
+        folder: [name for name in os.listdir(folder) if is_module(Path(folder, name))]
+        for folder in os.environ.get("PYTHONPATH", "").split(":")
+        if folder.startswith("/") and os.path.isdir(folder) and os.access(folder, os.R_OK) and not is_system(folder)
+        if not any(is_inside(folder, path) or is_inside(path, folder) for path in present)
+    }
+
+
+def is_module(path: Path) -> bool:
+    return path.name.isidentifier() if os.path.isdir(path) else path.suffix in (".py", ".pyc", ".so")
+
+
 def imported_packages() -> dict[str, Path]:
     """The file or folder of each top-level module that Python has loaded."""
     loaded = {name: vars(one).get("__file__") for name, one in list(sys.modules.items()) if hasattr(one, "__dict__")}

@@ -18,7 +18,7 @@ import tempfile
 from pathlib import Path
 from typing import Any
 
-from . import STEP_FOLDER, misses, module, once, wrap
+from . import STEP_FOLDER, dag_of, misses, module, once, wrap
 
 # `SnakemakeSteps.java` prints the file `refusal`, and `StepFailure.java` reads that line.
 REFUSE = """#!/bin/sh
@@ -107,7 +107,7 @@ def watch_job(folder: Path, plan: dict[str, Any]) -> None:
 
     @wrap(module("workflow").JobScheduler, "schedule")
     def schedule(original: Any, scheduler: Any) -> Any:
-        dag = getattr(scheduler, "dag", None) or scheduler.workflow.dag
+        dag = dag_of(scheduler)
         if (folder / "started").exists():
             return original(scheduler)
         reason = difference(dag, plan, watch)
