@@ -6,6 +6,7 @@ import dev.millrace.base.LruMap;
 import dev.millrace.base.MillraceException;
 import dev.millrace.client.Jobs;
 import dev.millrace.client.Millrace;
+import dev.millrace.client.delta.DeltaActions;
 import dev.millrace.model.ByteRange;
 import dev.millrace.model.DeltaNames;
 import dev.millrace.model.DeltaProtocol;
@@ -20,12 +21,15 @@ import dev.millrace.model.Program;
 import dev.millrace.model.StoredVersion;
 import dev.millrace.model.VersionId;
 import dev.millrace.records.DeltaTables.State;
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
 
 /// Reads the commits and checkpoints of Delta Lake transaction logs, without checking permissions.
 /// Thread-safe. See decision 220.
@@ -53,12 +57,19 @@ public final class DeltaLogReader {
     this.backend = backend;
   }
 
-  /// Returns a log file's [DeltaActions#supportedSettings], if the file was read recently.
+  /// Returns a log file's [#supportedSettings], if the file was read recently.
   Optional<Map<DeltaActions.Setting, Boolean>> cachedSettings(Listed file) {
     return settings.get(file.version());
   }
 
-  /// Reads a commit or checkpoint. Returns empty if the file is missing, damaged or too large.
+  /// Returns whether Millrace supports each of the settings that a log file changes.
+  static Map<DeltaActions.Setting, Boolean> supportedSettings(DeltaActions actions) {
+    return actions.settings().entrySet().stream()
+        .collect(Collectors.toUnmodifiableMap(Map.Entry::getKey, it -> it.getValue().isEmpty()));
+  }
+
+  /// Reads a commit or checkpoint. Returns empty if the file is missing, damaged or too large, or
+  /// if it has an absolute path, which may mean any data file.
   ///
   /// @param files receives the key of each data file that is added or removed
   /// @throws MillraceException UNAVAILABLE if no worker reads a checkpoint in time
@@ -70,11 +81,26 @@ public final class DeltaLogReader {
           Optional<DeltaActions> actions =
               (ref.key().value().endsWith(".parquet") ? convert(file) : Optional.of(file))
                   .flatMap(this::content)
-                  .flatMap(json ->
-                      DeltaActions.parse(json, (path, state) -> files.accept(root + path, state)));
-          actions.ifPresent(it -> settings.put(file.id(), it.supportedSettings()));
+                  .flatMap(json -> parse(json, root, files));
+          actions.ifPresent(it -> settings.put(file.id(), supportedSettings(it)));
           return actions;
         });
+  }
+
+  private static Optional<DeltaActions> parse(
+      byte[] json, String root, BiConsumer<String, State> files) {
+    DeltaActions.FileListener listener =
+        action -> {
+          if (action.hasAbsolutePath()) {
+            throw new IOException("a data file has an absolute path");
+          }
+          files.accept(root + action.path(), State.after(action));
+        };
+    try {
+      return Optional.of(DeltaActions.parse(new ByteArrayInputStream(json), listener));
+    } catch (IOException _) {
+      return Optional.empty();
+    }
   }
 
   private Optional<byte[]> content(StoredVersion file) {

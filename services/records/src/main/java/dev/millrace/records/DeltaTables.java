@@ -1,6 +1,7 @@
 package dev.millrace.records;
 
 import dev.millrace.base.Failures;
+import dev.millrace.client.delta.DeltaActions;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.DeltaNames;
 import dev.millrace.model.DeltaSegment;
@@ -54,6 +55,16 @@ public record DeltaTables(
 
     State(String reason) {
       this.reason = reason;
+    }
+
+    /// The state in which an action leaves its data file.
+    static State after(DeltaActions.FileAction action) {
+      if (!action.added()) {
+        return ABSENT;
+      } else if (!action.showsPartitions()) {
+        return UNSUPPORTED;
+      }
+      return action.hasDeletionVector() ? PARTLY_DELETED : LIVE;
     }
 
     public String reason() {
@@ -185,7 +196,7 @@ public record DeltaTables(
               .allMatch(name -> readSidecar(root, name, recordAction))) {
         return Optional.of(State.UNKNOWN);
       }
-      actions.get().supportedSettings().forEach(supported::putIfAbsent);
+      DeltaLogReader.supportedSettings(actions.get()).forEach(supported::putIfAbsent);
       statesByKey.forEach(states::putIfAbsent);
     }
     return supported.containsValue(false) ? Optional.of(State.UNSUPPORTED) : Optional.empty();
@@ -213,12 +224,11 @@ public record DeltaTables(
   ///   for a checkpoint that may stand in for missing commits
   public boolean forEachAffectedFile(ObjectKey logFile, BiConsumer<String, State> actions) {
     if (DeltaNames.tableOfCommit(logFile.value()).isPresent()) {
-      // A commit is named after its version, padded to 20 digits. `supportedSettings` has an entry
-      // for each setting that the commit changes.
+      // A commit is named after its version, padded to 20 digits.
       return !logFile.value().endsWith("0".repeat(20) + ".json")
           && reader
               .read(ObjectRef.current(bucket, logFile), actions)
-              .filter(it -> it.supportedSettings().isEmpty())
+              .filter(it -> it.settings().isEmpty())
               .isPresent();
     }
     // The file is a checkpoint. It adds nothing new if the commits for its own version and the

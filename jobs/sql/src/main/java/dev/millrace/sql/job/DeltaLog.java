@@ -1,13 +1,12 @@
 package dev.millrace.sql.job;
 
-import com.fasterxml.jackson.core.JacksonException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.MappingIterator;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.millrace.base.Text;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import dev.millrace.client.delta.DeltaActions;
+import dev.millrace.client.delta.DeltaActions.FileAction;
+import dev.millrace.client.delta.DeltaActions.Setting;
 import dev.millrace.model.DeltaNames;
-import dev.millrace.model.DeltaProtocol;
 import dev.millrace.model.DeltaSegment;
 import dev.millrace.model.KeyPaths;
 import dev.millrace.sql.Column;
@@ -17,12 +16,12 @@ import dev.millrace.sql.engine.Engine;
 import dev.millrace.tables.Source;
 import dev.millrace.tables.TableFile;
 import dev.millrace.tables.UnreadableTableException;
-import java.io.CharConversionException;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Deque;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -37,8 +36,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /// Replays the transaction logs of Delta Lake tables to find their current files, since a table's
-/// folder also holds files that have been replaced. See the actions `add`, `remove`, `metaData`,
-/// `protocol` and `sidecar` in "Delta Transaction Log Protocol".
+/// folder also holds files that have been replaced. [DeltaActions] parses each file of a log.
 ///
 /// An instance handles one table name in a SQL query. That name is a path or pattern, which may
 /// select a whole Delta table, part of one, or several. A *root* is a Delta table's folder, and a
@@ -86,12 +84,13 @@ final class DeltaLog {
   ///
   /// @param live the `add` action of each current file, by its label
   /// @param usedFolders the subfolders in which the log mentions any file
+  /// @param settings for each of the table's settings, the reason why it is unsupported, if it is
   private record Snapshot(
-      Map<String, JsonNode> live,
+      Map<String, FileAction> live,
       Set<String> usedFolders,
-      JsonNode protocol,
-      JsonNode metadata,
-      JsonNode schema) {}
+      Map<Setting, Optional<String>> settings,
+      JsonNode schema,
+      Set<String> partitionColumns) {}
 
   /// Filters out the log files, and the data files that are not in their table's current version.
   /// If no file remains and no log has a schema, one obsolete data file is kept so that the query
@@ -202,8 +201,12 @@ final class DeltaLog {
   ///
   /// @param part the folder within the table that the query refers to
   private void keepLiveFiles(String root, Snapshot snapshot, String part, List<Source> files) {
-    requireSupported(root, snapshot);
-    addSchemaColumns(root, snapshot.schema(), snapshot.metadata().path("partitionColumns"));
+    for (Optional<String> unsupported : snapshot.settings().values()) {
+      if (unsupported.isPresent()) {
+        throw unreadable(root, unsupported.get());
+      }
+    }
+    addSchemaColumns(root, snapshot.schema(), snapshot.partitionColumns());
     files.removeIf(
         file -> file.name().startsWith(root) && !snapshot.live().containsKey(file.name()));
     Set<String> present = files.stream().map(Source::name).collect(Collectors.toSet());
@@ -287,9 +290,7 @@ final class DeltaLog {
     return "NULL::" + type + " AS " + SqlQuotes.identifier(name);
   }
 
-  private void addSchemaColumns(String root, JsonNode schema, JsonNode partitionColumns) {
-    Set<String> partitioned = new HashSet<>();
-    partitionColumns.forEach(name -> partitioned.add(name.asText()));
+  private void addSchemaColumns(String root, JsonNode schema, Set<String> partitioned) {
     for (JsonNode field : schema.path("fields")) {
       String name = field.path("name").asText();
       String type = DeltaTypes.toSql(field.path("type"));
@@ -308,46 +309,52 @@ final class DeltaLog {
   /// A *sidecar* is a further file of actions that a checkpoint refers to, and is read right after
   /// it. References to sidecars within a sidecar are ignored.
   private Snapshot replay(String root, DeltaSegment<Source> segment) throws IOException {
-    Map<String, JsonNode> live = new TreeMap<>();
+    Map<String, FileAction> live = new TreeMap<>();
     Set<String> usedFolders = new HashSet<>();
-    var reader = new ObjectMapper().readerFor(JsonNode.class);
-    JsonNode schema = reader.missingNode();
-    JsonNode metadata = schema;
-    JsonNode protocol = schema;
+    Map<Setting, Optional<String>> settings = new EnumMap<>(Setting.class);
+    JsonNode schema = MissingNode.getInstance();
+    Set<String> partitionColumns = Set.of();
+    var mapper = new ObjectMapper();
     Deque<Source> pending = new ArrayDeque<>(segment.files());
     while (!pending.isEmpty()) {
       Source file = pending.pop();
       Source commit = file.name().endsWith(".parquet") ? parquet.asJson(file) : file;
       // A commit that changes a file's deletion vector both adds and removes that file, in any
       // order. Additions are therefore applied last.
-      Map<String, JsonNode> added = new HashMap<>();
-      try (MappingIterator<JsonNode> actions = reader.readValues(commit.stream(0))) {
-        while (actions.hasNextValue()) {
-          JsonNode action = actions.nextValue();
-          if (action.get("add") instanceof ObjectNode add) {
-            added.put(root + path(add), add.retain("path", "partitionValues", "deletionVector"));
-            usedFolders.add(DeltaNames.subfolder(root, root + path(add)));
-          } else if (action.hasNonNull("remove")) {
-            live.remove(root + path(action.path("remove")));
-          } else if (action.hasNonNull("metaData")) {
-            metadata = action.path("metaData");
-            schema = reader.readTree(metadata.path("schemaString").asText());
-          } else if (action.hasNonNull("protocol")) {
-            protocol = action.path("protocol");
-          } else if (action.hasNonNull("sidecar") && segment.files().contains(file)) {
-            pending.push(sidecar(root, path(action.path("sidecar"))));
-          }
+      Map<String, FileAction> added = new HashMap<>();
+      DeltaActions actions;
+      try {
+        actions =
+            DeltaActions.parse(
+                commit.stream(0),
+                action -> {
+                  if (action.added()) {
+                    added.put(root + action.path(), action);
+                  } else {
+                    live.remove(root + action.path());
+                  }
+                });
+        if (actions.schema().isPresent()) {
+          schema = mapper.readTree(actions.schema().get().json());
+          partitionColumns = actions.schema().get().partitionColumns();
         }
-      } catch (JacksonException | CharConversionException | IllegalArgumentException _) {
+      } catch (IOException _) {
         throw TableFile.damaged(commit.name());
       }
       live.putAll(added);
+      added.keySet().forEach(label -> usedFolders.add(DeltaNames.subfolder(root, label)));
+      settings.putAll(actions.settings());
+      for (String name : actions.sidecars()) {
+        if (segment.files().contains(file)) {
+          pending.push(sidecar(root, name));
+        }
+      }
     }
-    return new Snapshot(live, usedFolders, protocol, metadata, schema);
+    return new Snapshot(live, usedFolders, settings, schema, partitionColumns);
   }
 
-  private Source sidecar(String root, String path) {
-    String label = root + DeltaNames.LOG + "_sidecars/" + KeyPaths.name(path);
+  private Source sidecar(String root, String name) {
+    String label = root + DeltaNames.LOG + "_sidecars/" + name;
     return logsByRoot.getOrDefault(root, List.of()).stream()
         .filter(file -> file.name().equals(label))
         .findFirst()
@@ -356,44 +363,14 @@ final class DeltaLog {
                 label, "this part of a Delta checkpoint is missing", "store the file again"));
   }
 
-  private static void requireSupported(String root, Snapshot snapshot) {
-    // The column mapping mode must be `none` or unset.
-    if (!snapshot
-        .metadata()
-        .at("/configuration/delta.columnMapping.mode")
-        .asText("")
-        .matches("none|")) {
-      throw unreadable(root, "this Delta table uses column mapping");
-    }
-    JsonNode protocol = snapshot.protocol();
-    long version = protocol.path("minReaderVersion").asLong();
-    if (version > DeltaProtocol.MAX_READER_VERSION) {
-      throw unreadable(
-          root, "this Delta table needs reader version " + version + ", which is not supported");
-    }
-    for (JsonNode feature : protocol.path("readerFeatures")) {
-      if (!DeltaProtocol.READER_FEATURES.contains(feature.asText())) {
-        throw unreadable(
-            root,
-            "this Delta table needs the reader feature '%s', which is not supported"
-                .formatted(Text.printable(feature.asText())));
-      }
-    }
-  }
-
-  private static String path(JsonNode file) {
-    return DeltaNames.decode(file.path("path").asText());
-  }
-
   /// Fails if reading a data file without its `add` action would give wrong rows. That is the case
   /// if a *deletion vector* marks some of its rows as deleted, or if its path lacks a `column=`
   /// folder for one of its partition values.
-  private static void requireReadableAsPlainParquet(String root, JsonNode added) {
-    if (added.hasNonNull("deletionVector")) {
+  private static void requireReadableAsPlainParquet(String root, FileAction added) {
+    if (added.hasDeletionVector()) {
       throw unreadable(root, "this Delta table has deletion vectors");
     }
-    if (added.path("partitionValues").properties().stream()
-        .anyMatch(value -> !("/" + path(added)).contains("/" + value.getKey() + "="))) {
+    if (!added.showsPartitions()) {
       throw unreadable(root, "the folders of this Delta table do not show its partitions");
     }
   }
