@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// algorithms. If rows with the same time are successive samples, each row is a moment of its own.
 /// Rows are collected into blocks, which are written and analysed in the background if the worker
 /// has free task slots. Not thread-safe.
-final class CleanedRowSink implements ExternalSort.Sink, AutoCloseable {
+final class CleanedRowSink implements ReadingSort.Sink, AutoCloseable {
   private static final int MAX_ROWS_PER_MOMENT = 256;
   private static final int BLOCK_BYTES = 1 << 18;
 

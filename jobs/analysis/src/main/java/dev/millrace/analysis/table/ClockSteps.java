@@ -203,7 +203,7 @@ final class ClockSteps {
   /// Determines which backward steps were real clock changes, and reports them.
   ///
   /// @return whether there were any
-  boolean detectClockChanges(ExternalSort rows, RowChangeLog changeLog, TimeWriter clock)
+  boolean detectClockChanges(ReadingSort rows, RowChangeLog changeLog, TimeWriter clock)
       throws IOException {
     // Ignore series whose rows are unordered, since those have short increasing runs by chance. A
     // series counts as unordered if more than one in ten of its rows steps back.

@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The analysis template (the user's settings) decides through `conflictFails` whether a conflict
 /// fails the whole analysis. Otherwise the conflicting row is logged and dropped.
-final class Duplicates implements ExternalSort.Sink {
+final class Duplicates implements ReadingSort.Sink {
   /// The number of different texts to remember for one key. Once that many have been seen, further
   /// rows with that key are kept without being checked for duplicates.
   private static final int MAX_TEXTS = 1000;
@@ -45,7 +45,7 @@ final class Duplicates implements ExternalSort.Sink {
   private final TimeWriter timeWriter;
   private final RowChangeLog changeLog;
   private final boolean conflictFails;
-  private final ExternalSort.Sink downstream;
+  private final ReadingSort.Sink downstream;
 
   /// The fields that hold row numbers, which differ even between duplicate rows.
   private final Set<Integer> notCompared = new HashSet<>();
@@ -61,7 +61,7 @@ final class Duplicates implements ExternalSort.Sink {
       TimeWriter timeWriter,
       RowChangeLog changeLog,
       boolean conflictFails,
-      ExternalSort.Sink downstream) {
+      ReadingSort.Sink downstream) {
     this.file = layout.table().file();
     this.layout = layout;
     this.timeWriter = timeWriter;

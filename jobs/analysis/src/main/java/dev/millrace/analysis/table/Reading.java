@@ -9,7 +9,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// One row of a table, after it has been parsed and validated. Readings are sorted by
-/// [ExternalSort], so they also have a compact binary form.
+/// [ReadingSort], so they also have a compact binary form.
 ///
 /// @param stretch the number of the section of the recording that contains this row. A new section
 ///   begins whenever the clock is set back, and sections are sorted separately

@@ -27,7 +27,7 @@ import java.util.Map;
 /// `7, 7, 8` at one timestamp leave a surplus of 0.5. If the next timestamp has two rows, the
 /// surplus returns to zero and both 7s are kept. The rows `7, 7, 8, 9` would leave a surplus of
 /// 1.5, so the second 7 would be dropped.
-final class RoundedTimes implements ExternalSort.Sink {
+final class RoundedTimes implements ReadingSort.Sink {
   /// Once the pending rows take more memory than this, any that are undecided count as samples.
   private static final long MAX_WAITING_BYTES = 4 << 20;
 

@@ -72,7 +72,7 @@ public final class TableAnalysis {
   /// Finds the places where the recording's clock was set back.
   private final ClockSteps clockSteps;
 
-  private ExternalSort sort;
+  private ReadingSort sort;
 
   /// The earliest time of any valid row, in microseconds. It is `Long.MAX_VALUE` if there has been
   /// no valid row.
@@ -150,8 +150,8 @@ public final class TableAnalysis {
 
   /// Creates an empty sort. If the last of several conflicting rows is the one to keep, later lines
   /// sort first. Successive samples that share a timestamp always stay in file order.
-  private ExternalSort newSort() {
-    return new ExternalSort(
+  private ReadingSort newSort() {
+    return new ReadingSort(
         Reading.order(conflict == Template.Conflict.LAST && !samplesShareTimestamps()),
         output,
         SORT_BYTES);
@@ -363,7 +363,7 @@ public final class TableAnalysis {
   private void separateClockResets() throws IOException {
     if (conflict == Template.Conflict.FIRST
         && clockSteps.detectClockChanges(sort, changeLog, timeReader.writer())) {
-      ExternalSort byTime = sort;
+      ReadingSort byTime = sort;
       sort = newSort();
       byTime.finish(row -> sort.add(clockSteps.withStretchNumber(row)));
     }

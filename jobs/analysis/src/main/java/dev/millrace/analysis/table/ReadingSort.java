@@ -19,8 +19,10 @@ import org.jspecify.annotations.Nullable;
 /// becomes a single run. Not thread-safe.
 ///
 /// A reading may carry a compact block of the evenly spaced rows that follow it. The block passes
-/// through the sort as a unit, unless other rows have to be placed among its rows.
-final class ExternalSort {
+/// through the sort as a unit, unless other rows have to be placed among its rows. The general
+/// [dev.millrace.base.ExternalSort] can't split an item while it merges, and it limits its memory
+/// by the number of items rather than their size.
+final class ReadingSort {
   /// The number of runs that are merged into one while readings are still being added.
   private static final int FAN_IN = 32;
 
@@ -137,7 +139,7 @@ final class ExternalSort {
     }
   }
 
-  ExternalSort(Comparator<Reading> order, Output output, long memoryBytes) {
+  ReadingSort(Comparator<Reading> order, Output output, long memoryBytes) {
     this.order = order;
     this.output = output;
     this.memoryBytes = memoryBytes;

@@ -10,14 +10,14 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-final class ExternalSortTest {
+final class ReadingSortTest {
   @Test
   void runsOfSeveralLevelsAreMerged() throws IOException {
     var random = new Random(7);
     List<Reading> readings = new ArrayList<>();
     List<Reading> sorted = new ArrayList<>();
     try (Output output = new Output(() -> {}, _ -> {})) {
-      var sort = new ExternalSort(Reading.order(false), output, 1000);
+      var sort = new ReadingSort(Reading.order(false), output, 1000);
       for (int line = 0; line < 10_000; line++) {
         var cell = new Cells.Cell(line % 256, Cells.State.VALUE, random.nextDouble(), "");
         String label = line % 1000 == 0 ? "€".repeat(20_000) : "k";
