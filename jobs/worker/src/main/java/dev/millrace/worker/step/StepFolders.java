@@ -4,6 +4,7 @@ import dev.millrace.base.Check;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Limits;
 import dev.millrace.base.MillraceException;
+import dev.millrace.base.TaskGroup;
 import dev.millrace.base.Text;
 import dev.millrace.base.Waits;
 import dev.millrace.model.ObjectKey;
@@ -162,7 +163,7 @@ final class StepFolders implements AutoCloseable {
   /// Looks up each bind in the store, and adds the binds and the empty temporary folders to the
   /// tree.
   private void attachAll() {
-    List<TreeEntry> found = Concurrently.map(step.binds(), LOOKUPS_AT_ONCE, snapshot::find);
+    List<TreeEntry> found = TaskGroup.map(step.binds(), LOOKUPS_AT_ONCE, snapshot::find);
     for (int i = 0; i < found.size(); i++) {
       stored.put(step.binds().get(i).path(), found.get(i));
     }

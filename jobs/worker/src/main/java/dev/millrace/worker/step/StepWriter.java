@@ -6,6 +6,7 @@ import dev.millrace.base.Digests;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Limits;
 import dev.millrace.base.MillraceException;
+import dev.millrace.base.TaskGroup;
 import dev.millrace.base.Text;
 import dev.millrace.content.ContentWriter;
 import dev.millrace.model.Content;
@@ -137,12 +138,11 @@ public final class StepWriter implements AutoCloseable {
         (sizeBytes <= Limits.FRAME_BYTES ? small : large).add(file);
       }
     }
+    written.addAll(TaskGroup.map(inline, INLINE_THREADS, file -> store(file, /* inline= */ true)));
     written.addAll(
-        Concurrently.map(inline, INLINE_THREADS, file -> store(file, /* inline= */ true)));
+        TaskGroup.map(small, SMALL_FILES_AT_ONCE, file -> store(file, /* inline= */ false)));
     written.addAll(
-        Concurrently.map(small, SMALL_FILES_AT_ONCE, file -> store(file, /* inline= */ false)));
-    written.addAll(
-        Concurrently.map(large, LARGE_FILES_AT_ONCE, file -> store(file, /* inline= */ false)));
+        TaskGroup.map(large, LARGE_FILES_AT_ONCE, file -> store(file, /* inline= */ false)));
     return written;
   }
 

@@ -1,16 +1,14 @@
 package dev.millrace.backup.snapshot;
 
+import dev.millrace.base.TaskGroup;
+import dev.millrace.base.Waits;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /// A small thread pool that is fed by one producer. Each thread has its own state, which holds its
 /// buffers. It uses platform threads, because a target may block for a long time. The first failure
@@ -27,20 +25,21 @@ public final class WorkerPool<S> implements AutoCloseable {
   private static final int MAX_PENDING = 256;
 
   private final BlockingQueue<S> states = new ArrayBlockingQueue<>(THREADS);
-  private final ExecutorService threads =
-      Executors.newFixedThreadPool(
-          THREADS, Thread.ofPlatform().daemon().name("millrace-backup-", 0).factory());
+  private final TaskGroup tasks;
 
-  /// Has `limit` permits. Each work item holds one from its submission until it has finished.
-  private final Semaphore free;
-
+  /// The maximum number of work items that are queued or running.
   private final int limit;
-  private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
+
   private volatile boolean closed;
 
   private WorkerPool(Supplier<S> newState, int limit) {
     this.limit = limit;
-    this.free = new Semaphore(limit);
+    this.tasks =
+        new TaskGroup(
+            Executors.newFixedThreadPool(
+                THREADS, Thread.ofPlatform().daemon().name("millrace-backup-", 0).factory()),
+            limit,
+            () -> {});
     Stream.generate(newState).limit(THREADS).forEach(states::add);
   }
 
@@ -56,48 +55,36 @@ public final class WorkerPool<S> implements AutoCloseable {
 
   /// Adds work, and blocks while the queue is full. Throws the failure of earlier work.
   public void submit(Consumer<S> work) {
-    rethrow();
-    if (!free.tryAcquire()) {
-      // Wait until half the queue is free. Waiting for a single slot would wake this thread for
-      // every item. Then keep one permit for this item, and return the others.
-      free.acquireUninterruptibly(limit / 2);
-      free.release(limit / 2 - 1);
+    tasks.throwIfFailed();
+    if (tasks.isFull()) {
+      // Waiting for a single slot would wake this thread for every item.
+      tasks.awaitFree(limit / 2);
     }
-    threads.execute(() -> {
-      S state = states.remove();
-      try {
-        if (failure.get() == null && !closed) {
-          work.accept(state);
-        }
-      } catch (RuntimeException | Error e) {
-        failure.compareAndSet(null, e);
-      } finally {
-        states.add(state);
-        free.release();
+    Waits.uninterrupted(() -> tasks.start(/* permits= */ 1, () -> run(work)));
+  }
+
+  private void run(Consumer<S> work) {
+    S state = states.remove();
+    try {
+      if (!closed) {
+        work.accept(state);
       }
-    });
+    } finally {
+      states.add(state);
+    }
   }
 
   /// Waits for all work, and returns the states. Throws the first failure.
   public List<S> await() {
-    free.acquireUninterruptibly(limit);
-    free.release(limit);
-    rethrow();
+    tasks.awaitFree(limit);
+    tasks.throwIfFailed();
     return List.copyOf(states);
-  }
-
-  private void rethrow() {
-    switch (failure.get()) {
-      case RuntimeException e -> throw e;
-      case Error e -> throw e;
-      case null, default -> {}
-    }
   }
 
   /// Drops the work that has not begun, and waits for the rest.
   @Override
   public void close() {
     closed = true;
-    threads.close();
+    tasks.close();
   }
 }
