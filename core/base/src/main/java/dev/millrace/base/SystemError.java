@@ -2,7 +2,6 @@ package dev.millrace.base;
 
 import java.io.ByteArrayOutputStream;
 import java.lang.foreign.FunctionDescriptor;
-import java.lang.foreign.Linker;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
@@ -133,15 +132,14 @@ public enum SystemError {
     /// Returns the C library's text for a Linux error number, by calling `strerror`. Returns empty
     /// on other systems, whose numbers differ, and if native access is denied.
     static Optional<String> text(int number) {
-      if (!System.getProperty("os.name", "").equals("Linux")) {
+      MethodHandle strerror =
+          NativeCall.bindOnLinux(
+                  "strerror", FunctionDescriptor.of(ValueLayout.ADDRESS, ValueLayout.JAVA_INT))
+              .orElse(null);
+      if (strerror == null) {
         return Optional.empty();
       }
       try {
-        Linker linker = Linker.nativeLinker();
-        MethodHandle strerror =
-            linker.downcallHandle(
-                linker.defaultLookup().findOrThrow("strerror"),
-                FunctionDescriptor.of(ValueLayout.ADDRESS, ValueLayout.JAVA_INT));
         MemorySegment text =
             ((MemorySegment) strerror.invokeExact(number)).reinterpret(MAX_TEXT_BYTES);
         // Copy the C string up to its terminating NUL. `bytes.size()` serves as the index.

@@ -6,7 +6,6 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.sun.management.OperatingSystemMXBean;
 import java.io.IOException;
 import java.lang.foreign.Arena;
-import java.lang.foreign.Linker;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.SymbolLookup;
 import java.lang.management.ManagementFactory;
@@ -116,7 +115,7 @@ final class UnixPlatform implements Platform {
   /// `proc_pid_rusage`. On other systems, the memory that the JVM has committed serves as an
   /// estimate.
   private static long residentWithoutProc() {
-    SymbolLookup system = Linker.nativeLinker().defaultLookup();
+    SymbolLookup system = NativeCall.libc();
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment usage = arena.allocate(RUSAGE_BYTES, Long.BYTES);
       int pid = (int) ProcessHandle.current().pid();

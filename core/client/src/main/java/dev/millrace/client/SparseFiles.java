@@ -1,14 +1,17 @@
 package dev.millrace.client;
 
+import static java.lang.foreign.ValueLayout.ADDRESS;
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+import static java.lang.foreign.ValueLayout.JAVA_LONG;
+
+import dev.millrace.base.NativeCall;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
-import java.lang.foreign.Linker;
 import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -32,7 +35,7 @@ public final class SparseFiles {
   /// Whether the file occupies less disk space than its length. Returns false if that can't be
   /// determined.
   public static boolean hasHoles(Path file) {
-    return Statx.LINUX.isPresent() && Statx.LINUX.get().hasHoles(file);
+    return Statx.hasHoles(file);
   }
 
   /// A stream that detects blocks of zeros in the data read through it. Not thread-safe.
@@ -136,10 +139,12 @@ public final class SparseFiles {
   }
 
   /// A binding for `statx(2)`, whose result has the same layout on every CPU architecture.
-  @SuppressWarnings(
-      "restricted") // calling the C library is the purpose; the signature is from its manual page
   private static final class Statx {
-    private static final Optional<Statx> LINUX = load();
+    /// `int statx(int dirfd, const char *path, int flags, unsigned mask, struct statx *result)`
+    private static final Optional<MethodHandle> STATX =
+        NativeCall.bindOnLinux(
+            "statx",
+            FunctionDescriptor.of(JAVA_INT, JAVA_INT, ADDRESS, JAVA_INT, JAVA_INT, ADDRESS));
 
     /// Makes `statx` resolve a relative path against the working directory.
     private static final int AT_FDCWD = -100;
@@ -155,52 +160,24 @@ public final class SparseFiles {
     /// The unit in which `stx_blocks` counts the allocated disk space.
     private static final int SECTOR_BYTES = 512;
 
-    private final MethodHandle statx;
-
-    private Statx(MethodHandle statx) {
-      this.statx = statx;
-    }
-
-    private static Optional<Statx> load() {
-      if (!System.getProperty("os.name", "").equals("Linux")) {
-        return Optional.empty();
+    static boolean hasHoles(Path file) {
+      if (STATX.isEmpty()) {
+        return false;
       }
-      try {
-        // int statx(int dirfd, const char *path, int flags, unsigned mask, struct statx *result)
-        Linker linker = Linker.nativeLinker();
-        return linker
-            .defaultLookup()
-            .find("statx")
-            .map(symbol ->
-                new Statx(
-                    linker.downcallHandle(
-                        symbol,
-                        FunctionDescriptor.of(
-                            ValueLayout.JAVA_INT,
-                            ValueLayout.JAVA_INT,
-                            ValueLayout.ADDRESS,
-                            ValueLayout.JAVA_INT,
-                            ValueLayout.JAVA_INT,
-                            ValueLayout.ADDRESS))));
-      } catch (RuntimeException | LinkageError e) {
-        return Optional.empty();
-      }
-    }
-
-    private boolean hasHoles(Path file) {
       try (Arena arena = Arena.ofConfined()) {
         MemorySegment result = arena.allocate(RESULT_BYTES, Long.BYTES);
         int status =
             (int)
-                statx.invokeExact(
-                    AT_FDCWD,
-                    arena.allocateFrom(file.toString()),
-                    0, // no flags
-                    STATX_SIZE_AND_BLOCKS,
-                    result);
+                STATX
+                    .get()
+                    .invokeExact(
+                        AT_FDCWD,
+                        arena.allocateFrom(file.toString()),
+                        0, // no flags
+                        STATX_SIZE_AND_BLOCKS,
+                        result);
         return status == 0
-            && result.get(ValueLayout.JAVA_LONG, BLOCKS_AT) * SECTOR_BYTES
-                < result.get(ValueLayout.JAVA_LONG, SIZE_AT);
+            && result.get(JAVA_LONG, BLOCKS_AT) * SECTOR_BYTES < result.get(JAVA_LONG, SIZE_AT);
       } catch (RuntimeException | Error e) {
         throw e;
       } catch (Throwable e) {

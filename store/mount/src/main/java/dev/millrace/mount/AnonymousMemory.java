@@ -4,6 +4,7 @@ import static java.lang.foreign.ValueLayout.ADDRESS;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
+import dev.millrace.base.NativeCall;
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.MemorySegment;
@@ -20,14 +21,14 @@ final class AnonymousMemory {
   private static final int MADV_HUGEPAGE = 14;
 
   private static final MethodHandle MMAP =
-      FuseDevice.function(
+      NativeCall.bind(
           "mmap",
           FunctionDescriptor.of(
               ADDRESS, JAVA_LONG, JAVA_LONG, JAVA_INT, JAVA_INT, JAVA_INT, JAVA_LONG));
   private static final MethodHandle MADVISE =
-      FuseDevice.function("madvise", FunctionDescriptor.ofVoid(ADDRESS, JAVA_LONG, JAVA_INT));
+      NativeCall.bind("madvise", FunctionDescriptor.ofVoid(ADDRESS, JAVA_LONG, JAVA_INT));
   private static final MethodHandle MUNMAP =
-      FuseDevice.function("munmap", FunctionDescriptor.ofVoid(ADDRESS, JAVA_LONG));
+      NativeCall.bind("munmap", FunctionDescriptor.ofVoid(ADDRESS, JAVA_LONG));
 
   private AnonymousMemory() {}
 

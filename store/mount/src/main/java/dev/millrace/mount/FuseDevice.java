@@ -5,10 +5,9 @@ import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import dev.millrace.base.MillraceException;
+import dev.millrace.base.NativeCall;
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
-import java.lang.foreign.Linker;
-import java.lang.foreign.MemoryLayout;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.SymbolLookup;
 import java.lang.invoke.MethodHandle;
@@ -21,21 +20,15 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
 /// mount. Thread-safe.
 @SuppressWarnings("restricted") // the launcher allows native access
 final class FuseDevice implements AutoCloseable {
-  /// The layout of the memory in which [#receive] gets `errno`.
-  static final MemoryLayout CALL_STATE = Linker.Option.captureStateLayout();
-
-  private static final long ERRNO_OFFSET =
-      CALL_STATE.byteOffset(MemoryLayout.PathElement.groupElement("errno"));
-
   /// ENOENT (the request was withdrawn), EINTR and EAGAIN.
   private static final Set<Integer> TRANSIENT_ERRORS = Set.of(2, 4, 11);
 
   private static final FunctionDescriptor TRANSFER =
       FunctionDescriptor.of(JAVA_LONG, JAVA_INT, ADDRESS, JAVA_LONG);
-  private static final MethodHandle READ =
-      function("read", TRANSFER, Linker.Option.captureCallState("errno"));
-  private static final MethodHandle WRITE = function("write", TRANSFER);
-  private static final MethodHandle CLOSE = function("close", FunctionDescriptor.ofVoid(JAVA_INT));
+  private static final MethodHandle READ = NativeCall.bind("read", TRANSFER, NativeCall.Errno.SAVE);
+  private static final MethodHandle WRITE = NativeCall.bind("write", TRANSFER);
+  private static final MethodHandle CLOSE =
+      NativeCall.bind("close", FunctionDescriptor.ofVoid(JAVA_INT));
 
   private static final int NOTIFY_INVAL_INODE = 2;
   private static final int INVAL_INODE_BYTES = 40;
@@ -51,11 +44,6 @@ final class FuseDevice implements AutoCloseable {
     this.descriptor = descriptor;
   }
 
-  static MethodHandle function(String name, FunctionDescriptor type, Linker.Option... options) {
-    Linker linker = Linker.nativeLinker();
-    return linker.downcallHandle(linker.defaultLookup().findOrThrow(name), type, options);
-  }
-
   /// Mounts a FUSE file system on `point`, using the libfuse at `library`, and returns its device.
   ///
   /// @throws MillraceException UNSUPPORTED
@@ -63,11 +51,9 @@ final class FuseDevice implements AutoCloseable {
     int descriptor;
     try (Arena arena = Arena.ofConfined()) {
       MethodHandle open =
-          Linker.nativeLinker()
-              .downcallHandle(
-                  SymbolLookup.libraryLookup(library, Arena.global())
-                      .findOrThrow("fuse_open_channel"),
-                  FunctionDescriptor.of(JAVA_INT, ADDRESS, ADDRESS));
+          NativeCall.bind(
+              SymbolLookup.libraryLookup(library, Arena.global()).findOrThrow("fuse_open_channel"),
+              FunctionDescriptor.of(JAVA_INT, ADDRESS, ADDRESS));
       descriptor =
           (int)
               open.invokeExact(
@@ -86,18 +72,20 @@ final class FuseDevice implements AutoCloseable {
 
   static int pageBytes() {
     try {
-      return (int) function("getpagesize", FunctionDescriptor.of(JAVA_INT)).invokeExact();
+      return (int) NativeCall.bind("getpagesize", FunctionDescriptor.of(JAVA_INT)).invokeExact();
     } catch (Throwable e) {
       throw new IllegalStateException("bug: getpagesize", e);
     }
   }
 
   /// Waits for the next request, and returns its length, or -1 when the mount has ended.
+  ///
+  /// @param callState memory from [NativeCall.Errno#allocate]
   int receive(MemorySegment request, MemorySegment callState) {
     try {
       while (true) {
         long length = (long) READ.invokeExact(callState, descriptor, request, request.byteSize());
-        if (length >= 0 || !TRANSIENT_ERRORS.contains(callState.get(JAVA_INT, ERRNO_OFFSET))) {
+        if (length >= 0 || !TRANSIENT_ERRORS.contains(NativeCall.Errno.read(callState))) {
           return (int) length;
         }
       }

@@ -2,9 +2,9 @@ package dev.millrace.mount;
 
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
+import dev.millrace.base.NativeCall;
 import dev.millrace.base.ProcessUser;
 import java.lang.foreign.FunctionDescriptor;
-import java.lang.foreign.Linker;
 import java.lang.foreign.SymbolLookup;
 import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandleProxies;
@@ -83,13 +83,11 @@ final class FuseLibrary {
   }
 
   /// Returns the mount options that set the number of threads. The library must already be loaded.
-  @SuppressWarnings("restricted") // the launcher allows native access
   static List<String> threadOptions() {
     var version =
-        Linker.nativeLinker()
-            .downcallHandle(
-                SymbolLookup.loaderLookup().findOrThrow("fuse_version"),
-                FunctionDescriptor.of(ValueLayout.JAVA_INT));
+        NativeCall.bind(
+            SymbolLookup.loaderLookup().findOrThrow("fuse_version"),
+            FunctionDescriptor.of(ValueLayout.JAVA_INT));
     return MethodHandleProxies.asInterfaceInstance(IntSupplier.class, version).getAsInt()
             >= FIRST_VERSION_WITH_THREAD_LIMIT
         ? List.of("max_threads=" + THREADS)

@@ -2,6 +2,7 @@ package dev.millrace.mount;
 
 import dev.millrace.base.Clock;
 import dev.millrace.base.MillraceException;
+import dev.millrace.base.NativeCall;
 import dev.millrace.base.ProcessUser;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.mount.RequestBuffers.Buffer;
@@ -136,8 +137,7 @@ public final class InodeMount implements AutoCloseable {
   private void serve() {
     Buffer buffer = buffers.take();
     try (Arena arena = Arena.ofConfined()) {
-      // `callState` receives `errno`.
-      MemorySegment callState = arena.allocate(FuseDevice.CALL_STATE);
+      MemorySegment callState = NativeCall.Errno.allocate(arena);
       // `receive` waits for the next request, and returns -1 when the mount has ended.
       for (int length; (length = device.receive(buffer.memory(), callState)) >= 0; ) {
         if (idleThreads.decrementAndGet() == 0 && threads.get() < MAX_THREADS) {

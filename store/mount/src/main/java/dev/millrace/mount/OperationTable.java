@@ -4,9 +4,9 @@ import static java.lang.foreign.ValueLayout.ADDRESS;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
+import dev.millrace.base.NativeCall;
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
-import java.lang.foreign.Linker;
 import java.lang.foreign.MemoryLayout;
 import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
@@ -109,15 +109,13 @@ final class OperationTable {
     // Wrap each of jFUSE's callbacks that may get a null path, so that it gets NO_PATH instead.
     for (Slot slot : WITH_OPTIONAL_PATH) {
       MethodHandle original =
-          Linker.nativeLinker()
-              .downcallHandle(table.getAtIndex(ADDRESS, slot.index()), slot.signature());
+          NativeCall.bind(table.getAtIndex(ADDRESS, slot.index()), slot.signature());
       set(slot, MethodHandles.filterArguments(original, 0, orNoPath));
     }
   }
 
   private void set(Slot slot, MethodHandle function) {
-    table.setAtIndex(
-        ADDRESS, slot.index(), Linker.nativeLinker().upcallStub(function, slot.signature(), arena));
+    table.setAtIndex(ADDRESS, slot.index(), NativeCall.callback(function, slot.signature(), arena));
   }
 
   // `fill` finds the next five methods by name, and libfuse calls them through the table.

@@ -164,8 +164,7 @@ final class ChannelFile implements SegmentFile {
     }
     if (canPunchHoles) {
       prepareToWrite();
-      NativeFiles calls = NativeFiles.linux().orElse(null);
-      canPunchHoles = calls != null && calls.punch(path, from, to);
+      canPunchHoles = NativeFiles.punch(path, from, to);
     }
     return canPunchHoles;
   }

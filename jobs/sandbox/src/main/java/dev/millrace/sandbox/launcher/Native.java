@@ -22,6 +22,8 @@ final class Native {
   static final int O_CLOEXEC = 02000000;
 
   private static final int MAX_ARGUMENTS = 6;
+
+  // NOLINT: the launcher's class path lacks `base`, and so `NativeCall`
   private static final Linker LINKER = Linker.nativeLinker();
 
   @SuppressWarnings("restricted") // each call follows the function's manual page

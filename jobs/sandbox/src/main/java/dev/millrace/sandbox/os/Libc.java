@@ -5,6 +5,7 @@ import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import dev.millrace.base.Check;
+import dev.millrace.base.NativeCall;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
@@ -26,32 +27,33 @@ public final class Libc {
   private static final long NS_GET_USERNS = 0xB701;
 
   private static final MethodHandle PIPE =
-      function("pipe2", FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_INT));
-  private static final MethodHandle CLOSE = function("close", FunctionDescriptor.ofVoid(JAVA_INT));
+      NativeCall.bind("pipe2", FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_INT));
+  private static final MethodHandle CLOSE =
+      NativeCall.bind("close", FunctionDescriptor.ofVoid(JAVA_INT));
   private static final MethodHandle FCNTL =
-      function(
+      NativeCall.bind(
           "fcntl",
           FunctionDescriptor.ofVoid(JAVA_INT, JAVA_INT, JAVA_INT),
           Linker.Option.firstVariadicArg(2));
   private static final MethodHandle LIST_ATTRIBUTES =
-      function("llistxattr", FunctionDescriptor.of(JAVA_LONG, ADDRESS, ADDRESS, JAVA_LONG));
+      NativeCall.bind("llistxattr", FunctionDescriptor.of(JAVA_LONG, ADDRESS, ADDRESS, JAVA_LONG));
 
   private static final MethodHandle KILL =
-      function("kill", FunctionDescriptor.ofVoid(JAVA_INT, JAVA_INT));
+      NativeCall.bind("kill", FunctionDescriptor.ofVoid(JAVA_INT, JAVA_INT));
 
   private static final MethodHandle OPEN =
-      function(
+      NativeCall.bind(
           "open",
           FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_INT),
           Linker.Option.firstVariadicArg(2));
   private static final MethodHandle IOCTL =
-      function(
+      NativeCall.bind(
           "ioctl",
           FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_LONG),
           Linker.Option.firstVariadicArg(2));
 
   private static final MethodHandle STAT_FILE_SYSTEM =
-      function("fstatvfs", FunctionDescriptor.of(JAVA_INT, JAVA_INT, ADDRESS));
+      NativeCall.bind("fstatvfs", FunctionDescriptor.of(JAVA_INT, JAVA_INT, ADDRESS));
 
   /// The size of `struct statvfs`, in 64-bit words.
   private static final int STATVFS_WORDS = 14;
@@ -62,13 +64,6 @@ public final class Libc {
   ///
   /// @param full whether no block or no inode is left
   public record Usage(long bytes, long files, boolean full) {}
-
-  @SuppressWarnings("restricted") // each signature is from the function's manual page
-  private static MethodHandle function(
-      String name, FunctionDescriptor type, Linker.Option... options) {
-    Linker linker = Linker.nativeLinker();
-    return linker.downcallHandle(linker.defaultLookup().findOrThrow(name), type, options);
-  }
 
   /// Creates a pipe without a writer, and returns the descriptor of its read end.
   ///

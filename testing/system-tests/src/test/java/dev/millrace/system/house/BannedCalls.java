@@ -83,6 +83,7 @@ final class BannedCalls {
               Where.ANALYSIS,
               NONE,
               "use StrictMath, so that volunteers with other CPUs get the same result"),
+          Ban.of("Linker\\.nativeLinker", MAIN, Set.of("base"), "use dev.millrace.base.NativeCall"),
           Ban.of("UUID\\.randomUUID", EVERYWHERE, NONE, "take a dev.millrace.base.IdSource"),
           Ban.of("(?:.*\\.)?printStackTrace", EVERYWHERE, NONE, "log it once, with the exception"),
           Ban.of(
