@@ -220,7 +220,7 @@ public final class FolderWatch {
     Duration probeInterval =
         Collections.min(List.of(options.settle().multipliedBy(PROBE_SETTLES), MAX_PROBE_INTERVAL));
     return due(scan).stream().anyMatch(path -> isReady(path, scan))
-        || !leftovers.due(clock.nanoTime()).isEmpty()
+        || leftovers.anyDue(clock.nanoTime())
         || mayDelete(scan)
         || (clock.nanoTime() - lastContactNanos >= probeInterval.toNanos() && host.hasServer());
   }
@@ -236,7 +236,8 @@ public final class FolderWatch {
       lastContactNanos = clock.nanoTime();
       var context = new FileTransfer.Context(options, store, evidence, clock, progress::advance);
       try {
-        transfer(scan, new WatchUploads(context, files, history, progress::report), context);
+        transfer(
+            scan, new WatchUploads(context, files, history, leftovers, progress::report), context);
       } catch (MillraceException e) {
         // One file that keeps failing must not leave the uploads of all the others unconfirmed.
         Failures.tolerating(Set.of(ErrorCode.values()), evidence::commit);
@@ -258,8 +259,7 @@ public final class FolderWatch {
       (outages(path) > 0 || isWaitingMarker(path) ? last : ordinary).add(path);
     }
     uploads.upload(ordinary.stream().limit(MAX_BATCH_FILES).toList());
-    leftovers.cleanUp(
-        leftovers.due(clock.nanoTime()), context.store(), context.evidence()::noteDeletion);
+    leftovers.cleanUp(context);
     Set<String> compared = new HashSet<>(ordinary);
     last.sort(Comparator.comparingInt(this::outages).thenComparing(uploads.oldestFirst()));
     for (String path : last) {

@@ -4,8 +4,11 @@ import dev.millrace.base.Digests;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
+import dev.millrace.local.FileDigest;
+import dev.millrace.local.LocalFile;
 import dev.millrace.local.StopSignal;
 import dev.millrace.model.Listed;
+import dev.millrace.sync.DatabaseFiles;
 import dev.millrace.sync.ExtraFiles;
 import dev.millrace.sync.FolderCheck;
 import dev.millrace.sync.SpecialFileNames;
@@ -17,6 +20,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /// Deletes the stored copies of journals and temporary files that have disappeared locally, if they
@@ -26,11 +30,115 @@ import java.util.stream.Stream;
 /// - A journal is obsolete if its database changed without it, and the changed database is stored.
 /// - A temporary file is obsolete if a file that was stored later has the same content, or has its
 ///   name without the suffix and begins with its content.
+///
+/// The watcher never deletes a file in the watched folder. Without `--delete` (see [MissingFiles]),
+/// it deletes a stored file only here, in these steps:
+///
+/// 1. Before each upload, [#prepareUpload] records which journals the upload makes outdated, and
+///    that a temporary file is being sent.
+/// 2. Once such a file has been missing for the settle time, [Transitions] makes it a
+///    [Phase.Leftover].
+/// 3. When none of the files that may replace it is waiting to be uploaded, [#cleanUp] looks them
+///    up in the store. The leftover is kept unless one of them [#replaces] it.
+/// 4. [#delete] deletes the version that was looked up, but only if this watcher uploaded it and
+///    the user hasn't specified `--no-delete`.
 record Leftovers(WatchOptions options, WatchedFiles files, UploadHistory history) {
   private static final int BUFFER_BYTES = 1 << 16;
 
+  /// Saves what the cleanup will need to know, even if the watcher is killed during the upload of
+  /// the file `path`.
+  ///
+  /// @param original the local file as it is about to be uploaded
+  /// @param current the version that is stored now
+  void prepareUpload(
+      String path,
+      UploadRecord.Original original,
+      Optional<Listed> current,
+      FileTransfer.Context context) {
+    FileState state = files.get(path);
+    Optional<UploadRecord> upload = state.upload();
+    boolean sending =
+        SpecialFileNames.isTemporary(path)
+            && upload.filter(it -> mayHaveContentOf(it, state.file(), context)).isEmpty();
+    if (sending) {
+      UploadRecord.Copy previous =
+          upload.map(it -> previousCopy(it, current)).orElse(UploadRecord.Copy.NONE);
+      files.apply(path, new FileEvent.Sending(original, previous));
+    }
+    List<String> journals = new ArrayList<>(outdatedJournals(path, state, original));
+    if (upload.isPresent() && current.filter(upload.get()::matches).isEmpty()) {
+      // The recovery that lost the database may have brought back its outdated journal.
+      SpecialFileNames.journalsOf(path).stream()
+          .filter(name -> files.get(name).isOutdatedJournal())
+          .forEach(journals::add);
+    }
+    String etag = current.map(Listed::etag).or(() -> upload.map(it -> it.copy().etag())).orElse("");
+    journals.forEach(journal -> files.apply(journal, new FileEvent.DatabaseChanged(etag)));
+    if (sending || !journals.isEmpty()) {
+      var _ = history.save(); // The watcher reports a failure at the end of its step.
+    }
+  }
+
+  /// The copy that the watcher stored last. The record lacks it if the upload's response was lost.
+  private static UploadRecord.Copy previousCopy(UploadRecord upload, Optional<Listed> current) {
+    return current
+        .filter(upload::matches)
+        .map(it ->
+            new UploadRecord.Copy(
+                it.etag(),
+                Optional.of(it.version()),
+                it.storedMillis(),
+                UploadRecord.Copy.UNCONFIRMED))
+        .orElse(upload.copy());
+  }
+
+  /// Whether a file may be unchanged since its upload. If so, the record must stay as it is.
+  private static boolean mayHaveContentOf(
+      UploadRecord upload, LocalFile file, FileTransfer.Context context) {
+    if (upload.stage() == UploadRecord.Stage.SENDING
+        || upload.original().sizeBytes() != file.sizeBytes()) {
+      return false;
+    }
+    try {
+      return upload.describes(file)
+          || upload
+              .copy()
+              .etag()
+              .equals(FileDigest.md5(file, context.store().stop(), context.progress()));
+    } catch (MillraceException _) {
+      return true; // The transfer reports the problem.
+    }
+  }
+
+  /// If a file is a database that has changed, returns its uploaded journals that have since
+  /// changed or disappeared. Their stored copies belong to an earlier state of the database.
+  private List<String> outdatedJournals(String path, FileState state, UploadRecord.Original now) {
+    boolean unchanged =
+        state
+            .upload()
+            .filter(it ->
+                it.describes(state.file()) && it.original().changeNanos() == now.changeNanos())
+            .isPresent();
+    if (unchanged || state.sighting().orElseThrow().settledWithJournal()) {
+      return List.of();
+    }
+    return SpecialFileNames.journalsOf(path).stream()
+        .filter(name -> {
+          FileState journal = files.get(name);
+          return journal.upload().isPresent()
+              && !(journal.isPresent() && journal.upload().get().describes(journal.file()))
+              && DatabaseFiles.isDatabase(state.file().path());
+        })
+        .toList();
+  }
+
+  /// Whether [#cleanUp] has work to do.
+  boolean anyDue(long nowNanos) {
+    return !due(nowNanos).isEmpty();
+  }
+
   /// Returns the leftovers that can be decided now, each with the stored files that may replace it.
-  Map<String, List<String>> due(long nowNanos) {
+  private Map<String, List<String>> due(long nowNanos) {
     Map<String, List<String>> due = new LinkedHashMap<>();
     Map<Long, List<String>> bySize = new HashMap<>();
     files
@@ -85,11 +193,13 @@ record Leftovers(WatchOptions options, WatchedFiles files, UploadHistory history
     return files.get(path).upload().map(upload -> upload.copy().etag()).orElse("");
   }
 
-  /// Deletes or keeps each of the leftovers that [#due] returned.
-  void cleanUp(Map<String, List<String>> due, Connection store, Runnable onDeletion) {
+  /// Deletes or keeps each leftover that is due.
+  void cleanUp(FileTransfer.Context context) {
+    Map<String, List<String>> due = due(context.clock().nanoTime());
     if (due.isEmpty()) {
       return;
     }
+    Connection store = context.store();
     List<String> paths = new ArrayList<>(due.keySet());
     due.values().forEach(paths::addAll);
     var versions = CurrentVersions.of(store, options.target(), paths);
@@ -101,7 +211,7 @@ record Leftovers(WatchOptions options, WatchedFiles files, UploadHistory history
       } else if (stored != null
           && candidates.stream()
               .anyMatch(other -> replaces(other, stored, upload, versions, store.stop()))) {
-        delete(path, stored, store, onDeletion);
+        delete(path, stored, context);
       } else if (stored != null
           && files.get(path).isOutdatedJournal()
           && candidates.stream().noneMatch(other -> files.get(other).isPresent())) {
@@ -159,7 +269,9 @@ record Leftovers(WatchOptions options, WatchedFiles files, UploadHistory history
         && Text.hex(all.digest()).equals(whole.etag());
   }
 
-  private void delete(String path, Listed stored, Connection store, Runnable onDeletion) {
+  /// Deletes an obsolete version, unless someone else stored it or deletions are turned off.
+  private void delete(String path, Listed stored, FileTransfer.Context context) {
+    Connection store = context.store();
     boolean harmful = files.get(path).isOutdatedJournal() && !FolderCheck.Result.isHarmless(path);
     UploadRecord upload = files.get(path).upload().orElseThrow();
     boolean own = upload.matches(stored) || isEarlierJournal(stored, upload);
@@ -179,7 +291,7 @@ record Leftovers(WatchOptions options, WatchedFiles files, UploadHistory history
       files.apply(path, failure(path, harmful, String.valueOf(e.getMessage())));
       return;
     }
-    onDeletion.run();
+    context.evidence().noteDeletion();
     store.reportRemoved(options.target().bucket(), stored.key());
     files.apply(path, FileEvent.Plain.DELETED);
   }

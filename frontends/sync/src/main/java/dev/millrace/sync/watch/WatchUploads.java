@@ -3,27 +3,23 @@ package dev.millrace.sync.watch;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.local.Drives;
-import dev.millrace.local.FileDigest;
 import dev.millrace.local.LocalFile;
 import dev.millrace.local.PathNames;
-import dev.millrace.model.Listed;
-import dev.millrace.sync.DatabaseFiles;
 import dev.millrace.sync.LocalFileComparison;
 import dev.millrace.sync.Parallel;
 import dev.millrace.sync.SpecialFileNames;
 import dev.millrace.sync.watch.UploadDecision.Renewal;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.BiConsumer;
 
-/// Runs the [FileTransfer]s of one connection in the right order, and applies their outcomes.
+/// Runs the [FileTransfer]s of one connection in the right order, and applies their outcomes. It
+/// deletes nothing, but tells [Leftovers] about each upload before it begins.
 ///
 /// If the store rejects a file, for example because it exceeds a quota, the error is reported and
 /// the other files continue. If the server or the network fails, the error is thrown. Transfers run
@@ -35,6 +31,7 @@ final class WatchUploads {
   private final WatchOptions options;
   private final WatchedFiles files;
   private final UploadHistory history;
+  private final Leftovers leftovers;
   private final BiConsumer<String, FileEvent> listener;
   private final Drives drives = new Drives();
   private final Queue<Result> results = new ConcurrentLinkedQueue<>();
@@ -44,11 +41,13 @@ final class WatchUploads {
       FileTransfer.Context context,
       WatchedFiles files,
       UploadHistory history,
+      Leftovers leftovers,
       BiConsumer<String, FileEvent> listener) {
     this.context = context;
     this.options = context.options();
     this.files = files;
     this.history = history;
+    this.leftovers = leftovers;
     this.listener = listener;
   }
 
@@ -123,85 +122,10 @@ final class WatchUploads {
             file.modified().toInstant(),
             file.readChangeNanos(),
             drives.driveOf(options.source().resolve(SpecialFileNames.folder(path))));
-    prepareCleanup(path, state, original, versions.get(path));
+    leftovers.prepareUpload(path, original, versions.get(path), context);
     var transfer = new FileTransfer(context, path, state, original, versions, renewal(path, state));
     parallel.start(file.sizeBytes(), () -> run(path, file, transfer));
     applyResults();
-  }
-
-  /// Saves what [Leftovers] will need to know, in case the watcher is killed during the upload.
-  private void prepareCleanup(
-      String path, FileState state, UploadRecord.Original original, Optional<Listed> current) {
-    Optional<UploadRecord> upload = state.upload();
-    boolean sending =
-        SpecialFileNames.isTemporary(path)
-            && upload.filter(it -> mayHaveContentOf(it, state.file())).isEmpty();
-    if (sending) {
-      // The stored version may be from an upload whose response was lost.
-      UploadRecord.Copy previous =
-          current
-              .filter(listed -> upload.isPresent() && upload.get().matches(listed))
-              .map(it ->
-                  new UploadRecord.Copy(
-                      it.etag(),
-                      Optional.of(it.version()),
-                      it.storedMillis(),
-                      UploadRecord.Copy.UNCONFIRMED))
-              .or(() -> upload.map(UploadRecord::copy))
-              .orElse(UploadRecord.Copy.NONE);
-      files.apply(path, new FileEvent.Sending(original, previous));
-    }
-    List<String> journals = new ArrayList<>(outdatedJournals(path, state, original));
-    if (upload.isPresent() && current.filter(upload.get()::matches).isEmpty()) {
-      // The recovery that lost the database may have brought back its outdated journal.
-      SpecialFileNames.journalsOf(path).stream()
-          .filter(name -> files.get(name).isOutdatedJournal())
-          .forEach(journals::add);
-    }
-    String etag = current.map(Listed::etag).or(() -> upload.map(it -> it.copy().etag())).orElse("");
-    journals.forEach(journal -> files.apply(journal, new FileEvent.DatabaseChanged(etag)));
-    if (sending || !journals.isEmpty()) {
-      var _ = history.save(); // The watcher reports a failure at the end of its step.
-    }
-  }
-
-  /// Whether a file may be unchanged since its upload. If so, the record must stay as it is.
-  private boolean mayHaveContentOf(UploadRecord upload, LocalFile file) {
-    if (upload.stage() == UploadRecord.Stage.SENDING
-        || upload.original().sizeBytes() != file.sizeBytes()) {
-      return false;
-    }
-    try {
-      return upload.describes(file)
-          || upload
-              .copy()
-              .etag()
-              .equals(FileDigest.md5(file, context.store().stop(), context.progress()));
-    } catch (MillraceException _) {
-      return true; // The transfer reports the problem.
-    }
-  }
-
-  /// If a file is a database that has changed, returns its uploaded journals that have since
-  /// changed or disappeared. Their stored copies belong to an earlier state of the database.
-  private List<String> outdatedJournals(String path, FileState state, UploadRecord.Original now) {
-    boolean unchanged =
-        state
-            .upload()
-            .filter(it ->
-                it.describes(state.file()) && it.original().changeNanos() == now.changeNanos())
-            .isPresent();
-    if (unchanged || state.sighting().orElseThrow().settledWithJournal()) {
-      return List.of();
-    }
-    return SpecialFileNames.journalsOf(path).stream()
-        .filter(name -> {
-          FileState journal = files.get(name);
-          return journal.upload().isPresent()
-              && !(journal.isPresent() && journal.upload().get().describes(journal.file()))
-              && DatabaseFiles.isDatabase(state.file().path());
-        })
-        .toList();
   }
 
   private Renewal renewal(String path, FileState state) {
