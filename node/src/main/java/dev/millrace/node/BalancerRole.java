@@ -25,6 +25,8 @@ import dev.millrace.program.Programs;
 import dev.millrace.rights.accounts.StoredSandboxPolicy;
 import dev.millrace.rights.volunteers.VolunteerRecords;
 import dev.millrace.wire.peer.BalancerCalls;
+import dev.millrace.wire.proto.BalancerMessages.LeaseRequest;
+import dev.millrace.wire.proto.BalancerMessages.LeaseResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -73,7 +75,7 @@ final class BalancerRole implements AutoCloseable {
 
   /// @param leaseRequester sends a request to the leading master
   BalancerRole(
-      Function<BalancerCalls.LeaseRequest, BalancerCalls.LeaseResponse> leaseRequester,
+      Function<LeaseRequest, LeaseResponse> leaseRequester,
       Procedures procedures,
       PeerApi api,
       Factory factory,

@@ -51,6 +51,8 @@ import dev.millrace.testkit.TestValues;
 import dev.millrace.wire.FeatureFormat;
 import dev.millrace.wire.peer.BalancerCalls;
 import dev.millrace.wire.peer.Procedure;
+import dev.millrace.wire.proto.BalancerMessages.LeaseRequest;
+import dev.millrace.wire.proto.BalancerMessages.LeaseResponse;
 import dev.millrace.worker.LocalWorker;
 import dev.millrace.worker.MemoryContentStore;
 import dev.millrace.worker.data.CatalogTaskData;
@@ -283,8 +285,7 @@ final class TakeoverTest {
   }
 
   /// Lease requests travel in memory, where the test can cut them off.
-  private BalancerCalls.LeaseResponse send(
-      LoopbackCluster.Node node, BalancerCalls.LeaseRequest request) {
+  private LeaseResponse send(LoopbackCluster.Node node, LeaseRequest request) {
     synchronized (bidding) {
       return ((Peers) node.view())
           .call(leader.id(), BalancerCalls.REQUEST_LEASE, request, Duration.ofMinutes(1));

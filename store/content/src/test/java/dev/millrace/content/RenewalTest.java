@@ -22,6 +22,7 @@ import dev.millrace.wire.access.Access;
 import dev.millrace.wire.access.ChunkToken;
 import dev.millrace.wire.access.Grant;
 import dev.millrace.wire.access.TransferCalls;
+import dev.millrace.wire.proto.TransferMessages.KeyName;
 import java.io.ByteArrayInputStream;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -68,7 +69,9 @@ final class RenewalTest {
         .node()
         .peers()
         .callLeader(
-            TransferCalls.KEY, new TransferCalls.KeyName(1, 1, hour), Duration.ofMinutes(1));
+            TransferCalls.KEY,
+            KeyName.newBuilder().setLineage(1).setMasterKey(1).setNumber(hour).build(),
+            Duration.ofMinutes(1));
   }
 
   @Test

@@ -16,7 +16,10 @@ import dev.millrace.model.task.TaskOrder;
 import dev.millrace.net.ClusterView;
 import dev.millrace.net.JobKeys;
 import dev.millrace.net.peer.Peers;
+import dev.millrace.wire.catalog.ValueCodec;
 import dev.millrace.wire.keys.KeyCalls;
+import dev.millrace.wire.proto.KeyMessages.CarriedInput;
+import dev.millrace.wire.proto.KeyMessages.TaskKeysRequest;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -44,7 +47,7 @@ public final class LeaderJobKeys implements JobKeys {
   private final Peers peers;
   private final long epoch;
   private final Clock clock;
-  private final LruMap<KeyCalls.TaskKeysRequest, CachedKeys> cache = new LruMap<>(CACHED_KEYS);
+  private final LruMap<TaskKeysRequest, CachedKeys> cache = new LruMap<>(CACHED_KEYS);
 
   public LeaderJobKeys(ClusterView view, Peers peers, long epoch, Clock clock) {
     this.view = view;
@@ -61,7 +64,13 @@ public final class LeaderJobKeys implements JobKeys {
   @Override
   public Bytes encryptKeysFor(NodeId host, TaskOrder order) {
     var inputs = order.parts().stream().flatMap(part -> carried(part).stream()).toList();
-    var request = new KeyCalls.TaskKeysRequest(epoch, order.job().job(), host, inputs);
+    TaskKeysRequest request =
+        TaskKeysRequest.newBuilder()
+            .setEpoch(epoch)
+            .setJob(ValueCodec.write(order.job().job().value()))
+            .setHost(ValueCodec.write(host.value()))
+            .addAllInputs(inputs)
+            .build();
     int generation = view.map().member(host).map(Member::generation).orElse(0);
     long now = clock.nanoTime();
     CachedKeys cached = cache.get(request).orElse(null);
@@ -79,8 +88,10 @@ public final class LeaderJobKeys implements JobKeys {
 
   /// Returns an input's wrapped data key, if the task order carries the input's location and key.
   /// For other inputs, the worker looks them up itself.
-  private static Optional<KeyCalls.CarriedInput> carried(InputPart part) {
-    return part.stored().map(stored -> new KeyCalls.CarriedInput(part.input(), stored.key()));
+  private static Optional<CarriedInput> carried(InputPart part) {
+    return part.stored()
+        .map(stored -> ValueCodec.write(stored.key()))
+        .map(key -> CarriedInput.newBuilder().setInput(part.input()).setKey(key).build());
   }
 
   /// Asks the leader to verify that a result's chunks are stored, and were written for its task.

@@ -23,6 +23,7 @@ import dev.millrace.wire.member.Ready;
 import dev.millrace.wire.member.SignedMap;
 import dev.millrace.wire.message.Call;
 import dev.millrace.wire.message.Heartbeat;
+import dev.millrace.wire.proto.MemberProto.Open;
 import java.net.InetSocketAddress;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -234,13 +235,13 @@ final class SessionClient implements Registration {
             statusSources.usage().get(),
             statusSources.equipment().get(),
             HeartbeatSessionKey.id(key));
-    Ready.Open open = port.call(master, Ready.EXCHANGE, ready, CALL_TIMEOUT);
+    Open open = port.call(master, Ready.EXCHANGE, ready, CALL_TIMEOUT);
     // Look up the master's address again. If it has just restarted, the address may have changed.
     String host = maps.map().member(master.id()).orElse(master).addresses().host();
-    port.heartbeats().sendTo(master.id(), new InetSocketAddress(host, open.udpPort()), key);
+    port.heartbeats().sendTo(master.id(), new InetSocketAddress(host, open.getUdpPort()), key);
     sessions.put(
         master.id(),
-        new Session(open.generation(), clock.nanoTime(), ready.equipment(), ready.keyId()));
+        new Session(open.getGeneration(), clock.nanoTime(), ready.equipment(), ready.keyId()));
     if (lastEchoNanos.put(master.id(), clock.nanoTime()) == null) {
       LOG.info("event=session-opened master={} generation={}", master.id(), welcome.generation());
     }

@@ -20,6 +20,7 @@ import dev.millrace.wire.member.NodeStart;
 import dev.millrace.wire.member.Probe;
 import dev.millrace.wire.member.Ready;
 import dev.millrace.wire.member.SignedMap;
+import dev.millrace.wire.proto.MemberProto.Open;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
@@ -244,7 +245,7 @@ public final class SessionListener {
 
   /// Responds to a READY by opening the session. The READY identifies the key that the node
   /// derived. If this side derives another key, the node has used an earlier WELCOME's secret.
-  Ready.Open ready(NodeId node, Ready ready) {
+  Open ready(NodeId node, Ready ready) {
     Handshake handshake = handshakes.get(node);
     if (handshake == null) {
       throw new MillraceException(
@@ -266,7 +267,10 @@ public final class SessionListener {
       sessions.put(node, new Session(handshake.generation(), ready, new SessionCipher(key), keyId));
     }
     registrar().ifPresent(leader -> leader.opened(node, ready));
-    return new Ready.Open(port.heartbeats().port(), credentials.start().generation());
+    return Open.newBuilder()
+        .setUdpPort(port.heartbeats().port())
+        .setGeneration(credentials.start().generation())
+        .build();
   }
 
   private MillraceException notLeader() {

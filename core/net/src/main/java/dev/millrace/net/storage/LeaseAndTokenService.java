@@ -21,6 +21,7 @@ import dev.millrace.wire.access.Grant;
 import dev.millrace.wire.access.TransferCalls;
 import dev.millrace.wire.access.TransferCalls.LeaseResponse;
 import dev.millrace.wire.peer.Service;
+import dev.millrace.wire.proto.TransferMessages.KeyName;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -108,15 +109,18 @@ public final class LeaseAndTokenService implements Registration {
 
   /// Returns the key with which the calling storage node verifies tokens. Keys are numbered by the
   /// hour, and only those of the previous, current and next hour are given out.
-  private Bytes key(NodeId caller, TransferCalls.KeyName name) {
-    long hoursAway = Math.abs((long) name.number() - TokenIssuer.keyNumber(clock.currentMillis()));
+  private Bytes key(NodeId caller, KeyName name) {
+    long hoursAway =
+        Math.abs((long) name.getNumber() - TokenIssuer.keyNumber(clock.currentMillis()));
     TokenSecret current = secret.get();
-    if (name.lineage() != lineage || name.masterKey() != current.masterKey() || hoursAway > 1) {
+    if (name.getLineage() != lineage
+        || name.getMasterKey() != current.masterKey()
+        || hoursAway > 1) {
       throw new MillraceException(
           ErrorCode.ACCESS_DENIED,
           "key for tokens: not of this time, lineage or master key: wait for the next cluster map");
     }
-    return current.issuer(lineage, clock).key(caller, name.number()).value();
+    return current.issuer(lineage, clock).key(caller, name.getNumber()).value();
   }
 
   /// Leases a volume for the caller to write to. The lease has a *shortfall* if the volume is on

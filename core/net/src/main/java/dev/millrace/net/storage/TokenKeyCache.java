@@ -7,7 +7,7 @@ import dev.millrace.model.cluster.ClusterMap;
 import dev.millrace.net.ClusterView;
 import dev.millrace.net.peer.Peers;
 import dev.millrace.wire.access.TransferCalls;
-import dev.millrace.wire.access.TransferCalls.KeyName;
+import dev.millrace.wire.proto.TransferMessages.KeyName;
 import java.util.Optional;
 
 /// Caches the keys with which this storage node verifies tokens. They are fetched from the leader
@@ -36,7 +36,12 @@ final class TokenKeyCache implements TokenKeys {
   @Override
   public Optional<TokenKey> key(int number) {
     ClusterMap map = view.map();
-    KeyName name = new KeyName(map.lineage(), map.masterKey(), number);
+    KeyName name =
+        KeyName.newBuilder()
+            .setLineage(map.lineage())
+            .setMasterKey(map.masterKey())
+            .setNumber(number)
+            .build();
     return keys.get(name).or(() -> Optional.of(fetch(name)));
   }
 

@@ -30,6 +30,7 @@ import dev.millrace.wire.message.Heartbeat;
 import dev.millrace.wire.message.Message;
 import dev.millrace.wire.message.MessageType;
 import dev.millrace.wire.message.NodeLoad;
+import dev.millrace.wire.proto.MemberProto.Open;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -167,7 +168,7 @@ final class SessionClientTest implements Clock, MemberKeys, RequestHandler, Hear
         request,
         ready -> {
           said.add(ready);
-          return new Ready.Open(ready.udpPort(), 1);
+          return Open.newBuilder().setUdpPort(ready.udpPort()).setGeneration(1).build();
         });
   }
 

@@ -18,6 +18,7 @@ import dev.millrace.wire.peer.Service;
 import dev.millrace.wire.proto.Id;
 import dev.millrace.wire.proto.Policy;
 import dev.millrace.wire.proto.TransferMessages;
+import dev.millrace.wire.proto.TransferMessages.KeyName;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -35,14 +36,6 @@ import java.util.stream.IntStream;
 ///
 /// Each [Procedure] below lists its service, its name, and the codecs of its request and response.
 public final class TransferCalls {
-  /// Identifies one of the keys with which a storage node verifies access tokens.
-  ///
-  /// @param lineage a counter that increases whenever the catalog (the metadata database) is
-  ///   restored or recovered
-  /// @param masterKey which of the cluster's numbered master keys this key belongs to
-  /// @param number the hour in which the key is used, counted since 1970
-  public record KeyName(long lineage, int masterKey, int number) {}
-
   /// Asks for a volume to write to.
   ///
   /// @param avoid nodes on which the caller's writes have just failed. Their volumes are used only
@@ -106,20 +99,7 @@ public final class TransferCalls {
 
   /// Fetches a key that authenticates the tokens for the calling node's own chunks.
   public static final Procedure<KeyName, Bytes> KEY =
-      new Procedure<>(
-          Service.MEMBERS,
-          "chunk-key",
-          Codec.of(
-              TransferMessages.KeyName.parser(),
-              name ->
-                  TransferMessages.KeyName.newBuilder()
-                      .setLineage(name.lineage())
-                      .setMasterKey(name.masterKey())
-                      .setNumber(name.number())
-                      .build(),
-              message ->
-                  new KeyName(message.getLineage(), message.getMasterKey(), message.getNumber())),
-          Codec.BYTES);
+      new Procedure<>(Service.MEMBERS, "chunk-key", Codec.of(KeyName.parser()), Codec.BYTES);
 
   public static final Procedure<LeaseRequest, LeaseResponse> LEASE =
       new Procedure<>(
@@ -192,7 +172,7 @@ public final class TransferCalls {
     return TransferMessages.ShortfallRequest.newBuilder()
         .setPolicy(ValueCodec.write(request.policy()))
         .addAllVolumes(request.volumes().stream().map(VolumeId::value).toList())
-        .addAllChunks(request.chunks().stream().map(extent -> write(extent.chunk())).toList())
+        .addAllChunks(request.chunks().stream().map(Extent::chunk).map(ValueCodec::write).toList())
         .addAllChunkBytes(request.chunks().stream().map(Extent::lengthBytes).toList())
         .build();
   }
@@ -200,16 +180,12 @@ public final class TransferCalls {
   private static TransferMessages.ShortfallAnswer write(ShortfallResponse shortfallResponse) {
     TransferMessages.ShortfallAnswer.Builder message =
         TransferMessages.ShortfallAnswer.newBuilder()
-            .addAllLost(shortfallResponse.lost().stream().map(TransferCalls::write).toList())
+            .addAllLost(shortfallResponse.lost().stream().map(ValueCodec::write).toList())
             .setLossesPossible(shortfallResponse.lossesPossible());
     shortfallResponse
         .shortfall()
         .ifPresent(shortfall -> message.setShortfall(ValueCodec.write(shortfall)));
     return message.build();
-  }
-
-  private static Id write(ChunkId chunk) {
-    return Id.newBuilder().setHigh(chunk.volumeNumber()).setLow(chunk.local()).build();
   }
 
   /// Encodes one requested access to a storage node. `epoch` is the version of the volume's
@@ -326,6 +302,6 @@ public final class TransferCalls {
   }
 
   private static List<ChunkId> chunks(List<Id> ids) {
-    return ids.stream().map(id -> new ChunkId(id.getHigh(), id.getLow())).toList();
+    return ids.stream().map(ValueCodec::chunkId).toList();
   }
 }

@@ -65,6 +65,15 @@ public final class ValueCodec {
     return new VersionId(read(id));
   }
 
+  /// Packs the two numbers of a chunk id into the high and low halves of a 128-bit id.
+  public static Id write(ChunkId chunk) {
+    return Id.newBuilder().setHigh(chunk.volumeNumber()).setLow(chunk.local()).build();
+  }
+
+  public static ChunkId chunkId(Id id) {
+    return new ChunkId(id.getHigh(), id.getLow());
+  }
+
   public static Policy write(StoragePolicy policy) {
     return switch (policy) {
       case StoragePolicy.Auto _ -> Policy.newBuilder().setAuto(true).build();
@@ -161,15 +170,13 @@ public final class ValueCodec {
   /// the encrypted bytes, and `sealedAs` is the chunk id under which they were encrypted.
   static InlineRow write(Content.Inline inline) {
     return InlineRow.newBuilder()
-        .setSealedAs(write(new Id128(inline.sealedAs().volumeNumber(), inline.sealedAs().local())))
+        .setSealedAs(write(inline.sealedAs()))
         .setSealed(write(inline.sealed()))
         .build();
   }
 
   static Content.Inline read(InlineRow row) {
-    return new Content.Inline(
-        new ChunkId(row.getSealedAs().getHigh(), row.getSealedAs().getLow()),
-        read(row.getSealed()));
+    return new Content.Inline(chunkId(row.getSealedAs()), read(row.getSealed()));
   }
 
   /// Encodes a version's content and attributes. Here, `key` is its encrypted data key rather than

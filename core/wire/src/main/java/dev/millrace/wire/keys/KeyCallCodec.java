@@ -1,7 +1,6 @@
 package dev.millrace.wire.keys;
 
 import dev.millrace.base.Check;
-import dev.millrace.base.Id128;
 import dev.millrace.base.Limits;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.ChunkId;
@@ -18,7 +17,6 @@ import dev.millrace.wire.crypto.DataKey;
 import dev.millrace.wire.crypto.KeyFingerprint;
 import dev.millrace.wire.crypto.RecoveryKey;
 import dev.millrace.wire.crypto.WorkPermit;
-import dev.millrace.wire.proto.Id;
 import dev.millrace.wire.proto.KeyMessages;
 import java.util.List;
 import java.util.Optional;
@@ -64,23 +62,6 @@ final class KeyCallCodec {
     return message.build();
   }
 
-  /// `SealRequest` is the protocol's name for a request for a task's keys. A *carried* input is a
-  /// small input whose content is sent to the worker along with the task.
-  static KeyMessages.SealRequest write(KeyCalls.TaskKeysRequest request) {
-    var message =
-        KeyMessages.SealRequest.newBuilder()
-            .setEpoch(request.epoch())
-            .setJob(ValueCodec.write(request.job().value()))
-            .setHost(ValueCodec.write(request.host().value()));
-    for (KeyCalls.CarriedInput input : request.inputs()) {
-      message.addInputs(
-          KeyMessages.CarriedInput.newBuilder()
-              .setInput(input.input())
-              .setKey(ValueCodec.write(input.key())));
-    }
-    return message.build();
-  }
-
   static KeyMessages.Claim write(KeyCalls.OutputClaim claim) {
     return KeyMessages.Claim.newBuilder()
         .setJob(ValueCodec.write(claim.job().value()))
@@ -119,17 +100,12 @@ final class KeyCallCodec {
 
   static KeyMessages.Chunks write(List<ChunkId> chunks) {
     return KeyMessages.Chunks.newBuilder()
-        .addAllChunks(chunks.stream().map(KeyCallCodec::write).toList())
+        .addAllChunks(chunks.stream().map(ValueCodec::write).toList())
         .build();
   }
 
   private static KeyMessages.Task write(TaskId task) {
     return KeyMessages.Task.newBuilder().setStage(task.stage()).setTask(task.task()).build();
-  }
-
-  /// Packs the two numbers of a chunk id into the high and low halves of a 128-bit id.
-  private static Id write(ChunkId chunk) {
-    return ValueCodec.write(new Id128(chunk.volumeNumber(), chunk.local()));
   }
 
   /// Writes the request for the page of task results that begins after the task `after`, or for the
@@ -169,14 +145,6 @@ final class KeyCallCodec {
                     named -> DataKey.of(named.getKey().toByteArray()))));
   }
 
-  static KeyCalls.TaskKeysRequest read(KeyMessages.SealRequest message) {
-    return new KeyCalls.TaskKeysRequest(
-        message.getEpoch(),
-        ValueCodec.jobId(message.getJob()),
-        ValueCodec.nodeId(message.getHost()),
-        message.getInputsList().stream().map(KeyCallCodec::read).toList());
-  }
-
   static KeyCalls.OutputClaim read(KeyMessages.Claim message) {
     return new KeyCalls.OutputClaim(
         ValueCodec.jobId(message.getJob()),
@@ -210,7 +178,7 @@ final class KeyCallCodec {
   static List<ChunkId> read(KeyMessages.Chunks message) {
     Check.that(
         message.getChunksCount() <= Limits.PAGE_ENTRIES, "%d chunks", message.getChunksCount());
-    return message.getChunksList().stream().map(KeyCallCodec::chunk).toList();
+    return message.getChunksList().stream().map(ValueCodec::chunkId).toList();
   }
 
   static Optional<TaskId> read(KeyMessages.After message) {
@@ -223,16 +191,7 @@ final class KeyCallCodec {
         : Optional.empty();
   }
 
-  private static KeyCalls.CarriedInput read(KeyMessages.CarriedInput message) {
-    return new KeyCalls.CarriedInput(message.getInput(), ValueCodec.read(message.getKey()));
-  }
-
   private static TaskId read(KeyMessages.Task message) {
     return new TaskId(message.getStage(), message.getTask());
-  }
-
-  private static ChunkId chunk(Id message) {
-    Id128 id = ValueCodec.read(message);
-    return new ChunkId(id.high(), id.low());
   }
 }

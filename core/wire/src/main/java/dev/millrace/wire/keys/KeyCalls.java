@@ -7,7 +7,6 @@ import dev.millrace.model.JobId;
 import dev.millrace.model.ListPage;
 import dev.millrace.model.ListRequest;
 import dev.millrace.model.Manifest;
-import dev.millrace.model.NodeId;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.Stored;
 import dev.millrace.model.StoredVersion;
@@ -26,6 +25,7 @@ import dev.millrace.wire.peer.Procedure;
 import dev.millrace.wire.peer.Service;
 import dev.millrace.wire.proto.Answer;
 import dev.millrace.wire.proto.KeyMessages;
+import dev.millrace.wire.proto.KeyMessages.TaskKeysRequest;
 import dev.millrace.wire.proto.ObjectRefRow;
 import dev.millrace.wire.proto.Query;
 import dev.millrace.wire.proto.WrappedKeyRow;
@@ -40,19 +40,6 @@ import java.util.Optional;
 /// Along with a task's keys, a worker gets a `WorkPermit`, which authorizes its later calls for
 /// that job. Balancers make the calls in `Service.BALANCERS`, and workers make all the others.
 public final class KeyCalls {
-  /// A small input whose content is sent to the worker along with the task.
-  ///
-  /// @param input the input's index in the job
-  /// @param key the input's data key, encrypted with a master key
-  public record CarriedInput(int input, WrappedKey key) {}
-
-  /// Requests the keys for a task, encrypted for the node that will run it.
-  ///
-  /// @param epoch the epoch of the caller's lease as the primary balancer. The leader checks it, so
-  ///   that a balancer that has been replaced gets no keys
-  /// @param host the node that runs the task
-  public record TaskKeysRequest(long epoch, JobId job, NodeId host, List<CarriedInput> inputs) {}
-
   /// The output that a worker claims a task has written, for the leader to verify.
   public record OutputClaim(JobId job, TaskId task, Manifest output) {}
 
@@ -95,10 +82,7 @@ public final class KeyCalls {
   /// Returns a task's [TaskKeys], encrypted with a [dev.millrace.wire.crypto.SessionCipher].
   public static final Procedure<TaskKeysRequest, Bytes> TASK_KEYS =
       new Procedure<>(
-          Service.BALANCERS,
-          "seal-keys",
-          Codec.of(KeyMessages.SealRequest.parser(), KeyCallCodec::write, KeyCallCodec::read),
-          Codec.BYTES);
+          Service.BALANCERS, "seal-keys", Codec.of(TaskKeysRequest.parser()), Codec.BYTES);
 
   /// Checks that the chunks in a task's claimed output were written for that task, and have the
   /// claimed lengths. Fails with ACCESS_DENIED otherwise.

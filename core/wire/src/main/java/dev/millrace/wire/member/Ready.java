@@ -8,6 +8,7 @@ import dev.millrace.wire.catalog.ValueCodec;
 import dev.millrace.wire.message.MessageType;
 import dev.millrace.wire.peer.Codec;
 import dev.millrace.wire.proto.MemberProto;
+import dev.millrace.wire.proto.MemberProto.Open;
 
 /// The message that a node sends to a master, after the master's WELCOME, to open its session.
 ///
@@ -60,21 +61,7 @@ public record Ready(
                           message.getSandboxMap()),
                       ValueCodec.read(message.getKeyId()))),
           MessageType.OPEN,
-          Codec.of(
-              MemberProto.Open.parser(),
-              open ->
-                  MemberProto.Open.newBuilder()
-                      .setUdpPort(open.udpPort())
-                      .setGeneration(open.generation())
-                      .build(),
-              message -> new Open(message.getUdpPort(), message.getGeneration())));
-
-  /// The master's response, which opens the session.
-  ///
-  /// @param udpPort the port on which the master receives heartbeats
-  /// @param generation the number of the master's current start. The session ends when the master
-  ///   restarts
-  public record Open(int udpPort, int generation) {}
+          Codec.of(Open.parser()));
 
   public Ready {
     Check.that(udpPort > 0 && udpPort <= 0xffff, "port %d", udpPort);

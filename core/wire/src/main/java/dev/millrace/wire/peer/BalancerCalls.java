@@ -9,6 +9,8 @@ import dev.millrace.model.cluster.Problem;
 import dev.millrace.model.task.ResultUpdate;
 import dev.millrace.wire.catalog.ValueCodec;
 import dev.millrace.wire.proto.BalancerMessages;
+import dev.millrace.wire.proto.BalancerMessages.LeaseRequest;
+import dev.millrace.wire.proto.BalancerMessages.LeaseResponse;
 import java.util.List;
 import java.util.Optional;
 
@@ -17,29 +19,6 @@ import java.util.Optional;
 /// leader, and the node that holds the lease is the primary. The lease's epoch increases whenever
 /// the holder changes.
 public final class BalancerCalls {
-  /// Requests or renews the primary balancer's lease.
-  ///
-  /// @param nonce a random value. A node chooses a new one when it starts and after it loses the
-  ///   lease, so that it never runs two balancers in one epoch
-  /// @param pid the caller's process id
-  /// @param holds whether the caller believes that it holds the lease
-  /// @param idle whether the caller is the primary and has no jobs
-  /// @param refusedReports the number of worker reports that the caller has rejected in its epoch
-  /// @param workerProblems problems that the primary wants `millrace health` to report
-  public record LeaseRequest(
-      long nonce,
-      long pid,
-      boolean holds,
-      boolean idle,
-      long refusedReports,
-      List<Problem> workerProblems) {}
-
-  /// The response to a lease request.
-  ///
-  /// @param epoch the epoch of the caller's lease, or 0 if it doesn't hold one
-  /// @param auxiliary whether the caller is the standby, which is next in line for the lease
-  public record LeaseResponse(long epoch, boolean auxiliary) {}
-
   /// A reader's position in a job's result, which is the concatenation of its tasks' outputs.
   ///
   /// @param task the first task whose output the reader hasn't read yet
@@ -55,38 +34,8 @@ public final class BalancerCalls {
       new Procedure<>(
           Service.BALANCERS,
           "bid",
-          Codec.of(
-              BalancerMessages.LeaseRequest.parser(),
-              request ->
-                  BalancerMessages.LeaseRequest.newBuilder()
-                      .setNonce(request.nonce())
-                      .setPid(request.pid())
-                      .setHolds(request.holds())
-                      .setIdle(request.idle())
-                      .setRefusedReports(request.refusedReports())
-                      .addAllWorkerProblems(
-                          request.workerProblems().stream()
-                              .map(BalancerCalls::writeProblem)
-                              .toList())
-                      .build(),
-              request ->
-                  new LeaseRequest(
-                      request.getNonce(),
-                      request.getPid(),
-                      request.getHolds(),
-                      request.getIdle(),
-                      request.getRefusedReports(),
-                      request.getWorkerProblemsList().stream()
-                          .map(it -> new Problem(it.getWhat(), it.getRemedy(), it.getReminder()))
-                          .toList())),
-          Codec.of(
-              BalancerMessages.LeaseResponse.parser(),
-              response ->
-                  BalancerMessages.LeaseResponse.newBuilder()
-                      .setEpoch(response.epoch())
-                      .setAuxiliary(response.auxiliary())
-                      .build(),
-              verdict -> new LeaseResponse(verdict.getEpoch(), verdict.getAuxiliary())));
+          Codec.of(LeaseRequest.parser()),
+          Codec.of(LeaseResponse.parser()));
 
   /// Returns the node that holds the lease, if any. The request is empty (`Done`). Fails with
   /// PRECONDITION_FAILED while the cluster's data format is too old to support the lease.
@@ -122,12 +71,16 @@ public final class BalancerCalls {
 
   private BalancerCalls() {}
 
-  private static BalancerMessages.WorkerProblem writeProblem(Problem problem) {
+  public static BalancerMessages.WorkerProblem writeProblem(Problem problem) {
     return BalancerMessages.WorkerProblem.newBuilder()
         .setWhat(problem.what())
         .setRemedy(problem.remedy())
         .setReminder(problem.reminder())
         .build();
+  }
+
+  public static Problem readProblem(BalancerMessages.WorkerProblem problem) {
+    return new Problem(problem.getWhat(), problem.getRemedy(), problem.getReminder());
   }
 
   private static BalancerMessages.Primary writePrimary(Optional<NodeId> primary) {

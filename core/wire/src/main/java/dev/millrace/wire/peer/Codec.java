@@ -33,6 +33,13 @@ public final class Codec<T> {
     this.reader = reader;
   }
 
+  /// Returns the codec of a generated message that is used as it is. This suits a message in which
+  /// every value is valid. Others are converted to a record that checks them, so that [#read]
+  /// rejects a damaged message before a handler sees it.
+  public static <M extends MessageLite> Codec<M> of(Parser<M> parser) {
+    return of(parser, message -> message, message -> message);
+  }
+
   /// Returns a codec that encodes a value as a Protocol Buffers message.
   public static <T, M extends MessageLite> Codec<T> of(
       Parser<M> parser, Function<T, M> toMessage, Function<M, T> toValue) {

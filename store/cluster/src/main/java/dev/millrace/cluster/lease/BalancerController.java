@@ -21,8 +21,8 @@ import dev.millrace.net.Registration;
 import dev.millrace.net.peer.Procedures;
 import dev.millrace.wire.FeatureFormat;
 import dev.millrace.wire.peer.BalancerCalls;
-import dev.millrace.wire.peer.BalancerCalls.LeaseRequest;
-import dev.millrace.wire.peer.BalancerCalls.LeaseResponse;
+import dev.millrace.wire.proto.BalancerMessages.LeaseRequest;
+import dev.millrace.wire.proto.BalancerMessages.LeaseResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -138,7 +138,7 @@ public final class BalancerController implements Registration {
     LeaseResponse response = decide(caller, request);
     // A response that grants, renews or ends a lease must not come from a deposed leader, so have a
     // quorum confirm the term first. `holds` means that the caller believes it has the lease.
-    if (request.holds() || response.epoch() != 0) {
+    if (request.getHolds() || response.getEpoch() != 0) {
       term.confirm();
     }
     return response;
@@ -152,22 +152,23 @@ public final class BalancerController implements Registration {
     if (hasLease(caller, request)) {
       if (bestCandidate.isPresent()
           && (candidates.mustReplaceHolder(bestCandidate.get(), caller)
-              || (request.idle()
+              || (request.getIdle()
                   && candidates.outranks(bestCandidate.get(), caller, view.map())))) {
         // Tell the holder to give way. Its next request carries a new nonce, which frees the lease
         // for the auxiliary.
-        return new LeaseResponse(/* epoch= */ 0, /* auxiliary= */ false);
+        return LeaseResponse.getDefaultInstance();
       }
-      return new LeaseResponse(leases.renew(Lease.BALANCER).epoch(), /* auxiliary= */ false);
+      return LeaseResponse.newBuilder().setEpoch(leases.renew(Lease.BALANCER).epoch()).build();
     }
     boolean auxiliary = bestCandidate.isPresent() && bestCandidate.get().id().equals(caller);
     if (auxiliary && primary().isEmpty() && canFence()) {
-      Holder holder = new Holder(caller, request.nonce(), request.pid(), clock.currentMillis());
+      Holder holder =
+          new Holder(caller, request.getNonce(), request.getPid(), clock.currentMillis());
       Lease granted =
           leases.assign(Lease.BALANCER, Optional.of(holder.text()), LEASE_LENGTH, epochFloor);
-      return new LeaseResponse(granted.epoch(), /* auxiliary= */ false);
+      return LeaseResponse.newBuilder().setEpoch(granted.epoch()).build();
     }
-    return new LeaseResponse(/* epoch= */ 0, auxiliary);
+    return LeaseResponse.newBuilder().setAuxiliary(auxiliary).build();
   }
 
   /// Whether the cluster's storage format supports rejecting commands from an old epoch (fencing).
@@ -191,7 +192,7 @@ public final class BalancerController implements Registration {
 
   private boolean hasLease(NodeId node, LeaseRequest request) {
     return holder()
-        .filter(holder -> holder.node().equals(node) && holder.nonce() == request.nonce())
+        .filter(holder -> holder.node().equals(node) && holder.nonce() == request.getNonce())
         .isPresent();
   }
 
@@ -211,7 +212,7 @@ public final class BalancerController implements Registration {
     boolean gaveUp =
         candidates
             .lastRequest(holder.node())
-            .filter(request -> request.nonce() != holder.nonce())
+            .filter(request -> request.getNonce() != holder.nonce())
             .isPresent();
     return !gaveUp && leases.inForce(Lease.BALANCER, heartbeats ? GRACE : Duration.ZERO);
   }
@@ -266,14 +267,14 @@ public final class BalancerController implements Registration {
         primary
             .map(Holder::node)
             .flatMap(candidates::lastRequest)
-            .map(LeaseRequest::refusedReports)
+            .map(LeaseRequest::getRefusedReports)
             .orElse(0L));
   }
 
   private synchronized Post auxiliaryPost(Member member) {
     return new Post(
         member.id(),
-        candidates.lastRequest(member.id()).orElseThrow().pid(),
+        candidates.lastRequest(member.id()).orElseThrow().getPid(),
         epoch(),
         auxiliarySinceMillis);
   }
@@ -282,7 +283,7 @@ public final class BalancerController implements Registration {
     return primary()
         .map(Holder::node)
         .flatMap(candidates::lastRequest)
-        .map(LeaseRequest::workerProblems)
+        .map(last -> last.getWorkerProblemsList().stream().map(BalancerCalls::readProblem).toList())
         .orElse(List.of());
   }
 

@@ -7,7 +7,7 @@ import dev.millrace.model.cluster.Member;
 import dev.millrace.model.cluster.Partitions;
 import dev.millrace.model.cluster.Role;
 import dev.millrace.model.cluster.Standing;
-import dev.millrace.wire.peer.BalancerCalls.LeaseRequest;
+import dev.millrace.wire.proto.BalancerMessages.LeaseRequest;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.LinkedHashMap;

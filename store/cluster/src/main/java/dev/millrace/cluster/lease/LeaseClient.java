@@ -4,8 +4,9 @@ import dev.millrace.base.Clock;
 import dev.millrace.base.IdSource;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.cluster.Problem;
-import dev.millrace.wire.peer.BalancerCalls.LeaseRequest;
-import dev.millrace.wire.peer.BalancerCalls.LeaseResponse;
+import dev.millrace.wire.peer.BalancerCalls;
+import dev.millrace.wire.proto.BalancerMessages.LeaseRequest;
+import dev.millrace.wire.proto.BalancerMessages.LeaseResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
@@ -67,17 +68,19 @@ public final class LeaseClient implements AutoCloseable {
     try {
       LeaseResponse response =
           leader.apply(
-              new LeaseRequest(
-                  nonce,
-                  ProcessHandle.current().pid(),
-                  lease != null,
-                  idle,
-                  refusedReports,
-                  workerProblems));
-      if (lease == null && response.epoch() == 0) {
-        interval = response.auxiliary() ? RENEWAL_INTERVAL : STANDBY_INTERVAL;
+              LeaseRequest.newBuilder()
+                  .setNonce(nonce)
+                  .setPid(ProcessHandle.current().pid())
+                  .setHolds(lease != null)
+                  .setIdle(idle)
+                  .setRefusedReports(refusedReports)
+                  .addAllWorkerProblems(
+                      workerProblems.stream().map(BalancerCalls::writeProblem).toList())
+                  .build());
+      if (lease == null && response.getEpoch() == 0) {
+        interval = response.getAuxiliary() ? RENEWAL_INTERVAL : STANDBY_INTERVAL;
       } else {
-        applyResponse(response.epoch(), sentNanos);
+        applyResponse(response.getEpoch(), sentNanos);
         // If the lease has just ended, send the next request at once: its new nonce frees the
         // lease.
         interval = lease == null ? Duration.ZERO : RENEWAL_INTERVAL;

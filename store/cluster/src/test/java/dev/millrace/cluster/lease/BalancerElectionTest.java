@@ -22,6 +22,8 @@ import dev.millrace.testkit.MemoryTerm;
 import dev.millrace.testkit.SettableClock;
 import dev.millrace.wire.FeatureFormat;
 import dev.millrace.wire.peer.BalancerCalls;
+import dev.millrace.wire.proto.BalancerMessages.LeaseRequest;
+import dev.millrace.wire.proto.BalancerMessages.LeaseResponse;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -64,7 +66,7 @@ final class BalancerElectionTest {
       this.leaseClient = new LeaseClient(this::send, leases::add, ids, clock);
     }
 
-    private BalancerCalls.LeaseResponse send(BalancerCalls.LeaseRequest request) {
+    private LeaseResponse send(LeaseRequest request) {
       var response =
           node.call(
               leader.member.id(), BalancerCalls.REQUEST_LEASE, request, Duration.ofMinutes(1));

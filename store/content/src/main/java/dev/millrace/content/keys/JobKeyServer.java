@@ -32,12 +32,15 @@ import dev.millrace.net.StepSnapshot;
 import dev.millrace.net.duty.Duties;
 import dev.millrace.net.duty.Duty;
 import dev.millrace.net.peer.Procedures;
+import dev.millrace.wire.catalog.ValueCodec;
 import dev.millrace.wire.crypto.MasterKeys;
 import dev.millrace.wire.crypto.RecoveryCodec;
 import dev.millrace.wire.crypto.SessionCipher;
 import dev.millrace.wire.crypto.WorkPermit;
 import dev.millrace.wire.keys.KeyCalls;
 import dev.millrace.wire.keys.TaskKeys;
+import dev.millrace.wire.proto.KeyMessages.CarriedInput;
+import dev.millrace.wire.proto.KeyMessages.TaskKeysRequest;
 import java.security.SecureRandom;
 import java.util.HashSet;
 import java.util.List;
@@ -118,7 +121,7 @@ public final class JobKeyServer implements Registration {
             procedures.serve(
                 KeyCalls.TASK_KEYS,
                 (caller, request) -> {
-                  requirePrimaryBalancer.accept(caller, request.epoch());
+                  requirePrimaryBalancer.accept(caller, request.getEpoch());
                   return encrypt(request);
                 }),
             procedures.serve(KeyCalls.VERIFY, (_, claim) -> verify(claim)),
@@ -143,10 +146,10 @@ public final class JobKeyServer implements Registration {
             procedures.serve(KeyCalls.DISCARD, this::discard));
   }
 
-  /// Returns a task's keys, encrypted so that only the worker `request.host()` can read them. They
-  /// include the data key of each input in the request, and the key for the job's output.
-  private Bytes encrypt(KeyCalls.TaskKeysRequest request) {
-    NodeId host = request.host();
+  /// Returns a task's keys, encrypted so that only the request's host can read them. They include
+  /// the data key of each input in the request, and the key for the job's output.
+  private Bytes encrypt(TaskKeysRequest request) {
+    NodeId host = ValueCodec.nodeId(request.getHost());
     SessionCipher session =
         secrets
             .sessions()
@@ -156,9 +159,9 @@ public final class JobKeyServer implements Registration {
                     ErrorCode.UNAVAILABLE,
                     "node %s: it has no session with the leading master: see 'millrace nodes'"
                         .formatted(host.brief())));
-    Job job = jobs.require(request.job());
+    Job job = jobs.require(ValueCodec.jobId(request.getJob()));
     Stream<WrappedKey> inputKeys =
-        request.inputs().stream()
+        request.getInputsList().stream()
             .gather(Gatherers.mapConcurrent(CONCURRENT_QUERIES, input -> keyOf(job, input)));
     Set<WrappedKey> wrappedKeys = new HashSet<>(inputKeys.toList());
     wrappedKeys.add(job.sessionKey());
@@ -169,11 +172,12 @@ public final class JobKeyServer implements Registration {
 
   /// Returns the data key that the balancer supplied for an input, after checking that it matches
   /// the key in the catalog.
-  private WrappedKey keyOf(Job job, KeyCalls.CarriedInput carried) {
+  private WrappedKey keyOf(Job job, CarriedInput carried) {
+    WrappedKey key = ValueCodec.read(carried.getKey());
     try {
-      if (!isSameDataKey(carried.key(), input(job, carried.input()).stored().key())) {
+      if (!isSameDataKey(key, input(job, carried.getInput()).stored().key())) {
         throw ChunkAudit.refusal(
-            "job " + job.id(), "this is not the key of input " + carried.input());
+            "job " + job.id(), "this is not the key of input " + carried.getInput());
       }
     } catch (MillraceException e) {
       // Tolerate an input whose version has been destroyed. A job keeps its inputs' chunks alive,
@@ -182,7 +186,7 @@ public final class JobKeyServer implements Registration {
         throw e;
       }
     }
-    return carried.key();
+    return key;
   }
 
   /// Whether two wrapped keys are the same data key. Their wrapped forms can differ after a master
