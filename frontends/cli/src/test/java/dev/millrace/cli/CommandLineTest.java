@@ -60,7 +60,6 @@ final class CommandLineTest {
           {"catalog", "restore", "--force"},
           {"catalog", "restore", "catalog.replaced-1"},
           {"catalog", "undo", "--force"},
-          {"restore", "bucket/key"},
           {"get", "bucket/key", "-o"},
           {"rm", "bucket/key", "--versions"},
           {"get", "/key"}

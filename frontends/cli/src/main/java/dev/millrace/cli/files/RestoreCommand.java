@@ -15,8 +15,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/// `millrace restore` makes earlier versions of files current again. It restores one version, all
-/// deleted files in a folder, or a folder's state at a given time.
+/// `millrace restore` makes earlier versions of files current again. It restores one version, a
+/// deleted file or folder, or a folder's state at a given time.
 public final class RestoreCommand implements Command {
   @Override
   public void define(Syntax syntax) {
@@ -56,9 +56,7 @@ public final class RestoreCommand implements Command {
     if (!options.recursive() && name.folder()) {
       throw new UsageException(name + " is a folder: add --recursive");
     }
-    if (!options.recursive() && at.isEmpty()) {
-      throw new UsageException("no version given: add --version ID");
-    }
+
     if (arguments.flag("--delete") && at.isEmpty()) {
       throw new UsageException("--delete requires a time to restore to: add --at TIME");
     }
@@ -70,6 +68,9 @@ public final class RestoreCommand implements Command {
     var restore =
         new FolderRestore(
             session, selected, arguments.flag("--delete"), arguments.flag("--dry-run"));
+    if (selected.selection().single() && at.isEmpty()) {
+      requireDeleted(selected, session);
+    }
     if (by.isPresent()) {
       restore.undo(by.get(), at.orElseThrow());
     } else {
@@ -77,6 +78,14 @@ public final class RestoreCommand implements Command {
     }
     if (!arguments.flag("--dry-run")) {
       new AffectedLinksAndAnalyses(session, name, options.recursive()).resumeLinks();
+    }
+  }
+
+  /// Without a version or time, only a deleted file has an obvious state to return to.
+  private static void requireDeleted(SelectedObjects file, Session session) {
+    Listed newest = file.listOrFail(session.files()).next();
+    if (!newest.deleteMarker()) {
+      throw new UsageException(file + " isn't deleted: add --version ID or --at TIME");
     }
   }
 

@@ -48,6 +48,14 @@ final class RestoreTest {
   }
 
   @Test
+  void aSingleFileNeedsNoVersionIfItIsDeleted() {
+    assertThat(shell.run("restore", "lab/d/deleted").out()).isEqualTo("restored 1 object\n");
+    assertThat(shell.keys("lab")).containsExactly("d/changed", "d/deleted", "d/new", "d/same");
+    assertThat(shell.run("restore", "lab/d/changed").err()).contains("isn't deleted", "--version");
+    assertThat(shell.run("restore", "lab/d").err()).contains("--recursive");
+  }
+
+  @Test
   void withATimeEachObjectIsAsItWasAndNewerOnesStay() {
     Outcome outcome = shell.run("restore", "-r", "lab/d/", "--at", then.toString());
     assertThat(outcome.out()).isEqualTo("restored 2 objects\n");
