@@ -76,6 +76,26 @@ def test_short_calls_share_runs_and_come_back_in_order(mr: millrace.Client) -> N
         executor.submit(add, 1, 2)
 
 
+def test_only_the_calls_of_a_chunk_share_a_process(mr: millrace.Client, place: str, tmp_path: Path) -> None:
+    seen = list[int]()
+
+    def count(index: int, text: Path) -> tuple[int, int, str]:
+        seen.append(1 // (index - 24))
+        return index, len(seen), text.read_text()
+
+    (tmp_path / "a").write_text("stored")
+    mr.put(tmp_path / "a", place)
+    texts = [millrace.StoredPath(f"{place}a")] * 30
+    with mr.executor() as executor:
+        expected = [(index, index % 10 + 1, "stored") for index in range(23)]
+        assert list(executor.map(count, range(23), texts, chunksize=10)) == expected
+        executor.map(count, range(23), texts, chunksize=10, keep=True)
+        assert list(mr.maps()[-1].results()) == expected
+        with pytest.raises(ZeroDivisionError) as caught:
+            list(executor.map(count, range(30), texts, chunksize=10))
+        assert "in the chunk at index 20" in "".join(vars(caught.value)["__notes__"])
+
+
 def test_exceptions_come_back_with_their_tracebacks_and_nothing_is_reused(mr: millrace.Client) -> None:
     def divide(*, by: int) -> float:
         return 1 / by

@@ -22,7 +22,7 @@ import pytest
 from fsspec.tests import abstract
 
 import millrace
-from support import Account, fails, put_environment
+from support import Account, Relay, fails, put_environment
 
 pytestmark = pytest.mark.usefixtures("mr")
 
@@ -91,6 +91,16 @@ def test_the_file_system_loses_no_file(place: str) -> None:
     fs.mv(f"{place}d", f"{place}d/in", recursive=True)
     assert [f"mr://{name}" for name in fs.find(place)] == [f"{place}d/in/a", f"{place}d/in/e/a"]
     assert fs.cat_file(f"{place}d/in/a", 1, 3) == b"12"
+
+
+def test_a_range_is_fetched_without_reading_ahead(relay: Relay, place: str) -> None:
+    content = os.urandom(1 << 20)
+    fs = fsspec.filesystem("mr")
+    fs.pipe(f"{place}a", content)
+    before = relay.passed["down"]
+    for start, end in (5000, 9096), (-10, None), (100, -1048000), (7, 7), (len(content) - 1, len(content) + 5):
+        assert fs.cat_file(f"{place}a", start, end) == content[start:end]
+    assert 4096 < relay.passed["down"] - before < 20_000
 
 
 def test_a_pickle_works_in_other_processes_but_has_no_token(mr: millrace.Client, account: Account, place: str) -> None:

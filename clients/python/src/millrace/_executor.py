@@ -2,6 +2,7 @@
 
 import concurrent.futures
 import contextlib
+import itertools
 import time
 from collections.abc import Callable, Iterable, Iterator
 from typing import Any
@@ -21,7 +22,7 @@ from ._stored_map import StoredMap
 class Executor(concurrent.futures.Executor):
     """Runs Python functions in the sandboxes of the workers. Get one from `Client.executor`. Threads may share it.
 
-    Each call has a process of its own, and sees nothing that others wrote. No result is reused. A call may begin
+    By default, each call has its own process, and sees nothing that others wrote. No result is reused. A call may begin
     more than once: when its worker fails, or when it takes much longer than the calls before it.
     """
 
@@ -52,28 +53,36 @@ class Executor(concurrent.futures.Executor):
         chunksize: int = 1,
         keep: bool = False,
     ) -> Iterator[Any]:
-        """The results in the order of the values. `chunksize` is ignored, because calls are packed by their time.
+        """The results in the order of the values.
+
+        With `chunksize`, that many calls share a process and its limits, and fail together. An executor with `output`
+        ignores it, because one call's files could replace another's.
 
         With `keep`, no interrupt, timeout or shutdown cancels the map, and a shutdown waits only until the server
         has all its jobs. `Client.maps` has it until all its results were read.
         """
         self._require_open()
+        if chunksize < 1:
+            raise ValueError("chunksize must be >= 1")
         deadline, store = _deadline(timeout), self._scheduler.store
-        arguments = ((args, dict[str, object]()) for args in zip(*iterables, strict=False))
-        function, calls = _calls.prepare(store.http, fn, arguments, set())
+        chunksize = 1 if "output" in self._scheduler.settings else chunksize
+        values: Iterator[tuple[Any, ...]] = zip(*iterables, strict=False)
+        if chunksize > 1:
+            fn, values = _for_each(fn), _chunks(values, chunksize)
+        function, calls = _calls.prepare(store.http, fn, ((args, dict[str, object]()) for args in values), set())
         # A call whose file is missing has failed already, and is the last one.
         del calls[next((index + 1 for index, call in enumerate(calls) if call.future.done()), len(calls)) :]
         if not calls or calls[0].future.done():
-            return _results(calls, deadline, None)
+            return _results(calls, chunksize, deadline, None)
         batch = Batch.of(function.modules, calls)
         try:
-            stored = StoredMap.create(store, function.name, batch, self._scheduler.settings)
+            stored = StoredMap.create(store, function.name, batch, chunksize, self._scheduler.settings)
         except BaseException:
             with contextlib.suppress(MillraceError):
                 store.sweep()
             raise
         self._scheduler.map(function, batch, stored, keep)
-        return _results(calls, deadline, stored if keep else None)
+        return _results(calls, chunksize, deadline, stored if keep else None)
 
     def shutdown(self, wait: bool = True, *, cancel_futures: bool = False) -> None:
         """`cancel_futures` cancels all maps and waiting calls. Without `wait`, it also stops the calls that run."""
@@ -113,7 +122,7 @@ class Map:
         deadline, (batch, jobs) = _deadline(timeout), self._stored.load()
         scheduler = Scheduler(self._stored.store, self._stored.description["settings"])
         scheduler.map(_calls.Function(self.function, 0, Modules(None, (), ())), batch, self._stored, True, jobs)
-        return _results(batch.calls, deadline, self._stored)
+        return _results(batch.calls, self._stored.description.get("chunksize", 1), deadline, self._stored)
 
     def cancel(self) -> None:
         """Stops it, and removes its results."""
@@ -135,13 +144,29 @@ def _deadline(timeout: float | None) -> float | None:
     return None if timeout is None else time.monotonic() + timeout
 
 
-def _results(calls: list[Call], deadline: float | None, kept: StoredMap | None) -> Iterator[Any]:
+def _chunks(values: Iterator[tuple[Any, ...]], size: int) -> Iterator[tuple[Any, ...]]:
+    while chunk := tuple(itertools.islice(values, size)):
+        yield chunk
+
+
+def _for_each(fn: Callable[..., Any]) -> Callable[..., list[Any]]:
+    """A nested function is pickled by value, so the workers don't need this package."""
+
+    def run(*chunk: tuple[Any, ...]) -> list[Any]:
+        return [fn(*args) for args in chunk]
+
+    run.__qualname__ = getattr(fn, "__qualname__", type(fn).__qualname__)
+    return run
+
+
+def _results(calls: list[Call], chunksize: int, deadline: float | None, kept: StoredMap | None) -> Iterator[Any]:
     try:
         for index, call in enumerate(calls):
             error = call.future.exception(None if deadline is None else deadline - time.monotonic())
             if error is not None:
-                _calls.add_note(error, f"Raised by {call.label}, at index {index} of the map.")
-            yield call.future.result().pop()
+                where = f"at index {index}" if chunksize == 1 else f"in the chunk at index {index * chunksize}"
+                _calls.add_note(error, f"Raised by {call.label}, {where} of the map.")
+            yield from call.future.result().pop() if chunksize > 1 else [call.future.result().pop()]
     finally:
         for call in () if kept else reversed(calls):
             call.future.cancel()

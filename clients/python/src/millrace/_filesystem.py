@@ -120,6 +120,10 @@ class FileSystem(AbstractFileSystem):  # type: ignore[misc]
         sources, targets = self._literal_pairs(rpath, lpath, LocalFileSystem(), recursive, maxdepth)
         super().get(sources, targets, recursive, Callback.as_callback(callback), maxdepth, **options)
 
+    def cat_file(self, path: str, start: int | None = None, end: int | None = None, **options: Any) -> Any:
+        """Fetches only the range. An open file would read several megabytes ahead."""
+        return super().cat_file(path, start, end, **{"cache_type": "none"} | options)
+
     @os_errors()
     def modified(self, path: str) -> datetime.datetime | None:
         return _files.stat(self._http, self._name(path)).stored

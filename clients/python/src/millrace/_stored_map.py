@@ -14,8 +14,9 @@ from ._http import patiently
 from ._names import Name
 from ._payloads import GONE, Payload, Store
 
-# Version 0.5 of this package can't read our batches. It refuses a map whose Python version has this suffix.
+# The suffixes of a map's Python version. A package that doesn't know one refuses the map, instead of misreading it.
 _FORMAT = " with millrace 0.6"
+_CHUNKED_FORMAT = " with millrace 0.9"
 
 
 class StoredMap:
@@ -28,14 +29,17 @@ class StoredMap:
         self.id = Name.parse(entry.name).last
 
     @classmethod
-    def create(cls, store: Store, function: str, batch: Batch, settings: Mapping[str, Any]) -> "StoredMap":
+    def create(
+        cls, store: Store, function: str, batch: Batch, chunksize: int, settings: Mapping[str, Any]
+    ) -> "StoredMap":
         payloads = {*batch.shipped.values(), *(one for call in batch.calls for one in call.payloads)}
         errors = (call.future.exception() for call in batch.calls if call.future.done())
         description = {
             "function": function,
             "calls": len(batch.calls),
             "refused": next((str(error) for error in errors), None),
-            "python": _calls._VERSION + _FORMAT,
+            "chunksize": chunksize,
+            "python": _calls._VERSION + (_CHUNKED_FORMAT if chunksize > 1 else _FORMAT),
             "settings": settings,
             "shipped": {name: one.digest for name, one in batch.shipped.items()},
             "payloads": [one.digest for one in payloads],
@@ -55,7 +59,8 @@ class StoredMap:
 
     def load(self) -> tuple[Batch, list[CallJob]]:
         """Its calls, and the jobs that have results or still run, oldest first."""
-        if (version := self.description["python"]).removesuffix(_FORMAT) != _calls._VERSION:
+        version = self.description["python"]
+        if version.removesuffix(_FORMAT).removesuffix(_CHUNKED_FORMAT) != _calls._VERSION:
             raise MillraceError("PRECONDITION_FAILED", f"map {self.id}: Python {version} started it: use that version")
         shipped = {name: Payload(digest) for name, digest in self.description["shipped"].items()}
         if "output" in self.description["settings"]:  # The runner of version 0.6 could store incomplete files.
