@@ -78,7 +78,7 @@ final class AlignmentRecipeTest {
   }
 
   private static List<String> recipe() throws IOException {
-    String page = Files.readString(Path.of("../../docs/programs.md"));
+    String page = Files.readString(Path.of("../../docs/jobs.md"));
     int begin = page.indexOf(HEADING);
     return Pattern.compile("(?s)```sh\n(.*?)```")
         .matcher(page.substring(begin).split("\n#", 2)[0])

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("needs:python3")
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 final class WorkflowsTest {
-  private static final String PAGE = "docs/workflow-step.md";
+  private static final String PAGE = "docs/examples/workflows/README.md";
 
   @TempDir Path folder;
 
