@@ -3,6 +3,7 @@ package dev.millrace.system.machine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.system.manual.PageCommands;
+import dev.millrace.system.manual.Tutorial;
 import dev.millrace.system.process.Cli;
 import dev.millrace.system.s3.MinioServer;
 import java.io.BufferedReader;
@@ -151,21 +152,17 @@ final class PackageTest {
 
   private void followTutorials(Cli cli) throws Exception {
     succeed(cli, FOR_READER);
-    // WorkflowsTest follows the pipeline tutorial, which needs an engine, an image and FUSE.
-    List<String> pages =
-        succeed(cli, "cd reader && ls docs/start-*.md | grep -v pipeline").out().lines().toList();
-    assertThat(pages).hasSizeGreaterThanOrEqualTo(3);
     try (var minio = new MinioServer(temp)) {
-      for (String page : pages) {
+      for (Tutorial tutorial : Tutorial.values()) {
         Path folder = Files.createTempDirectory(temp, "page");
         try (var reader = new PageCommands(folder, temp.resolve("reader"))) {
           Map<String, String> variables = new HashMap<>(minio.tutorialVariables());
-          if (page.endsWith("start-script.md")) {
+          if (tutorial == Tutorial.QUICK_START) {
             variables.put("AS_ROOT", "yes"); // The sandbox needs a control group of its user.
           } else {
             succeed(cli, "chown -hR --reference=own " + folder.getFileName());
           }
-          reader.follow(page, variables);
+          tutorial.follow(reader, variables);
         }
       }
     }

@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -42,8 +43,12 @@ public final class PageCommands implements AutoCloseable {
   ///
   /// @param page its path in the repository
   static List<String> blocks(String page, String language) throws IOException {
+    return blocksIn(Files.readString(ROOT.resolve(page)), language);
+  }
+
+  private static List<String> blocksIn(String text, String language) {
     return Pattern.compile("(?ms)^```" + language + "\n(.*?)^```$")
-        .matcher(Files.readString(ROOT.resolve(page)))
+        .matcher(text)
         .results()
         .map(block -> block.group(1))
         .toList();
@@ -54,12 +59,32 @@ public final class PageCommands implements AutoCloseable {
   /// text.
   public void follow(String page, Map<String, String> variables)
       throws IOException, InterruptedException {
-    String printed = run(String.join("", blocks(page, "sh")), variables);
-    List<String> shown = blocks(page, "text").stream().flatMap(String::lines).toList();
+    follow(page, List.of(), variables);
+  }
+
+  /// Follows only the sections with these headings, or the whole page if there are none.
+  void follow(String page, List<String> headings, Map<String, String> variables)
+      throws IOException, InterruptedException {
+    String whole = Files.readString(ROOT.resolve(page));
+    String text =
+        headings.isEmpty()
+            ? whole
+            : headings.stream().map(heading -> section(whole, heading)).collect(joining());
+    String printed = run(String.join("", blocksIn(text, "sh")), variables);
+    List<String> shown = blocksIn(text, "text").stream().flatMap(String::lines).toList();
     assertThat(shown).as("the output that %s shows", page).isNotEmpty();
     assertThat(printed)
         .containsPattern(
             shown.stream().map(PageCommands::pattern).collect(joining("(?s:.*)", "", END)));
+  }
+
+  /// The text between a subheading and the next one.
+  private static String section(String text, String heading) {
+    Matcher section =
+        Pattern.compile("(?ms)^##+ " + Pattern.quote(heading) + "\n(.*?)(?=^##+ |\\z)")
+            .matcher(text);
+    assertThat(section.find()).as("the page has the heading '%s'", heading).isTrue();
+    return section.group(1);
   }
 
   private static String pattern(String line) {

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -17,9 +18,6 @@ import org.junit.jupiter.api.io.TempDir;
 /// The commands of the README and the tutorials. It also checks the manual's index.
 final class TutorialsTest {
   private static final String LOG = "docs/examples/samples/server.log";
-
-  /// A page that has at most this many lines only says where its subject has moved.
-  private static final int POINTER_LINES = 3;
 
   @TempDir Path folder;
 
@@ -34,10 +32,27 @@ final class TutorialsTest {
   }
 
   @Test
+  void theChartOfTheReadmeShowsRowsOfTheBenchmarks() throws Exception {
+    List<String> times =
+        Pattern.compile(">([0-9.]+ s)<")
+            .matcher(Files.readString(Path.of("../../docs/images/pipelines.svg")))
+            .results()
+            .map(label -> label.group(1))
+            .toList();
+    assertThat(times).isNotEmpty();
+    String benchmarks = Files.readString(Path.of("../../docs/benchmarks.md"));
+    // The chart has Millrace, parallel and bash in that order, and the table has bash second.
+    for (int i = 0; i < times.size(); i += 3) {
+      assertThat(benchmarks)
+          .contains("| %s | %s | %s |".formatted(times.get(i), times.get(i + 2), times.get(i + 1)));
+    }
+  }
+
+  @Test
   @Tag("needs:zstd")
   void aFileIsCompressedAndShared() throws Exception {
     try (PageCommands reader = new PageCommands(folder)) {
-      reader.follow("docs/start-compress.md", Map.of());
+      Tutorial.STORE_AND_SHARE.follow(reader, Map.of());
       assertThat(reader.run("zstd -dc received.zst", Map.of()))
           .isEqualTo(Files.readString(folder.resolve(LOG)));
     }
@@ -46,7 +61,7 @@ final class TutorialsTest {
   @Test
   void aFolderOfRecordingsIsAnalysed() throws Exception {
     try (PageCommands reader = new PageCommands(folder)) {
-      reader.follow("docs/start-analyse.md", Map.of());
+      Tutorial.ANALYSIS.follow(reader, Map.of());
       assertThat(Files.readAllLines(folder.resolve("results/bed-1/cleaned.csv"))).hasSize(1 + 120);
     }
   }
@@ -57,7 +72,17 @@ final class TutorialsTest {
   @Tag("needs:python3")
   void theTutorialsWithoutMinioFollowEachOtherInOneHome() throws Exception {
     try (PageCommands reader = new PageCommands(folder)) {
-      follow(reader, Map.of(), "compress", "script", "analyse");
+      follow(reader, Map.of(), Tutorial.QUICK_START, Tutorial.ANALYSIS);
+      reader.run(
+          """
+          ./millrace put docs/examples/scripts/resting.py lab/scripts/
+          ./millrace analyse mr://lab/raw/ -o figures \\
+            --answer algorithm.script=mr://lab/scripts/resting.py
+          """,
+          Map.of());
+      assertThat(Files.readAllLines(folder.resolve("figures/cohort.csv")).getFirst())
+          .contains("script:resting_hr_unit", "script:resting_hr_value")
+          .contains("script:rise_unit", "script:rise_value");
       assertThat(folder.resolve("figures/cohort.csv"))
           .content()
           .containsOnlyOnce("the lab's script reports: HR rises");
@@ -74,17 +99,22 @@ final class TutorialsTest {
   void allTutorialsFollowEachOtherInOneHome() throws Exception {
     try (var minio = new MinioServer(folder);
         PageCommands reader = new PageCommands(folder)) {
-      follow(reader, minio.tutorialVariables(), "compress", "script", "analyse", "minio");
+      follow(
+          reader,
+          minio.tutorialVariables(),
+          Tutorial.QUICK_START,
+          Tutorial.ANALYSIS,
+          Tutorial.MINIO);
       assertThat(folder.resolve("copy/bed-3.csv"))
           .hasSameBinaryContentAs(folder.resolve("docs/examples/samples/recordings/bed-3.csv"));
     }
   }
 
-  private static void follow(PageCommands reader, Map<String, String> variables, String... names)
-      throws Exception {
-    for (String name : names) {
-      reader.follow("docs/start-" + name + ".md", variables);
-      assertThat(reader.nodeRuns()).as("a node runs after the tutorial '%s'", name).isFalse();
+  private static void follow(
+      PageCommands reader, Map<String, String> variables, Tutorial... tutorials) throws Exception {
+    for (Tutorial tutorial : tutorials) {
+      tutorial.follow(reader, variables);
+      assertThat(reader.nodeRuns()).as("a node runs after the tutorial %s", tutorial).isFalse();
     }
   }
 
@@ -96,9 +126,7 @@ final class TutorialsTest {
       List<String> links = new ArrayList<>();
       try (var pages = Files.newDirectoryStream(docs.resolve(part), "[a-z]*.md")) {
         for (Path page : pages) {
-          if (Files.readAllLines(page).size() > POINTER_LINES) {
-            links.add("](" + part + page.getFileName() + ")");
-          }
+          links.add("](" + part + page.getFileName() + ")");
         }
       }
       assertThat(index).contains(links);

@@ -48,7 +48,7 @@ public final class MinioServer implements AutoCloseable {
     return "http://" + address;
   }
 
-  /// The environment that `docs/start-minio.md` asks for, with the AWS CLI on the `PATH`.
+  /// The environment that the trial run in `docs/s3.md` asks for, with the AWS CLI on the `PATH`.
   public Map<String, String> tutorialVariables() throws Exception {
     return Map.of(
         "MINIO",
