@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# nginx.sh PORT: puts nginx before AWS_ENDPOINT_URL, with its defaults and then with the block in https.md.
+# nginx.sh PORT: puts nginx before AWS_ENDPOINT_URL, with its defaults and then with the block in operations.md.
 
 # shellcheck source=testing/s3-clients/story.sh
 . "$STORIES/story.sh"
@@ -38,7 +38,7 @@ refusals_arrive
 kill "$nginx"
 wait "$nginx"
 
-start_nginx "$(sed -n "/^...nginx$/,/^}/{/nginx$/d; s|http://127.0.0.1:9001|$AWS_ENDPOINT_URL|; p}" "$STORIES/../../docs/https.md")"
+start_nginx "$(sed -n "/^...nginx$/,/^}/{/nginx$/d; s|http://127.0.0.1:9001|$AWS_ENDPOINT_URL|; p}" "$STORIES/../../docs/operations.md")"
 refusals_arrive
 signed -T large -H 'x-amz-meta-bed_number: 3' -H 'x-amz-meta-file.kind: ecg' "$proxy/anna/proxied"
 signed -D headers "$proxy/anna/proxied" | cmp - large
