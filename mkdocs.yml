@@ -1,4 +1,4 @@
-# Builds the manual as a website: see "The manual as a website" in docs/design/testing.md.
+# Builds the manual as a website. Run it with testing/manual/run.
 site_name: Millrace
 site_dir: target/manual
 strict: true
