@@ -24,10 +24,10 @@ final class WebsiteTest {
                     + " \"${MILLRACE%/*}\"/testing/manual/run build --site-dir \"$PWD/site\"");
 
     assertThat(built.status()).as(built.err()).isZero();
-    assertThat(temp.resolve("site/upgrade.html"))
+    assertThat(temp.resolve("site/index.html"))
         .content()
         .contains("href=\"backup.html\" class=\"md-nav__link\"")
-        .contains("href=\"https://example.org/millrace/blob/HEAD/CHANGELOG.md");
+        .contains("href=\"https://example.org/millrace/blob/HEAD/ARCHITECTURE.md");
     assertThat(temp.resolve("site/search/search_index.json"))
         .content()
         .contains("upgrade.html#rolling-back");
