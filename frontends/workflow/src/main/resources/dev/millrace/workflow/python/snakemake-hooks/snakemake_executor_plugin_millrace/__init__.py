@@ -31,6 +31,10 @@ class Executor(RemoteExecutor):  # type: ignore[misc]  # Snakemake isn't install
     def get_job_exec_prefix(self, job: Any) -> str:
         return f"cd {shlex.quote(str(self.workflow.workdir_init))}"
 
+    def get_envvar_declarations(self) -> str:
+        # Without variables, early versions return a bare `export`, which prints the step's secrets.
+        return str(super().get_envvar_declarations()) if self.envvars() else ""
+
     def run_job(self, job: Any) -> None:
         script = self.get_jobscript(job)
         description.write(self, job, script)
