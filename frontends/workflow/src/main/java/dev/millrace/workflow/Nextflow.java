@@ -109,7 +109,8 @@ final class Nextflow implements Engine {
   /// - `resourceLimits` reduces a task's request to the size of the largest worker. Without it,
   ///   Nextflow would refuse a task that asks for more than the whole cluster. A task that fits the
   ///   cluster but no single worker would start, and try to use memory that it doesn't get.
-  /// - The image caches are replaced, because a pipeline's own setting overrides the variables.
+  /// - The image caches are replaced, because a pipeline's own setting overrides the variables. An
+  ///   image library must exist beforehand, so it is the stand-ins' folder, which has no images.
   /// - `scratch` is turned off, because it would be a folder on this PC. This needs a `withName`
   ///   selector, since only a selector overrides a process's own setting.
   private static String config(RunContext run, Path imageCache) {
@@ -117,8 +118,10 @@ final class Nextflow implements Engine {
         """
         poolSize = %d
         docker.sudo = false
-        singularity { cacheDir = '%s'; libraryDir = '%<s' }
-        apptainer { cacheDir = '%<s'; libraryDir = '%<s' }
+        singularity.cacheDir = '%s'
+        apptainer.cacheDir = '%<s'
+        singularity.libraryDir = '%s'
+        apptainer.libraryDir = '%<s'
         process {
           resourceLimits = [cpus: %d, memory: '%d MB']
           withName: '.*' { scratch = false }
@@ -127,6 +130,7 @@ final class Nextflow implements Engine {
             .formatted(
                 run.cores() + 1,
                 imageCache,
+                run.standIns().folder(),
                 run.largestCores(),
                 run.settings().cluster().largest().memoryBytes() / ByteUnits.MIB);
     Optional<String> containers =

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("optimized")
 @Tag("needs:busybox")
 @Tag("needs:fuse")
+@Tag("needs:procps")
 @Tag("needs:sandbox")
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -41,6 +42,7 @@ final class StandInsTest {
   private static final String IN_TERMINAL =
       "import os, pty, sys; sys.exit(os.waitstatus_to_exitcode(pty.spawn(sys.argv[1:])))";
   private static final int CTRL_C = 3;
+  private static final Path WORKFLOWS = Path.of("../workflows").toAbsolutePath().normalize();
 
   private Path work;
   private UpNode node;
@@ -499,6 +501,44 @@ final class StandInsTest {
         .doesNotContain("that links still need");
     assertThat(work.resolve("out/a b")).content().isEqualTo("1\n");
     assertThat(work.resolve("out/dir/c")).content().isEqualTo("2\n");
+  }
+
+  /// Runs a script while the image `bash` is stored. Other tests expect only `busybox`.
+  private Cli.Result withBashImage(Map<String, String> variables, String folder, String script)
+      throws Exception {
+    ok(
+        pc.shell(
+            WORKFLOWS
+                + "/make-image bash.tar && $MILLRACE environments add bash bash.tar --reference bash"));
+    Cli.Result result = pc.run(variables, words(folder, script));
+    ok(pc.run("environments", "rm", "bash"));
+    return result;
+  }
+
+  @Test
+  @Tag("fetch:nextflow")
+  @Tag("needs:debian-java")
+  void nextflowRunsWithSingularityInANewFolder() throws Exception {
+    String script =
+        """
+        cat > main.nf << END
+        process one {
+          output: stdout
+          script: 'echo from the step'
+        }
+        workflow { one().view() }
+        END
+        nextflow run main.nf -ansi-log false -with-singularity docker://bash
+        """;
+    Map<String, String> variables = new HashMap<>(variables());
+    variables.put("PATH", WORKFLOWS + ":" + OutsideTools.offlinePath());
+    variables.put("NXF_HOME", work + "/nextflow");
+    variables.put("NEXTFLOW_LIBRARIES", OutsideTools.classPath("nextflow"));
+
+    Cli.Result result = withBashImage(variables, "first-pull", script);
+
+    assertThat(ok(result)).contains("from the step");
+    assertThat(result.err()).contains("1 step ran on the cluster");
   }
 
   @Test
