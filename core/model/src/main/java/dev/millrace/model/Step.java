@@ -51,7 +51,7 @@ public record Step(
   /// server replaces it with the share of a worker's memory that corresponds to the step's cores.
   public static final long ANY_MEMORY = 1L << 50;
 
-  /// The variable with which Millrace's Snakemake hooks ask the worker to record the paths that the
+  /// The variable with which `millrace workflow` asks the worker to record the paths that the
   /// command doesn't find. Its value lists further top-level folders to watch, separated by colons.
   public static final String WATCH_VARIABLE = "MILLRACE_WATCHED_FOLDERS";
 

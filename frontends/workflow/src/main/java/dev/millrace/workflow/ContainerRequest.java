@@ -11,6 +11,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /// A container that a workflow engine, such as Nextflow, asked to run. It has the same form whether
 /// the engine called Docker, Podman or Singularity. `DockerRun` or `SingularityCommands` fills in
@@ -31,7 +33,7 @@ final class ContainerRequest {
   /// The image, or empty for a step that uses the worker's system programs.
   Optional<String> image;
 
-  final List<String> arguments;
+  List<String> arguments;
   final Map<String, String> variables = new LinkedHashMap<>();
 
   /// The variables that apply unless the image, the run or `variables` set them.
@@ -78,6 +80,9 @@ final class ContainerRequest {
   /// Receives the step's job when it has ended, before the engine learns of that.
   Consumer<JobInfo> onEnd = _ -> {};
 
+  /// Once the step's changes are visible, gives a reason why it must not count as a success.
+  Supplier<Optional<String>> objection = Optional::empty;
+
   /// The step's job, which [StepRunner] sets when it has ended.
   Optional<JobInfo> endedJob = Optional.empty();
 
@@ -122,6 +127,15 @@ final class ContainerRequest {
     return line.codePointCount(0, line.length()) <= MAX_NAME_CHARS
         ? line
         : line.substring(0, line.offsetByCodePoints(0, MAX_NAME_CHARS - 1)) + "…";
+  }
+
+  /// Runs the command through another one. The image's own entry point stays in front.
+  void prefixCommand(List<String> words) {
+    if (entrypoint.isPresent()) {
+      entrypoint = Optional.of(Stream.concat(words.stream(), entrypoint.get().stream()).toList());
+    } else {
+      arguments = Stream.concat(words.stream(), arguments.stream()).toList();
+    }
   }
 
   void replaceVolumes(Function<Volume, List<Volume>> replacement) {

@@ -166,7 +166,9 @@ final class Nextflow implements Engine {
     });
     if (folder.contains(taskFolder)) {
       List<Path> binFolders = task.map(Task::binFolders).orElse(List.of());
+      List<Volume> requested = List.copyOf(request.volumes);
       request.replaceVolumes(volume -> narrow(volume, taskFolder, binFolders));
+      UndeclaredFiles.watch(request, requested, folder, taskFolder);
     }
   }
 

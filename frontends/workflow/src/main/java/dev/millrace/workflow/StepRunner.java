@@ -287,7 +287,7 @@ final class StepRunner {
       deliver(id, job.stepResult().get(), outputFile.get(), call);
     }
     if (job.state() == JobState.SUCCEEDED) {
-      return job.stepResult().orElseThrow().exitStatus();
+      return checkedStatus(job.stepResult().orElseThrow().exitStatus(), request);
     }
     if (job.state() == JobState.CANCELLED && container.stopRequest().isDone()) {
       return container.stopRequest().join();
@@ -295,6 +295,20 @@ final class StepRunner {
     throw new MillraceException(
         job.state() == JobState.CANCELLED ? ErrorCode.CANCELLED : ErrorCode.JOB_FAILED,
         job.failure().orElse("job " + id + ": it was cancelled: run it again"));
+  }
+
+  /// Applies the request's objection. A failed step keeps its status, which may cause a retry.
+  private int checkedStatus(int status, ContainerRequest request) {
+    Optional<String> objection =
+        request
+            .objection
+            .get()
+            .map(it -> "the step '%s' failed: %s".formatted(request.stepName(), it));
+    objection.ifPresent(feedback::notice);
+    if (objection.isPresent() && status == 0) {
+      throw new MillraceException(ErrorCode.JOB_FAILED, objection.get());
+    }
+    return status;
   }
 
   /// Makes a step's changes visible in the mount. A key that isn't below the mounted folder is

@@ -515,6 +515,31 @@ final class StandInsTest {
     return result;
   }
 
+  /// Like Nextflow, the script links the inputs into the task's folder, and binds the folder above.
+  @Test
+  void aNextflowTaskFailsIfItMissesAFileBesideItsInput() throws Exception {
+    String script =
+        """
+        ref=$LOCAL/ref; mkdir "$ref" task; echo acgt | tee "$ref/g.fa" "$ref/g.fa.alt" > "$LOCAL/.hidden"
+        ln -s "$ref/g.fa" task/
+        task() {
+          docker run -e "NXF_TASK_WORKDIR=$PWD/task" -v "$LOCAL:$LOCAL" -w "$PWD/task" --entrypoint= bash \\
+            /bin/bash -c "$1" || echo "$?"
+        }
+        task "cat g.fa; [ -e $ref/g.fa.fai ] || [ -e $LOCAL/.hidden ] || echo neither"
+        task "[ -e $ref/g.fa.alt ] || true"
+        task ": $ref/*"
+        task "[ -e $ref/g.fa.alt ] || exit 3"
+        ln -s "$ref/g.fa.alt" task/; task "cat $ref/*"
+        """;
+
+    Cli.Result result = withBashImage(variables(), "undeclared", script);
+
+    assertThat(ok(result)).isEqualTo("acgt\nneither\n125\n125\n3\nacgt\nacgt\n");
+    assertThat(result.err())
+        .contains("uses " + work + "/ref/g.fa.alt, ", "uses " + work + "/ref, ", "'path' input");
+  }
+
   @Test
   @Tag("fetch:nextflow")
   @Tag("needs:debian-java")

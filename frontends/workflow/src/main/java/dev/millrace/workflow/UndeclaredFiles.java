@@ -1,0 +1,119 @@
+package dev.millrace.workflow;
+
+import dev.millrace.model.Step;
+import dev.millrace.workflow.ContainerRequest.Volume;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/// Fails a Nextflow task that has looked for a file of this PC which Docker would have shown it.
+///
+/// Docker mounts the whole folder around an input, but a step gets only the input. A tool that
+/// doesn't find `genome.fa.alt` beside `genome.fa` may still succeed, with another result. So the
+/// worker records the failed lookups, and the step saves that report in the task's folder. A worker
+/// without FUSE reports none. See decision 283.
+final class UndeclaredFiles {
+  private static final String REPORT = ".command.missed";
+
+  /// Runs the command `$2…`, and copies the worker's report to `$1`, except for the temporary files
+  /// that the command has created. Bash is the only program that every task's image has.
+  private static final String SCRIPT =
+      """
+      report=$1; shift
+      "$@"; status=$?
+      missed=/tmp/.millrace-missed-$$
+      if [ -e $missed ]; then
+        while IFS= read -rd '' path; do
+          [[ ${path%/*} = /tmp && -e $path ]] || printf '%s\\0' "$path"
+        done < $missed > "$report" || exit
+      fi
+      exit $status
+      """;
+
+  private final WorkflowFolder folder;
+  private final Path report;
+
+  /// The folders that Nextflow has asked for, and the parts of them that the step gets.
+  private final List<Path> requested;
+
+  private final List<Path> provided;
+
+  private UndeclaredFiles(
+      WorkflowFolder folder, Path report, List<Path> requested, List<Path> provided) {
+    this.folder = folder;
+    this.report = report;
+    this.requested = requested;
+    this.provided = provided;
+  }
+
+  /// Adds the check to a request that gets only some of the files in the volumes `requested`.
+  static void watch(
+      ContainerRequest request, List<Volume> requested, WorkflowFolder folder, Path taskFolder) {
+    List<Path> provided =
+        request.volumes.stream()
+            .filter(volume -> !folder.isStored(folder.resolve(volume.source())))
+            .map(UndeclaredFiles::target)
+            .toList();
+    if (provided.isEmpty()) {
+      return;
+    }
+    Path report = taskFolder.resolve(REPORT);
+    request.variables.put(Step.WATCH_VARIABLE, "");
+    request.prefixCommand(List.of("/bin/bash", "-c", SCRIPT, "millrace", report.toString()));
+    List<Path> folders = requested.stream().map(UndeclaredFiles::target).toList();
+    request.objection = new UndeclaredFiles(folder, report, folders, provided)::objection;
+  }
+
+  private static Path target(Volume volume) {
+    return Path.of(volume.target());
+  }
+
+  private Optional<String> objection() {
+    return folder.readText(report).stream()
+        .flatMap(Pattern.compile("\0")::splitAsStream)
+        .filter(this::differsOnPc)
+        .findFirst()
+        .map(entry ->
+            "it uses %s, which is on this PC but isn't one of its inputs, so its result may be wrong: declare it as a 'path' input, or store it and the files beside it in the workflow's folder"
+                .formatted(WorkflowFolder.shown(Path.of(entry))));
+  }
+
+  /// @param entry a path that wasn't found, or with a final slash, a folder that was listed
+  private boolean differsOnPc(String entry) {
+    Path path = Path.of(entry);
+    if (requested.stream().noneMatch(path::startsWith)) {
+      return false;
+    }
+    Path real = folder.resolve(path);
+    if (folder.isStored(real) || folder.kind(real).isEmpty()) {
+      return false;
+    }
+    return entry.endsWith("/") ? hasMoreOnPc(path) : !isIncidental(path);
+  }
+
+  /// Python looks for its cache, tools look for their settings in places such as `~/.local/share`,
+  /// and Git searches upwards from the working folder.
+  private boolean isIncidental(Path path) {
+    return path.endsWith("__pycache__")
+        || (path.toString().contains("/.") && folder.hasMountBelow(path.resolveSibling("")));
+  }
+
+  /// Whether the folder of an input has further files. Python lists a script's folder for every
+  /// import, and reports a missing module by itself.
+  private boolean hasMoreOnPc(Path listed) {
+    List<Path> inside = provided.stream().filter(path -> listed.equals(path.getParent())).toList();
+    if (inside.isEmpty() || inside.stream().anyMatch(path -> path.toString().endsWith(".py"))) {
+      return false;
+    }
+    try (Stream<Path> all = Files.list(listed)) {
+      return all.anyMatch(path -> provided.stream().noneMatch(it -> it.startsWith(path)));
+    } catch (IOException _) {
+      // The task couldn't have listed it on this PC either.
+      return false;
+    }
+  }
+}
