@@ -90,10 +90,6 @@ public interface Admin {
   /// @param sandbox one finding for each property of the sandbox
   /// @param level the level that was tested, which is the best that the machine offers
   record Checkup(List<Finding> sandbox, SandboxLevel level) {
-    /// Creates the result of a test of the full level.
-    public Checkup(List<Finding> sandbox) {
-      this(sandbox, SandboxLevel.FULL);
-    }
 
     public Checkup {
       sandbox = List.copyOf(sandbox);

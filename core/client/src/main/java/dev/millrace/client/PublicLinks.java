@@ -91,12 +91,7 @@ public interface PublicLinks {
   /// A file in a shared folder.
   ///
   /// @param symbolicLink whether it is a symbolic link, which can't be downloaded
-  record Entry(String path, long sizeBytes, long createdMillis, boolean symbolicLink) {
-    /// Creates the entry of an ordinary file.
-    public Entry(String path, long sizeBytes, long createdMillis) {
-      this(path, sizeBytes, createdMillis, /* symbolicLink= */ false);
-    }
-  }
+  record Entry(String path, long sizeBytes, long createdMillis, boolean symbolicLink) {}
 
   /// A shared file version, and a reader that writes a range of it to a stream.
   record PreviewSource(ObjectInfo file, BiConsumer<ByteRange, OutputStream> reader) {}

@@ -5,7 +5,6 @@ package dev.millrace.model;
 /// @param id the bucket's number, which is never reused
 /// @param fullWrites whether a write is rejected if it can't store all the copies that `policy`
 ///   requires
-@SuppressWarnings("InlineMeSuggester") // the deprecated constructors stay for good
 public record Bucket(
     long id,
     BucketName name,
@@ -21,18 +20,5 @@ public record Bucket(
 
   public Bucket with(BucketSettings next) {
     return new Bucket(id, name, policy, createdMillis, fullWrites, next);
-  }
-
-  /// @deprecated Use the canonical constructor.
-  @Deprecated(since = "0.6.0")
-  public Bucket(
-      long id, BucketName name, StoragePolicy policy, long createdMillis, boolean fullWrites) {
-    this(id, name, policy, createdMillis, fullWrites, BucketSettings.VERSIONED);
-  }
-
-  /// @deprecated Use the canonical constructor.
-  @Deprecated(since = "0.6.0")
-  public Bucket(long id, BucketName name, StoragePolicy policy, long createdMillis) {
-    this(id, name, policy, createdMillis, false);
   }
 }

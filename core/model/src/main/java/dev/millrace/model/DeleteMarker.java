@@ -8,7 +8,6 @@ import java.util.Optional;
 /// @param nullVersion whether it was added while versioning was not enabled, so that S3 reports its
 ///   version id as `null`
 /// @param origin where the marker came from, if it was imported from another S3 server
-@SuppressWarnings("InlineMeSuggester") // the deprecated constructors stay for good
 public record DeleteMarker(
     BucketName bucket,
     ObjectKey key,
@@ -17,24 +16,4 @@ public record DeleteMarker(
     long createdMillis,
     boolean nullVersion,
     Optional<ImportOrigin> origin)
-    implements ObjectVersion, VersionInfo {
-
-  /// @deprecated Use the canonical constructor.
-  @Deprecated(since = "0.6.0")
-  public DeleteMarker(
-      BucketName bucket,
-      ObjectKey key,
-      VersionId id,
-      long sequence,
-      long createdMillis,
-      boolean nullVersion) {
-    this(bucket, key, id, sequence, createdMillis, nullVersion, Optional.empty());
-  }
-
-  /// @deprecated Use the canonical constructor.
-  @Deprecated(since = "0.6.0")
-  public DeleteMarker(
-      BucketName bucket, ObjectKey key, VersionId id, long sequence, long createdMillis) {
-    this(bucket, key, id, sequence, createdMillis, false);
-  }
-}
+    implements ObjectVersion, VersionInfo {}

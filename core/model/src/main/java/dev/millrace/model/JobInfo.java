@@ -38,32 +38,6 @@ public record JobInfo(
     failures = List.copyOf(failures);
   }
 
-  /// Creates a job without an [ErrorInfo].
-  public JobInfo(
-      JobId id,
-      JobSpec spec,
-      JobState state,
-      long createdMillis,
-      long endedMillis,
-      Optional<VersionId> output,
-      Optional<String> failure,
-      List<TaskFailure> failures,
-      Optional<Provenance> provenance,
-      Optional<JobFiles> files) {
-    this(
-        id,
-        spec,
-        state,
-        createdMillis,
-        endedMillis,
-        output,
-        failure,
-        failures,
-        provenance,
-        files,
-        Optional.empty());
-  }
-
   public static JobInfo of(Job job) {
     return new JobInfo(
         job.id(),

@@ -27,7 +27,6 @@ import java.util.Optional;
 ///   while the job waits for memory or cores
 /// @param notes remarks for the user. In the response to submitting a job, they say which outputs
 ///   were already up to date. Once the job has ended, they describe how its commands ran
-@SuppressWarnings("InlineMeSuggester") // the deprecated constructors stay for good
 public record JobProgress(
     JobInfo job,
     long revision,
@@ -46,70 +45,6 @@ public record JobProgress(
   public JobProgress {
     job = WithFiles.areMany(job.spec().program()) ? withoutVersions(job) : job;
     notes = List.copyOf(notes);
-  }
-
-  /// @deprecated Use the canonical constructor.
-  @Deprecated(since = "0.6.0")
-  public JobProgress(
-      JobInfo job,
-      long revision,
-      int stage,
-      long inputBytesDone,
-      long inputBytesTotal,
-      int piecesDone,
-      int piecesFailed,
-      int piecesTotal,
-      long bytesPerSecond,
-      Optional<Remaining> remaining,
-      Optional<String> stall,
-      long outputBytes,
-      Optional<JobSpread> spread) {
-    this(
-        job,
-        revision,
-        stage,
-        inputBytesDone,
-        inputBytesTotal,
-        piecesDone,
-        piecesFailed,
-        piecesTotal,
-        bytesPerSecond,
-        remaining,
-        stall,
-        outputBytes,
-        spread,
-        List.of());
-  }
-
-  /// @deprecated Use the canonical constructor.
-  @Deprecated(since = "0.6.0")
-  public JobProgress(
-      JobInfo job,
-      long revision,
-      int stage,
-      long inputBytesDone,
-      long inputBytesTotal,
-      int piecesDone,
-      int piecesFailed,
-      int piecesTotal,
-      long bytesPerSecond,
-      Optional<Remaining> remaining,
-      Optional<String> stall,
-      long outputBytes) {
-    this(
-        job,
-        revision,
-        stage,
-        inputBytesDone,
-        inputBytesTotal,
-        piecesDone,
-        piecesFailed,
-        piecesTotal,
-        bytesPerSecond,
-        remaining,
-        stall,
-        outputBytes,
-        Optional.empty());
   }
 
   /// Returns a copy of the job in which each `--with` option has its path, but no list of versions.

@@ -14,7 +14,6 @@ import java.util.Optional;
 ///   prefix, without a trailing `/`
 /// @param owner absent for a job submitted with the node's administrator token instead of an
 ///   account. Only administrators can see such a job
-@SuppressWarnings("InlineMeSuggester") // the deprecated constructors stay for good
 public record JobSpec(
     Program program,
     List<ObjectRef> inputs,
@@ -26,29 +25,6 @@ public record JobSpec(
   public JobSpec {
     inputs = List.copyOf(inputs);
     labels = List.copyOf(labels);
-  }
-
-  /// @deprecated Use the canonical constructor.
-  @Deprecated(since = "0.6.0")
-  public JobSpec(
-      Program program,
-      List<ObjectRef> inputs,
-      List<String> labels,
-      BucketName outputBucket,
-      ObjectKey outputKey,
-      JobOptions options) {
-    this(program, inputs, labels, outputBucket, outputKey, options, Optional.empty());
-  }
-
-  /// @deprecated Use the canonical constructor.
-  @Deprecated(since = "0.6.0")
-  public JobSpec(
-      Program program,
-      List<ObjectRef> inputs,
-      List<String> labels,
-      BucketName outputBucket,
-      ObjectKey outputKey) {
-    this(program, inputs, labels, outputBucket, outputKey, JobOptions.USUAL);
   }
 
   /// Returns a copy without its inputs.

@@ -9,7 +9,6 @@ import java.util.Optional;
 /// @param slots the number of task slots available to the job, or 0 once it has ended
 /// @param waiting one sentence that says why the job is waiting
 /// @param restriction one sentence that says which workers can run the job, unless all of them can
-@SuppressWarnings("InlineMeSuggester") // the deprecated constructors stay for good
 public record JobSpread(
     List<NodeWork> nodes, int slots, Optional<String> waiting, Optional<String> restriction) {
   /// The prefix of the waiting reason for a job that is waiting for memory or cores.
@@ -17,12 +16,6 @@ public record JobSpread(
 
   public JobSpread {
     nodes = List.copyOf(nodes);
-  }
-
-  /// @deprecated Use the canonical constructor.
-  @Deprecated(since = "0.6.0")
-  public JobSpread(List<NodeWork> nodes, int slots, Optional<String> waiting) {
-    this(nodes, slots, waiting, Optional.empty());
   }
 
   public JobSpread withRestriction(Optional<String> sentence) {

@@ -12,7 +12,6 @@ import java.util.Optional;
 ///   reports its version id as `null`
 /// @param origin where the version came from, if it was imported
 /// @param shared present for an old version whose stored bytes other versions in the bucket use too
-@SuppressWarnings("InlineMeSuggester") // the deprecated constructors stay for good
 public record Listed(
     ObjectKey key,
     VersionId version,
@@ -90,44 +89,5 @@ public record Listed(
   /// imported version.
   public long storedMillis() {
     return origin().map(ImportOrigin::importedMillis).orElse(createdMillis());
-  }
-
-  /// @deprecated Use the canonical constructor.
-  @Deprecated(since = "0.6.0")
-  public Listed(
-      ObjectKey key,
-      VersionId version,
-      boolean current,
-      boolean deleteMarker,
-      long sizeBytes,
-      String etag,
-      long createdMillis,
-      FileAttributes file,
-      boolean nullVersion) {
-    this(
-        key,
-        version,
-        current,
-        deleteMarker,
-        sizeBytes,
-        etag,
-        createdMillis,
-        file,
-        nullVersion,
-        Optional.empty());
-  }
-
-  /// @deprecated Use the canonical constructor.
-  @Deprecated(since = "0.6.0")
-  public Listed(
-      ObjectKey key,
-      VersionId version,
-      boolean current,
-      boolean deleteMarker,
-      long sizeBytes,
-      String etag,
-      long createdMillis,
-      FileAttributes file) {
-    this(key, version, current, deleteMarker, sizeBytes, etag, createdMillis, file, false);
   }
 }

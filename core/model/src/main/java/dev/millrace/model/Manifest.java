@@ -1,6 +1,5 @@
 package dev.millrace.model;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -16,7 +15,6 @@ import java.util.stream.Collectors;
 ///   cluster, chunks that stay uncommitted for too long are collected as garbage, so the catalog
 ///   uses this time to reject a commit whose chunks may be gone. It is absent outside a cluster,
 ///   where garbage collection never removes the chunks of an active writer
-@SuppressWarnings("InlineMeSuggester") // the deprecated constructors stay for good
 public record Manifest(
     List<Extent> extents, Optional<Shortfall> shortfall, OptionalLong leasedMillis) {
 
@@ -25,12 +23,6 @@ public record Manifest(
 
   public Manifest {
     extents = List.copyOf(extents);
-  }
-
-  /// @deprecated Use the canonical constructor.
-  @Deprecated(since = "0.6.0")
-  public Manifest(List<Extent> extents) {
-    this(extents, Optional.empty(), OptionalLong.empty());
   }
 
   /// Returns a manifest with the chunks of all parts, in order.
@@ -61,33 +53,5 @@ public record Manifest(
   /// The volumes that hold its chunks.
   public Set<VolumeId> volumes() {
     return extents.stream().map(extent -> extent.chunk().volume()).collect(Collectors.toSet());
-  }
-
-  /// A byte range within an extent.
-  ///
-  /// @deprecated Compute ranges from [Manifest#extents].
-  @Deprecated(since = "0.6.0")
-  public record Slice(Extent extent, int offset, int length) {}
-
-  /// Returns the parts of the extents that hold a byte range, in order.
-  ///
-  /// @deprecated Compute ranges from [Manifest#extents].
-  @Deprecated(since = "0.6.0")
-  public List<Slice> slices(long offset, long length) {
-    List<Slice> slices = new ArrayList<>();
-    long end = length > Long.MAX_VALUE - offset ? Long.MAX_VALUE : offset + length;
-    long position = 0;
-    for (Extent extent : extents) {
-      long from = Math.max(offset, position);
-      long to = Math.min(end, position + extent.lengthBytes());
-      if (from < to) {
-        slices.add(new Slice(extent, (int) (from - position), (int) (to - from)));
-      }
-      position += extent.lengthBytes();
-      if (position >= end) {
-        break;
-      }
-    }
-    return slices;
   }
 }

@@ -19,7 +19,6 @@ import java.util.Optional;
 /// @param nullVersion whether it was stored while versioning was off or suspended, so that S3
 ///   reports its version id as `null`
 /// @param origin where the version came from, if it was imported
-@SuppressWarnings("InlineMeSuggester") // the deprecated constructors stay for good
 public record ObjectInfo(
     BucketName bucket,
     ObjectKey key,
@@ -39,69 +38,6 @@ public record ObjectInfo(
 
   public ObjectInfo {
     metadata = Map.copyOf(metadata);
-  }
-
-  /// @deprecated Use the canonical constructor.
-  @Deprecated(since = "0.6.0")
-  public ObjectInfo(
-      BucketName bucket,
-      ObjectKey key,
-      VersionId id,
-      long sequence,
-      long createdMillis,
-      long sizeBytes,
-      String etag,
-      Map<String, String> metadata,
-      Optional<JobId> producer,
-      FileAttributes file,
-      Optional<Shortfall> shortfall,
-      ObjectDetails details,
-      boolean nullVersion) {
-    this(
-        bucket,
-        key,
-        id,
-        sequence,
-        createdMillis,
-        sizeBytes,
-        etag,
-        metadata,
-        producer,
-        file,
-        shortfall,
-        details,
-        nullVersion,
-        /* origin= */ Optional.empty());
-  }
-
-  /// @deprecated Use the canonical constructor.
-  @Deprecated(since = "0.6.0")
-  public ObjectInfo(
-      BucketName bucket,
-      ObjectKey key,
-      VersionId id,
-      long sequence,
-      long createdMillis,
-      long sizeBytes,
-      String etag,
-      Map<String, String> metadata,
-      Optional<JobId> producer,
-      FileAttributes file,
-      Optional<Shortfall> shortfall) {
-    this(
-        bucket,
-        key,
-        id,
-        sequence,
-        createdMillis,
-        sizeBytes,
-        etag,
-        metadata,
-        producer,
-        file,
-        shortfall,
-        ObjectDetails.NONE,
-        /* nullVersion= */ false);
   }
 
   public static ObjectInfo of(StoredVersion version) {

@@ -46,7 +46,6 @@ import java.util.stream.Stream;
 /// @param callGroup identifies the Python executor whose calls the job runs, or empty. The jobs of
 ///   one group can't replace each other's files. See decision 232
 /// @param step present if the job is a step of a pipeline, in which case it defines the command
-@SuppressWarnings("InlineMeSuggester") // the deprecated constructors stay for good
 public record ProgramSettings(
     boolean each,
     Map<String, String> environment,
@@ -113,109 +112,6 @@ public record ProgramSettings(
         || !callGroup.chars().allMatch(Character::isLetterOrDigit)) {
       throw invalid("callGroup: not an identifier: use up to 64 letters and digits");
     }
-  }
-
-  /// Creates settings without a step.
-  public ProgramSettings(
-      boolean each,
-      Map<String, String> environment,
-      List<Integer> okStatuses,
-      boolean unpack,
-      boolean keepHeader,
-      boolean asFile,
-      List<WithFiles> with,
-      String headerPrefix,
-      boolean keepBraces,
-      CompanionRule companions,
-      Optional<ObjectRef> environmentArchive,
-      boolean rows,
-      boolean byKey,
-      String keySeparator,
-      String outputExtension,
-      String callGroup) {
-    this(
-        each,
-        environment,
-        okStatuses,
-        unpack,
-        keepHeader,
-        asFile,
-        with,
-        headerPrefix,
-        keepBraces,
-        companions,
-        environmentArchive,
-        rows,
-        byKey,
-        keySeparator,
-        outputExtension,
-        callGroup,
-        Optional.empty());
-  }
-
-  /// Creates settings without the options that release 0.6 added.
-  public ProgramSettings(
-      boolean each,
-      Map<String, String> environment,
-      List<Integer> okStatuses,
-      boolean unpack,
-      boolean keepHeader,
-      boolean asFile,
-      List<WithFiles> with,
-      String headerPrefix,
-      boolean keepBraces,
-      CompanionRule companions,
-      Optional<ObjectRef> environmentArchive,
-      boolean rows,
-      boolean byKey) {
-    this(
-        each,
-        environment,
-        okStatuses,
-        unpack,
-        keepHeader,
-        asFile,
-        with,
-        headerPrefix,
-        keepBraces,
-        companions,
-        environmentArchive,
-        rows,
-        byKey,
-        /* keySeparator= */ "",
-        /* outputExtension= */ "",
-        /* callGroup= */ "");
-  }
-
-  /// @deprecated Use [#NONE] and the `with` methods.
-  @Deprecated(since = "0.6.0")
-  public ProgramSettings(
-      boolean each,
-      Map<String, String> environment,
-      List<Integer> okStatuses,
-      boolean unpack,
-      boolean keepHeader,
-      boolean asFile,
-      List<WithFiles> with,
-      String headerPrefix,
-      boolean keepBraces,
-      CompanionRule companions,
-      Optional<ObjectRef> environmentArchive,
-      boolean rows) {
-    this(
-        each,
-        environment,
-        okStatuses,
-        unpack,
-        keepHeader,
-        asFile,
-        with,
-        headerPrefix,
-        keepBraces,
-        companions,
-        environmentArchive,
-        rows,
-        /* byKey= */ false);
   }
 
   private static void checkVariable(String name, String value) {

@@ -19,7 +19,6 @@ import java.util.Optional;
 /// @param volunteers how much of the result was computed by volunteer PCs
 /// @param notes remarks for the user about the command's executions; empty until the result is
 ///   published
-@SuppressWarnings("InlineMeSuggester") // the deprecated constructors stay for good
 public record Provenance(
     Sha256 program,
     Optional<Sha256> result,
@@ -33,31 +32,6 @@ public record Provenance(
     nodes = List.copyOf(nodes);
     notLimited = List.copyOf(notLimited);
     notes = List.copyOf(notes);
-  }
-
-  /// @deprecated Use the canonical constructor.
-  @Deprecated(since = "0.6.0")
-  public Provenance(
-      Sha256 program,
-      Optional<Sha256> result,
-      Optional<JobId> reusedFrom,
-      Optional<JobId> tookFrom,
-      List<NodeId> nodes,
-      List<String> notLimited,
-      VolunteerWork volunteers) {
-    this(program, result, reusedFrom, tookFrom, nodes, notLimited, volunteers, List.of());
-  }
-
-  /// @deprecated Use the canonical constructor.
-  @Deprecated(since = "0.6.0")
-  public Provenance(
-      Sha256 program,
-      Optional<Sha256> result,
-      Optional<JobId> reusedFrom,
-      Optional<JobId> tookFrom,
-      List<NodeId> nodes,
-      List<String> notLimited) {
-    this(program, result, reusedFrom, tookFrom, nodes, notLimited, VolunteerWork.NONE);
   }
 
   /// The provenance of a job that is going to run.

@@ -10,7 +10,6 @@ import java.util.List;
 /// @param repaired how many of the listed chunks were replaced with a copy from another node
 /// @param damagedCount the total number of damaged chunks, whether listed or not
 /// @param repairedCount the total number of chunks that were replaced
-@SuppressWarnings("InlineMeSuggester") // the deprecated constructors stay for good
 public record ScrubSummary(
     long chunks,
     long bytes,
@@ -20,12 +19,6 @@ public record ScrubSummary(
     long repairedCount) {
   public ScrubSummary {
     damaged = List.copyOf(damaged);
-  }
-
-  /// @deprecated Use the canonical constructor.
-  @Deprecated(since = "0.6.0")
-  public ScrubSummary(long chunks, long bytes, List<String> damaged, long repaired) {
-    this(chunks, bytes, damaged, repaired, damaged.size(), repaired);
   }
 
   public static ScrubSummary total(List<ScrubSummary> parts) {

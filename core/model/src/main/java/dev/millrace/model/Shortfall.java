@@ -9,17 +9,10 @@ import java.util.stream.Stream;
 ///
 /// @param reason an explanation such as `node 8c11 is lost`
 /// @param shards whether `copies` and `target` count erasure-coded shards rather than whole copies
-@SuppressWarnings("InlineMeSuggester") // the deprecated constructors stay for good
 public record Shortfall(int copies, int target, String reason, boolean shards) {
 
   public Shortfall {
     Check.that(copies >= 0 && copies < target, "%d of %d copies", copies, target);
-  }
-
-  /// @deprecated Use the canonical constructor.
-  @Deprecated(since = "0.6.0")
-  public Shortfall(int copies, int target, String reason) {
-    this(copies, target, reason, false);
   }
 
   /// Describes the shortfall, such as `2 of 3 copies: node 8c11 is lost`.

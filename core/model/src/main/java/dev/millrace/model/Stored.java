@@ -20,7 +20,6 @@ import java.util.Optional;
 /// @param metadata user metadata, with lower-case names; at most 2 KiB in total
 /// @param producer the job that created the version, if any
 /// @param file the attributes of the original file
-@SuppressWarnings("InlineMeSuggester") // the deprecated constructors stay for good
 public record Stored(
     long sizeBytes,
     String etag,
@@ -50,31 +49,6 @@ public record Stored(
           "metadata: it is %s bytes long, but the limit is %s: shorten it"
               .formatted(metadataBytes, Limits.METADATA_BYTES));
     }
-  }
-
-  /// @deprecated Use the canonical constructor.
-  @Deprecated(since = "0.6.0")
-  public Stored(
-      long sizeBytes,
-      String etag,
-      Content content,
-      WrappedKey key,
-      Map<String, String> metadata,
-      Optional<JobId> producer,
-      FileAttributes file) {
-    this(sizeBytes, etag, content, key, metadata, producer, file, ObjectDetails.NONE);
-  }
-
-  /// @deprecated Use the canonical constructor.
-  @Deprecated(since = "0.6.0")
-  public Stored(
-      long sizeBytes,
-      String etag,
-      Content content,
-      WrappedKey key,
-      Map<String, String> metadata,
-      Optional<JobId> producer) {
-    this(sizeBytes, etag, content, key, metadata, producer, FileAttributes.NONE);
   }
 
   /// Describes content that has no user metadata, file attributes or S3 attributes.

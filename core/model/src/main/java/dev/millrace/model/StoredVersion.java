@@ -4,7 +4,6 @@ import java.util.Optional;
 
 /// A committed version that has content, as opposed to a delete marker. `stored` holds the content
 /// and its attributes, and [ObjectVersion] describes the other components.
-@SuppressWarnings("InlineMeSuggester") // the deprecated constructors stay for good
 public record StoredVersion(
     BucketName bucket,
     ObjectKey key,
@@ -40,30 +39,5 @@ public record StoredVersion(
 
   public String etag() {
     return stored.etag();
-  }
-
-  /// @deprecated Use the canonical constructor.
-  @Deprecated(since = "0.6.0")
-  public StoredVersion(
-      BucketName bucket,
-      ObjectKey key,
-      VersionId id,
-      long sequence,
-      long createdMillis,
-      Stored stored,
-      boolean nullVersion) {
-    this(bucket, key, id, sequence, createdMillis, stored, nullVersion, Optional.empty());
-  }
-
-  /// @deprecated Use the canonical constructor.
-  @Deprecated(since = "0.6.0")
-  public StoredVersion(
-      BucketName bucket,
-      ObjectKey key,
-      VersionId id,
-      long sequence,
-      long createdMillis,
-      Stored stored) {
-    this(bucket, key, id, sequence, createdMillis, stored, false);
   }
 }

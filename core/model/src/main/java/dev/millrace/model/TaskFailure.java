@@ -30,19 +30,6 @@ public record TaskFailure(
   private static final int LAST_LINES = 10;
   private static final int LINE_CHARS = 1000;
 
-  /// Creates a failure without an [ErrorInfo].
-  public TaskFailure(
-      TaskId task,
-      int attempt,
-      NodeId node,
-      long inputOffset,
-      long inputBytes,
-      FailureKind kind,
-      String message,
-      String log) {
-    this(task, attempt, node, inputOffset, inputBytes, kind, message, log, Optional.empty());
-  }
-
   public ErrorMessage error() {
     return new ErrorMessage(message, errorInfo);
   }

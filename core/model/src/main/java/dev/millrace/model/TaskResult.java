@@ -16,7 +16,6 @@ import java.util.Optional;
 /// @param state a value for the step that combines the results, such as the state of a digest
 /// @param slot the worker slot in which the task last ran, starting at 1, or 0 if unknown
 /// @param evidence whether the result was verified, present only in a job that uses volunteer PCs
-@SuppressWarnings("InlineMeSuggester") // the deprecated constructors stay for good
 public record TaskResult(
     TaskId id,
     long inputOffset,
@@ -36,45 +35,6 @@ public record TaskResult(
 
   public TaskResult {
     counters = Map.copyOf(counters);
-  }
-
-  /// @deprecated Use the canonical constructor.
-  @Deprecated(since = "0.6.0")
-  public TaskResult(
-      TaskId id,
-      long inputOffset,
-      long inputBytes,
-      Manifest output,
-      Map<String, Long> counters,
-      Bytes state,
-      NodeId node,
-      long elapsedMillis,
-      int slot) {
-    this(
-        id,
-        inputOffset,
-        inputBytes,
-        output,
-        counters,
-        state,
-        node,
-        elapsedMillis,
-        slot,
-        Optional.empty());
-  }
-
-  /// @deprecated Use the canonical constructor.
-  @Deprecated(since = "0.6.0")
-  public TaskResult(
-      TaskId id,
-      long inputOffset,
-      long inputBytes,
-      Manifest output,
-      Map<String, Long> counters,
-      Bytes state,
-      NodeId node,
-      long elapsedMillis) {
-    this(id, inputOffset, inputBytes, output, counters, state, node, elapsedMillis, 0);
   }
 
   /// The approximate size of the result on the heap. Its encoded form is smaller.

@@ -223,7 +223,8 @@ public final class MemoryJobs implements Jobs {
             Optional.empty(),
             List.of(),
             Optional.empty(),
-            Optional.of(new JobFiles(request.inputs().size(), size)));
+            Optional.of(new JobFiles(request.inputs().size(), size)),
+            Optional.empty());
     JobProgress made =
         new JobProgress(
             job,
@@ -273,6 +274,7 @@ public final class MemoryJobs implements Jobs {
                     notLimited,
                     VolunteerWork.NONE,
                     List.of())),
+            Optional.empty(),
             Optional.empty());
     return new JobProgress(
         job,

@@ -5,6 +5,7 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Id128;
 import dev.millrace.base.IdSource;
 import dev.millrace.base.MillraceException;
+import dev.millrace.base.SandboxLevel;
 import dev.millrace.client.Admin;
 import dev.millrace.client.Admin.Checkup;
 import dev.millrace.client.Admin.KeyRotation;
@@ -197,7 +198,7 @@ public final class MemoryMillrace implements Millrace {
 
       @Override
       public Checkup doctor() {
-        return new Checkup(findings);
+        return new Checkup(findings, SandboxLevel.FULL);
       }
     };
   }

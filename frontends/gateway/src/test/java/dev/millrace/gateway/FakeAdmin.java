@@ -101,7 +101,8 @@ final class FakeAdmin implements Admin {
     return new Checkup(
         List.of(
             new Finding("network", true, true, "connect to \"x\"", ""),
-            new Finding("memory limit", false, false, "no controller", "ünlikely\n  two lines")));
+            new Finding("memory limit", false, false, "no controller", "ünlikely\n  two lines")),
+        SandboxLevel.FULL);
   }
 
   private void failIfTold() {

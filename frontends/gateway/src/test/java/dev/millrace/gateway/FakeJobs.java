@@ -173,7 +173,8 @@ final class FakeJobs implements Jobs {
             job.reuse == JobRequest.Reuse.APART
                 ? Optional.empty()
                 : Optional.of(provenance(job.reuse)),
-            done && files ? Optional.of(new JobFiles(3, 1L << 40)) : Optional.empty()),
+            done && files ? Optional.of(new JobFiles(3, 1L << 40)) : Optional.empty(),
+            Optional.empty()),
         job.revision,
         0,
         10,

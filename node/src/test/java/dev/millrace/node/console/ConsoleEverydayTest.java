@@ -161,7 +161,8 @@ final class ConsoleEverydayTest {
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
-            0);
+            0,
+            Optional.empty());
     var step = handlers.call(Caller.HOME, FindOperations.FIND, find);
     assertThat(step.matches()).isEmpty();
     while (step.next().isPresent()) {

@@ -226,7 +226,7 @@ final class ConsoleSharingTest {
             .toList();
     var request =
         new LinkOperations.CreateBundleLink(
-            items, Optional.empty(), Optional.empty(), Optional.empty());
+            items, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
     String link =
         URI.create(
                 console.node().call(LinkOperations.CREATE_BUNDLE_LINK, request).url().orElseThrow())
@@ -250,7 +250,7 @@ final class ConsoleSharingTest {
             .call(
                 LinkOperations.CREATE_BUNDLE_LINK,
                 new LinkOperations.CreateBundleLink(
-                    items, Optional.empty(), Optional.empty(), Optional.empty()));
+                    items, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty()));
     console
         .node()
         .call(

@@ -284,7 +284,8 @@ final class FileRestoreTest {
                     "usb",
                     snapshot,
                     Optional.of(place).filter(it -> !it.isEmpty()),
-                    names.reversed().stream().findFirst()),
+                    names.reversed().stream().findFirst(),
+                    Optional.empty()),
                 ErasedList.read(store.catalog));
         page.entries().stream().map(SnapshotEntry::name).forEach(names::add);
       } while (!page.last());

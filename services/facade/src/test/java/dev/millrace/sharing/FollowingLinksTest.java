@@ -78,6 +78,7 @@ final class FollowingLinksTest {
                     .toList(),
                 Optional.empty(),
                 Optional.empty(),
+                Optional.empty(),
                 Optional.empty()));
     ObjectInfo update = store.put(bucket, "bed/report", "final");
     assertThat(List.of(read(file, ""), read(folder, "report"), read(bundle, "report")))

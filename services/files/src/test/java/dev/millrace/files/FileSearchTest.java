@@ -98,7 +98,8 @@ final class FileSearchTest extends AbstractFilesStoreTest {
             Optional.of(file.createdMillis()),
             Optional.empty(),
             Optional.empty(),
-            0);
+            0,
+            Optional.empty());
     assertThat(store.call(FindOperations.FIND, recent).matches())
         .containsExactly(
             Match.at("lab/in/new.csv", Optional.of(3L), Optional.of(file.createdMillis()))

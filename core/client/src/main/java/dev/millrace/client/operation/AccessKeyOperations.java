@@ -28,16 +28,6 @@ public final class AccessKeyOperations {
       Optional<Long> expiresMillis,
       Optional<KeyLimit> limit,
       Optional<String> policy) {
-    public AccessKey(String accessKey, String user, String label, long createdMillis) {
-      this(
-          accessKey,
-          user,
-          label,
-          createdMillis,
-          Optional.empty(),
-          Optional.empty(),
-          Optional.empty());
-    }
 
     /// Describes for users how the key's permissions are restricted.
     public String limitText() {
@@ -52,11 +42,7 @@ public final class AccessKeyOperations {
   /// @param endpoint the URL of this gateway's S3 endpoint
   /// @param ended the keys that stopped working when the store was restored from a backup, and that
   ///   have not been recreated or revoked since
-  public record AccessKeys(List<AccessKey> keys, String endpoint, List<AccessKey> ended) {
-    public AccessKeys(List<AccessKey> keys, String endpoint) {
-      this(keys, endpoint, List.of());
-    }
-  }
+  public record AccessKeys(List<AccessKey> keys, String endpoint, List<AccessKey> ended) {}
 
   /// A request to create an access key.
   ///

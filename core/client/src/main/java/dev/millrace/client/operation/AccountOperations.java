@@ -46,35 +46,6 @@ public final class AccountOperations {
       boolean secondFactor,
       Optional<ExternalIdentity> external,
       List<String> policies) {
-    /// A local account without further details.
-    public User(
-        String id,
-        String name,
-        Role role,
-        boolean enabled,
-        boolean mayRunCommands,
-        boolean hasPassword,
-        List<Grant> grants,
-        List<String> groups,
-        long createdMillis,
-        Optional<Long> signedInMillis) {
-      this(
-          id,
-          name,
-          role,
-          enabled,
-          mayRunCommands,
-          hasPassword,
-          grants,
-          groups,
-          createdMillis,
-          signedInMillis,
-          /* fullName= */ Optional.empty(),
-          /* email= */ Optional.empty(),
-          /* secondFactor= */ false,
-          /* external= */ Optional.empty(),
-          /* policies= */ List.of());
-    }
 
     /// Whether the account's sessions, tokens, keys and links currently work.
     public boolean active() {
@@ -94,11 +65,7 @@ public final class AccountOperations {
 
   /// A group, with the names of its member accounts and of its S3 access policies.
   public record Group(
-      String name, List<String> members, List<Grant> grants, List<String> policies) {
-    public Group(String name, List<String> members, List<Grant> grants) {
-      this(name, members, grants, List.of());
-    }
-  }
+      String name, List<String> members, List<Grant> grants, List<String> policies) {}
 
   public record Groups(List<Group> groups) {}
 
@@ -121,29 +88,7 @@ public final class AccountOperations {
       long createdMillis,
       Optional<Long> expiresMillis,
       boolean current,
-      Optional<KeyLimit> limit) {
-    // NOLINT: this constructor has too many parameters, but release 0.2 made it public API
-    public Credential(
-        String id,
-        String user,
-        boolean session,
-        String label,
-        String address,
-        long createdMillis,
-        Optional<Long> expiresMillis,
-        boolean current) {
-      this(
-          id,
-          user,
-          session,
-          label,
-          address,
-          createdMillis,
-          expiresMillis,
-          current,
-          Optional.empty());
-    }
-  }
+      Optional<KeyLimit> limit) {}
 
   public record Credentials(List<Credential> credentials) {}
 

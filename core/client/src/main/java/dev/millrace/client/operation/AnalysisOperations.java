@@ -98,19 +98,7 @@ public final class AnalysisOperations {
       long startedMillis,
       State state,
       Optional<String> failure,
-      Optional<String> recording) {
-    public Analysis(
-        BucketName bucket,
-        ObjectKey path,
-        List<Input> inputs,
-        String template,
-        JobId job,
-        long startedMillis,
-        State state,
-        Optional<String> failure) {
-      this(bucket, path, inputs, template, job, startedMillis, state, failure, Optional.empty());
-    }
-  }
+      Optional<String> recording) {}
 
   /// Filters the analyses whose results the caller may read.
   ///

@@ -80,12 +80,7 @@ public final class AttentionOperations {
   /// @param more whether there may be recordings that were not counted
   /// @param hasAnalyses whether anything in the caller's folders has been analysed, with any
   ///   outcome
-  public record Items(List<Item> items, long recordings, boolean more, boolean hasAnalyses) {
-    /// Creates the list of a caller whose only analyses are those counted in `recordings`.
-    public Items(List<Item> items, long recordings, boolean more) {
-      this(items, recordings, more, recordings > 0);
-    }
-  }
+  public record Items(List<Item> items, long recordings, boolean more, boolean hasAnalyses) {}
 
   /// A request to mark items as seen. If the caller may write to a recording's folder or result,
   /// the recording is marked for everyone. All other marks apply only to the caller. The request

@@ -33,22 +33,7 @@ public final class AuditOperations {
       List<String> sources,
       Optional<String> target,
       Optional<JobId> job,
-      Optional<String> via) {
-    public AuditEntry(
-        long timeMillis, String user, String address, String action, String subject, int count) {
-      this(
-          timeMillis,
-          user,
-          address,
-          action,
-          subject,
-          count,
-          /* sources= */ List.of(),
-          /* target= */ Optional.empty(),
-          /* job= */ Optional.empty(),
-          /* via= */ Optional.empty());
-    }
-  }
+      Optional<String> via) {}
 
   /// Selects audit log entries.
   ///

@@ -74,56 +74,7 @@ public final class BackupOperations {
       List<DiskStatus> disks,
       List<String> unerasedDisks,
       boolean onStoreDisk,
-      Optional<ErrorInfo> errorInfo) {
-    public TargetStatus(
-        String target,
-        Optional<Long> lastGoodMillis,
-        Optional<String> failure,
-        Optional<Long> readBackMillis,
-        List<DiskStatus> disks,
-        List<String> unerasedDisks,
-        boolean onStoreDisk) {
-      this(
-          target,
-          lastGoodMillis,
-          failure,
-          readBackMillis,
-          disks,
-          unerasedDisks,
-          onStoreDisk,
-          Optional.empty());
-    }
-
-    public TargetStatus(
-        String target,
-        Optional<Long> lastGoodMillis,
-        Optional<String> failure,
-        Optional<Long> readBackMillis,
-        List<DiskStatus> disks,
-        List<String> unerasedDisks) {
-      this(
-          target,
-          lastGoodMillis,
-          failure,
-          readBackMillis,
-          disks,
-          unerasedDisks,
-          /* onStoreDisk= */ false);
-    }
-
-    public TargetStatus(
-        String target,
-        Optional<Long> lastGoodMillis,
-        Optional<String> failure,
-        Optional<Long> readBackMillis,
-        List<DiskStatus> disks) {
-      this(target, lastGoodMillis, failure, readBackMillis, disks, List.of());
-    }
-
-    public TargetStatus(String target, Optional<Long> lastGoodMillis, Optional<String> failure) {
-      this(target, lastGoodMillis, failure, Optional.empty(), List.of());
-    }
-  }
+      Optional<ErrorInfo> errorInfo) {}
 
   public enum BackupInterval {
     OFF,

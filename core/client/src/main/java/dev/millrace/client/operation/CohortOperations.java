@@ -59,20 +59,7 @@ public final class CohortOperations {
       double priority,
       List<String> reasons,
       List<SignSummary> signs,
-      Optional<Assessment> assessment) {
-    /// A summary without an assessment.
-    public PersonSummary(
-        String name,
-        Optional<String> from,
-        Optional<String> to,
-        Optional<Double> seconds,
-        Optional<Double> coverage,
-        double priority,
-        List<String> reasons,
-        List<SignSummary> signs) {
-      this(name, from, to, seconds, coverage, priority, reasons, signs, Optional.empty());
-    }
-  }
+      Optional<Assessment> assessment) {}
 
   /// Whether a person's recording needs review. This is neither a diagnosis nor an alarm.
   ///
@@ -95,24 +82,6 @@ public final class CohortOperations {
       Optional<String> worstEpisode,
       List<String> notChecked,
       Optional<Sparkline> sparkline) {
-    /// An assessment with the fields of release 0.4.0.
-    public Assessment(
-        Outcome outcome,
-        String headline,
-        List<Finding> findings,
-        List<String> obstacles,
-        List<String> checked,
-        Optional<String> worstEpisode) {
-      this(
-          outcome,
-          headline,
-          findings,
-          obstacles,
-          checked,
-          worstEpisode,
-          /* notChecked= */ List.of(),
-          /* sparkline= */ Optional.empty());
-    }
 
     /// The severity of the worst finding, if it is severe enough to need review.
     public Optional<Severity> severity() {

@@ -30,17 +30,6 @@ public final class FindOperations {
       Optional<String> after,
       int limit,
       Optional<Boolean> deleted) {
-    /// Creates a search among the current files.
-    public Find(
-        Optional<String> words,
-        Optional<String> in,
-        Optional<FileKind> kind,
-        Optional<Long> sinceMillis,
-        Optional<Long> beforeMillis,
-        Optional<String> after,
-        int limit) {
-      this(words, in, kind, sinceMillis, beforeMillis, after, limit, Optional.empty());
-    }
 
     /// Returns the request for another step of the same search, which starts at the cursor `from`
     /// and has the limit `most`.

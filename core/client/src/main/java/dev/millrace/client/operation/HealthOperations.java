@@ -22,11 +22,7 @@ public final class HealthOperations {
       int nodes,
       int nodesAnswering,
       int domains,
-      boolean copiesComplete) {
-    public Health(boolean healthy, boolean cluster, int nodes, int nodesAnswering, int domains) {
-      this(healthy, cluster, nodes, nodesAnswering, domains, healthy);
-    }
-  }
+      boolean copiesComplete) {}
 
   public static final Operation<None, Health> HEALTH =
       Operation.of(
@@ -61,10 +57,6 @@ public final class HealthOperations {
     public LastBackup(
         Optional<Long> timeMillis, Optional<Long> separateMillis, boolean onStoreDisk) {
       this(timeMillis, separateMillis, onStoreDisk, Optional.empty());
-    }
-
-    public LastBackup(Optional<Long> timeMillis) {
-      this(timeMillis, Optional.empty(), false);
     }
 
     public boolean has(Protection state) {

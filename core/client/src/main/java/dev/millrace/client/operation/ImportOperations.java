@@ -95,18 +95,7 @@ public final class ImportOperations {
       Set<BucketSetting> skipped,
       boolean shared,
       boolean dryRun,
-      Optional<PolicyOperations.Dialect> dialect) {
-    /// Creates a request for a source that uses the AWS dialect.
-    public SettingsImport(
-        BucketName bucket,
-        String source,
-        String settings,
-        Set<BucketSetting> skipped,
-        boolean shared,
-        boolean dryRun) {
-      this(bucket, source, settings, skipped, shared, dryRun, Optional.empty());
-    }
-  }
+      Optional<PolicyOperations.Dialect> dialect) {}
 
   /// A setting that differed between the source and the destination.
   ///

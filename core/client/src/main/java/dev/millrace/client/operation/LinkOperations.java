@@ -84,131 +84,6 @@ public final class LinkOperations {
       rights = Collections.unmodifiableSet(new TreeSet<>(rights));
     }
 
-    /// A link whose items have no IDs.
-    public Link(
-        String id,
-        Optional<String> url,
-        String user,
-        BucketName bucket,
-        String path,
-        Optional<VersionId> version,
-        boolean folder,
-        State state,
-        long createdMillis,
-        Optional<Long> expiresMillis,
-        Optional<Long> limit,
-        long downloads,
-        boolean hasPassword,
-        boolean deleted,
-        Set<Right> rights,
-        Optional<String> recipient,
-        Optional<Allowance> uploads,
-        Optional<String> resultName,
-        List<Item> items,
-        List<String> senders) {
-      this(
-          id,
-          url,
-          user,
-          bucket,
-          path,
-          version,
-          folder,
-          state,
-          createdMillis,
-          expiresMillis,
-          limit,
-          downloads,
-          hasPassword,
-          deleted,
-          rights,
-          recipient,
-          uploads,
-          resultName,
-          items,
-          senders,
-          /* itemIds= */ List.of());
-    }
-
-    /// A link to one file or folder, without senders.
-    public Link(
-        String id,
-        Optional<String> url,
-        String user,
-        BucketName bucket,
-        String path,
-        Optional<VersionId> version,
-        boolean folder,
-        State state,
-        long createdMillis,
-        Optional<Long> expiresMillis,
-        Optional<Long> limit,
-        long downloads,
-        boolean hasPassword,
-        boolean deleted,
-        Set<Right> rights,
-        Optional<String> recipient,
-        Optional<Allowance> uploads,
-        Optional<String> resultName) {
-      this(
-          id,
-          url,
-          user,
-          bucket,
-          path,
-          version,
-          folder,
-          state,
-          createdMillis,
-          expiresMillis,
-          limit,
-          downloads,
-          hasPassword,
-          deleted,
-          rights,
-          recipient,
-          uploads,
-          resultName,
-          /* items= */ List.of(),
-          /* senders= */ List.of());
-    }
-
-    /// A link for downloads, whose file exists.
-    public Link(
-        String id,
-        Optional<String> url,
-        String user,
-        BucketName bucket,
-        String path,
-        Optional<VersionId> version,
-        boolean folder,
-        State state,
-        long createdMillis,
-        Optional<Long> expiresMillis,
-        Optional<Long> limit,
-        long downloads,
-        boolean hasPassword) {
-      this(
-          id,
-          url,
-          user,
-          bucket,
-          path,
-          version,
-          folder,
-          state,
-          createdMillis,
-          expiresMillis,
-          limit,
-          downloads,
-          hasPassword,
-          /* deleted= */ false,
-          Set.of(Right.READ),
-          /* recipient= */ Optional.empty(),
-          /* uploads= */ Optional.empty(),
-          /* resultName= */ Optional.empty());
-    }
-
     /// Returns the files and folders that the link gives access to.
     public List<KeyScope> places() {
       return items.isEmpty()
@@ -235,16 +110,7 @@ public final class LinkOperations {
       Optional<Long> lifeMillis,
       Optional<Long> limit,
       Optional<String> password,
-      Optional<Boolean> keepFolders) {
-    /// A request that numbers items with the same name.
-    public CreateBundleLink(
-        List<Item> items,
-        Optional<Long> lifeMillis,
-        Optional<Long> limit,
-        Optional<String> password) {
-      this(items, lifeMillis, limit, password, Optional.empty());
-    }
-  }
+      Optional<Boolean> keepFolders) {}
 
   /// A request for a link. `path` and `version` are as in [Link].
   ///

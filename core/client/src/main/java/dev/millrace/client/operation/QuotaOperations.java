@@ -40,30 +40,7 @@ public final class QuotaOperations {
       Optional<Long> limitBytes,
       Optional<Long> limitFiles,
       double usedShare,
-      Optional<Long> keptBytes) {
-    public BucketUsage(
-        BucketName bucket,
-        long usedBytes,
-        long usedFiles,
-        long currentBytes,
-        long currentFiles,
-        long uploadBytes,
-        Optional<Long> limitBytes,
-        Optional<Long> limitFiles,
-        double usedShare) {
-      this(
-          bucket,
-          usedBytes,
-          usedFiles,
-          currentBytes,
-          currentFiles,
-          uploadBytes,
-          limitBytes,
-          limitFiles,
-          usedShare,
-          Optional.empty());
-    }
-  }
+      Optional<Long> keptBytes) {}
 
   /// The output that a failed job keeps for a retry, until [#DISCARD_OUTPUT] discards it.
   ///
@@ -95,16 +72,7 @@ public final class QuotaOperations {
       Optional<Long> limitBytes,
       Optional<Integer> slots,
       List<BucketName> buckets,
-      Optional<Long> keptBytes) {
-    public AccountUsage(
-        String name,
-        long usedBytes,
-        Optional<Long> limitBytes,
-        Optional<Integer> slots,
-        List<BucketName> buckets) {
-      this(name, usedBytes, limitBytes, slots, buckets, Optional.empty());
-    }
-  }
+      Optional<Long> keptBytes) {}
 
   /// A change to the quota of a bucket. Absent fields stay as they are.
   public record SetBucketQuota(

@@ -75,14 +75,6 @@ public final class RetentionOperations {
       lifecycle = List.copyOf(lifecycle);
     }
 
-    public KeepRule(
-        BucketName bucket,
-        Optional<Long> oldVersionsMillis,
-        boolean byRequests,
-        long periodMillis) {
-      this(bucket, oldVersionsMillis, byRequests, periodMillis, List.of());
-    }
-
     /// Returns a phrase for each limit on how long versions are kept. The phrases of the lifecycle
     /// rules come first, and the keep rule's phrase follows in one of these forms:
     ///

@@ -137,68 +137,7 @@ public final class RuleOperations {
       Optional<String> problem,
       Optional<String> note,
       Optional<Long> quietUntilMillis,
-      Optional<ErrorInfo> errorInfo) {
-    /// Creates a status without an [ErrorInfo].
-    public RuleStatus(
-        String name,
-        String owner,
-        String input,
-        String output,
-        String program,
-        RuleState state,
-        long waiting,
-        long running,
-        long done,
-        long failed,
-        Optional<String> problem,
-        Optional<String> note,
-        Optional<Long> quietUntilMillis) {
-      this(
-          name,
-          owner,
-          input,
-          output,
-          program,
-          state,
-          waiting,
-          running,
-          done,
-          failed,
-          problem,
-          note,
-          quietUntilMillis,
-          Optional.empty());
-    }
-
-    /// Creates a status without a note.
-    public RuleStatus(
-        String name,
-        String owner,
-        String input,
-        String output,
-        String program,
-        RuleState state,
-        long waiting,
-        long running,
-        long done,
-        long failed,
-        Optional<String> problem) {
-      this(
-          name,
-          owner,
-          input,
-          output,
-          program,
-          state,
-          waiting,
-          running,
-          done,
-          failed,
-          problem,
-          Optional.empty(),
-          Optional.empty());
-    }
-  }
+      Optional<ErrorInfo> errorInfo) {}
 
   /// Another user's rule, as shown to those who can read one of its folders.
   ///
@@ -217,11 +156,7 @@ public final class RuleOperations {
   ///
   /// @param errorInfo the code and details of `reason`, if an error has caused it
   public record RuleInput(
-      ObjectKey key, String reason, Optional<JobId> job, Optional<ErrorInfo> errorInfo) {
-    public RuleInput(ObjectKey key, String reason, Optional<JobId> job) {
-      this(key, reason, job, Optional.empty());
-    }
-  }
+      ObjectKey key, String reason, Optional<JobId> job, Optional<ErrorInfo> errorInfo) {}
 
   /// A rule's details, with the first 1,000 files of each list.
   ///
@@ -242,11 +177,7 @@ public final class RuleOperations {
   public record RuleFilter(Optional<String> folder) {}
 
   /// The rules that the caller manages, and other users' rules whose folders the caller can read.
-  public record RuleList(List<RuleStatus> rules, List<OtherRule> others) {
-    public RuleList(List<RuleStatus> rules) {
-      this(rules, List.of());
-    }
-  }
+  public record RuleList(List<RuleStatus> rules, List<OtherRule> others) {}
 
   public record RuleName(String name) {}
 

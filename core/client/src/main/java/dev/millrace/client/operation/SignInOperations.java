@@ -70,11 +70,7 @@ public final class SignInOperations {
   ///
   /// @param offline whether to ask the provider for a refresh token. If the provider refuses to
   ///   give one, or the sign-in fails with UNSUPPORTED, start again without `offline`
-  public record BeginOpenId(String redirectUri, Optional<Boolean> offline) {
-    public BeginOpenId(String redirectUri) {
-      this(redirectUri, Optional.empty());
-    }
-  }
+  public record BeginOpenId(String redirectUri, Optional<Boolean> offline) {}
 
   /// The provider URL to which the browser is redirected.
   ///

@@ -91,13 +91,7 @@ public final class SnapshotFileOperations {
       String snapshot,
       Optional<String> folder,
       Optional<String> after,
-      Optional<String> find) {
-    /// A request for what is directly in the folder.
-    public OfSnapshotFolder(
-        String target, String snapshot, Optional<String> folder, Optional<String> after) {
-      this(target, snapshot, folder, after, Optional.empty());
-    }
-  }
+      Optional<String> find) {}
 
   /// A file or folder in a snapshot. A folder's name ends with `/`, and it has no size or time.
   ///

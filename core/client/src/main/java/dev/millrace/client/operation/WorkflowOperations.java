@@ -245,20 +245,7 @@ public final class WorkflowOperations {
       boolean report,
       boolean link,
       boolean earlier,
-      boolean replaced) {
-
-    /// Creates a result that is the current version of its file.
-    public Result(
-        ObjectKey key,
-        VersionId version,
-        long sizeBytes,
-        long createdMillis,
-        boolean report,
-        boolean link,
-        boolean earlier) {
-      this(key, version, sizeBytes, createdMillis, report, link, earlier, /* replaced= */ false);
-    }
-  }
+      boolean replaced) {}
 
   /// A page of results: first the reports, with summaries before the reports on single samples, and
   /// then the other files by name. The other fields describe all results.

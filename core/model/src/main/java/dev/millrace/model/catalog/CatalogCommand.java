@@ -47,7 +47,6 @@ import java.util.Set;
 /// *format* is a numbered version of the stored data's layout.
 ///
 /// @param <R> the type of its result
-@SuppressWarnings("InlineMeSuggester") // the deprecated constructors stay for good
 public sealed interface CatalogCommand<R>
     permits ObjectCommand,
         IfReplaceable,
@@ -207,17 +206,6 @@ public sealed interface CatalogCommand<R>
               : from.content();
       return from.with(content).with(file.orElse(from.file())).with(from.details().ofCopy());
     }
-
-    /// @deprecated Use the canonical constructor.
-    @Deprecated(since = "0.6.0")
-    public CopyVersion(
-        ObjectRef source,
-        BucketName bucket,
-        ObjectKey key,
-        VersionId id,
-        Optional<FileAttributes> file) {
-      this(source, bucket, key, id, file, Optional.empty());
-    }
   }
 
   /// Adds a new, open volume to the catalog.
@@ -313,21 +301,7 @@ public sealed interface CatalogCommand<R>
       WrappedKey sessionKey,
       Optional<Provenance> provenance,
       Optional<TakeOver> takeOver)
-      implements CatalogCommand<Job> {
-
-    /// @deprecated Use the canonical constructor.
-    @Deprecated(since = "0.6.0")
-    public AcceptJob(
-        JobId id, JobSpec spec, WrappedKey sessionKey, Optional<Provenance> provenance) {
-      this(id, spec, sessionKey, provenance, Optional.empty());
-    }
-
-    /// @deprecated Use the canonical constructor.
-    @Deprecated(since = "0.6.0")
-    public AcceptJob(JobId id, JobSpec spec, WrappedKey sessionKey) {
-      this(id, spec, sessionKey, Optional.empty());
-    }
-  }
+      implements CatalogCommand<Job> {}
 
   /// Task results inherited from an earlier job, so that those tasks need not run again.
   ///
@@ -356,15 +330,7 @@ public sealed interface CatalogCommand<R>
       BucketName bucket,
       ObjectKey key,
       Optional<JobOwner> owner)
-      implements CatalogCommand<Optional<Job>> {
-
-    /// @deprecated Use the canonical constructor.
-    @Deprecated(since = "0.6.0")
-    public ReuseResult(
-        Sha256 result, JobId id, VersionId versionId, BucketName bucket, ObjectKey key) {
-      this(result, id, versionId, bucket, key, Optional.empty());
-    }
-  }
+      implements CatalogCommand<Optional<Job>> {}
 
   /// Records finished tasks so that another balancer can resume the job, and holds references to
   /// their chunks. By default, a task that is already recorded is not replaced, and the chunks of
@@ -378,18 +344,6 @@ public sealed interface CatalogCommand<R>
       implements CatalogCommand<Done> {
     public RecordTasks {
       results = List.copyOf(results);
-    }
-
-    /// @deprecated Use the canonical constructor.
-    @Deprecated(since = "0.6.0")
-    public RecordTasks(JobId id, List<TaskResult> results, JobHistory history) {
-      this(id, results, history, false);
-    }
-
-    /// @deprecated Use the canonical constructor.
-    @Deprecated(since = "0.6.0")
-    public RecordTasks(JobId id, List<TaskResult> results) {
-      this(id, results, JobHistory.NONE);
     }
   }
 
@@ -421,35 +375,6 @@ public sealed interface CatalogCommand<R>
       notes = List.copyOf(notes);
       nodes = List.copyOf(nodes);
     }
-
-    /// @deprecated Use the canonical constructor.
-    @Deprecated(since = "0.6.0")
-    public PublishJob(
-        JobId id,
-        VersionId versionId,
-        Stored stored,
-        List<NodeId> nodes,
-        Optional<AnswerParts> parts) {
-      this(id, versionId, stored, nodes, parts, JobHistory.NONE);
-    }
-
-    /// @deprecated Use the canonical constructor.
-    @Deprecated(since = "0.6.0")
-    public PublishJob(
-        JobId id,
-        VersionId versionId,
-        Stored stored,
-        List<NodeId> nodes,
-        Optional<AnswerParts> parts,
-        JobHistory history) {
-      this(id, versionId, stored, nodes, parts, history, VolunteerWork.NONE, List.of());
-    }
-
-    /// @deprecated Use the canonical constructor.
-    @Deprecated(since = "0.6.0")
-    public PublishJob(JobId id, VersionId versionId, Stored stored) {
-      this(id, versionId, stored, List.of(), Optional.empty());
-    }
   }
 
   /// Like [PublishJob], but atomically publishes a result that consists of several files. A result
@@ -475,25 +400,6 @@ public sealed interface CatalogCommand<R>
       nodes = List.copyOf(nodes);
       notes = List.copyOf(notes);
       removals = OutputRemoval.ofCommand(removals);
-    }
-
-    /// @deprecated Use the canonical constructor.
-    @Deprecated(since = "0.6.0")
-    public PublishFiles(JobId id, List<PublishedFile> files, List<NodeId> nodes) {
-      this(id, files, nodes, JobHistory.NONE);
-    }
-
-    /// @deprecated Use the canonical constructor.
-    @Deprecated(since = "0.6.0")
-    public PublishFiles(
-        JobId id, List<PublishedFile> files, List<NodeId> nodes, JobHistory history) {
-      this(id, files, nodes, history, VolunteerWork.NONE, List.of(), List.of());
-    }
-
-    /// @deprecated Use the canonical constructor.
-    @Deprecated(since = "0.6.0")
-    public PublishFiles(JobId id, List<PublishedFile> files) {
-      this(id, files, List.of());
     }
   }
 
@@ -539,19 +445,6 @@ public sealed interface CatalogCommand<R>
         boolean keepTasks,
         JobHistory history) {
       this(id, state, failure, failures, keepTasks, history, Optional.empty());
-    }
-
-    /// @deprecated Use the canonical constructor.
-    @Deprecated(since = "0.6.0")
-    public EndJob(
-        JobId id, JobState state, String failure, List<TaskFailure> failures, boolean keepTasks) {
-      this(id, state, failure, failures, keepTasks, JobHistory.NONE);
-    }
-
-    /// @deprecated Use the canonical constructor.
-    @Deprecated(since = "0.6.0")
-    public EndJob(JobId id, JobState state, String failure) {
-      this(id, state, failure, List.of(), false);
     }
   }
 

@@ -25,7 +25,6 @@ import java.util.stream.Stream;
 ///
 /// In all of them, [VersionId#NULL] refers to a key's null version, which is the one written while
 /// versioning was not enabled.
-@SuppressWarnings("InlineMeSuggester") // the deprecated constructors will never be removed
 public sealed interface ObjectCommand<R> extends CatalogCommand<R> {
   /// Creates a bucket with settings. It fails as [CatalogCommand.CreateBucket] does.
   record MakeBucket(BucketName name, StoragePolicy policy, BucketSettings settings)
@@ -53,20 +52,7 @@ public sealed interface ObjectCommand<R> extends CatalogCommand<R> {
       ObjectCondition condition,
       Optional<ObjectRef> source,
       boolean restores)
-      implements ObjectCommand<StoredVersion> {
-
-    /// @deprecated Use the canonical constructor.
-    @Deprecated(since = "0.6.0")
-    public Put(
-        BucketName bucket,
-        ObjectKey key,
-        VersionId id,
-        Stored stored,
-        ObjectCondition condition,
-        Optional<ObjectRef> source) {
-      this(bucket, key, id, stored, condition, source, /* restores= */ false);
-    }
-  }
+      implements ObjectCommand<StoredVersion> {}
 
   /// Removes the version that `ref` specifies. If `ref` has no version, the key is deleted
   /// according to its bucket's versioning setting. Fails with NO_SUCH_BUCKET, PRECONDITION_FAILED

@@ -24,7 +24,6 @@ import java.util.OptionalLong;
 /// @param value absent to delete the record, which need not exist
 /// @param format the lowest cluster data format version that allows this change, or 0 if any does.
 ///   It is only for the code that submits the change, and is not sent to the catalog
-@SuppressWarnings("InlineMeSuggester") // the deprecated constructors will never be removed
 public record RecordChange(
     String kind, String key, OptionalLong expectedRevision, Optional<Bytes> value, int format) {
   /// The maximum key size, which is more than enough for a bucket name plus an object key.
@@ -47,13 +46,6 @@ public record RecordChange(
     if (valueBytes > VALUE_BYTES) {
       throw tooLarge("record of kind " + kind, valueBytes + " bytes", VALUE_BYTES);
     }
-  }
-
-  /// @deprecated Use the canonical constructor.
-  @Deprecated(since = "0.6.0")
-  public RecordChange(
-      String kind, String key, OptionalLong expectedRevision, Optional<Bytes> value) {
-    this(kind, key, expectedRevision, value, 0);
   }
 
   /// Writes a record, whether it exists or not.

@@ -17,7 +17,6 @@ import java.util.Set;
 /// @param liveness whether the leader is hearing from the node. `OPEN` means that it is
 /// @param tlsKey the DER-encoded public key that all the node's certificates share, or empty if
 ///   unknown
-@SuppressWarnings("InlineMeSuggester") // the deprecated constructors will never be removed
 public record Member(
     NodeId id,
     Bytes curveKey,
@@ -31,20 +30,6 @@ public record Member(
   public Member {
     roles = Set.copyOf(roles);
     labels = Map.copyOf(labels);
-  }
-
-  /// @deprecated Use the canonical constructor.
-  @Deprecated(since = "0.6.0")
-  public Member(
-      NodeId id,
-      Bytes curveKey,
-      Set<Role> roles,
-      Map<String, String> labels,
-      Addresses addresses,
-      int generation,
-      Standing standing,
-      Liveness liveness) {
-    this(id, curveKey, roles, labels, addresses, generation, standing, liveness, Bytes.EMPTY);
   }
 
   public boolean has(Role role) {

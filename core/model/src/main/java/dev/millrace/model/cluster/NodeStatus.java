@@ -11,7 +11,6 @@ import java.util.List;
 ///   unknown
 /// @param usage the node's latest report, which is at most a few seconds old while the node is
 ///   responding
-@SuppressWarnings("InlineMeSuggester") // the deprecated constructors will never be removed
 public record NodeStatus(
     Member member,
     long pid,
@@ -29,14 +28,7 @@ public record NodeStatus(
   /// @param busy the number of requests and tasks that were in progress on the node
   /// @param badLine whether the leader hears from the node, but no other node can send data to it
   public record Contact(
-      Duration age, boolean byPulse, Duration roundTrip, int busy, boolean badLine) {
-
-    /// @deprecated Use the canonical constructor.
-    @Deprecated(since = "0.6.0")
-    public Contact(Duration age, boolean byPulse, Duration roundTrip, int busy) {
-      this(age, byPulse, roundTrip, busy, false);
-    }
-  }
+      Duration age, boolean byPulse, Duration roundTrip, int busy, boolean badLine) {}
 
   /// The external programs that are connected to this node as workers. Empty if the node is lost,
   /// because the cluster can't reach them then.

@@ -8,7 +8,6 @@ import java.util.List;
 /// @param slots the number of tasks that it can run at once
 /// @param damagedChunks the chunks that a read or a scrub found damaged, and that are not yet
 ///   repaired
-@SuppressWarnings("InlineMeSuggester") // the deprecated constructors will never be removed
 public record NodeUsage(
     List<DiskInfo> disks,
     int slots,
@@ -22,18 +21,6 @@ public record NodeUsage(
 
   public NodeUsage {
     disks = List.copyOf(disks);
-  }
-
-  /// @deprecated Use the canonical constructor.
-  @Deprecated(since = "0.6.0")
-  public NodeUsage(
-      List<DiskInfo> disks,
-      int slots,
-      long volumes,
-      long chunks,
-      long storedBytes,
-      long damagedChunks) {
-    this(disks, slots, volumes, chunks, storedBytes, damagedChunks, ClientUsage.NONE);
   }
 
   public NodeUsage with(ClientUsage other) {

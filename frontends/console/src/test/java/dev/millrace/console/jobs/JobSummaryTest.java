@@ -50,6 +50,7 @@ final class JobSummaryTest {
             Optional.empty(),
             List.of(),
             Optional.empty(),
+            Optional.empty(),
             Optional.empty());
     return new JobSummary(
         new JobProgress(

@@ -39,7 +39,10 @@ class DataSafetyStatusTest {
     var cluster = new ClusterStatus(List.of(), List.of(), copies, List.of());
 
     DataSafetyStatus safety =
-        of(new Health(cluster.healthy(), true, 3, 3, domains), List.of(), Optional.of(cluster));
+        of(
+            new Health(cluster.healthy(), true, 3, 3, domains, cluster.healthy()),
+            List.of(),
+            Optional.of(cluster));
 
     assertThat(safety.tone()).isEqualTo(tone);
     assertThat(safety.sentence() + " " + safety.rest()).contains(words);
@@ -47,7 +50,7 @@ class DataSafetyStatusTest {
 
   @Test
   void aUserIsToldThatFilesAreSafeOnlyWhenTheyOutlastAMachine() {
-    var healthy = new Health(true, true, 3, 3, 3);
+    var healthy = new Health(true, true, 3, 3, 3, true);
     assertThat(of(new Health(false, true, 3, 3, 3, true), List.of(), Optional.empty()).sentence())
         .isEqualTo("Your files are safe,");
 
@@ -55,15 +58,15 @@ class DataSafetyStatusTest {
         .isEqualTo("Your files are safe.");
     assertThat(of(healthy, List.of("scratch"), Optional.empty()).detail())
         .startsWith("The storage policy keeps a single copy in scratch.");
-    assertThat(of(new Health(true, true, 3, 3, 1), List.of(), Optional.empty()).sentence())
+    assertThat(of(new Health(true, true, 3, 3, 1, true), List.of(), Optional.empty()).sentence())
         .contains("one machine");
-    assertThat(of(new Health(false, true, 3, 2, 3), List.of(), Optional.empty()).tone())
+    assertThat(of(new Health(false, true, 3, 2, 3, false), List.of(), Optional.empty()).tone())
         .isEqualTo("warn");
   }
 
   @Test
   void oneMachineLosesEverythingOnlyWithoutABackup() {
-    var health = new Health(true, false, 1, 1, 1);
+    var health = new Health(true, false, 1, 1, 1, true);
     Optional<Long> time = Optional.of(1L);
     Function<LastBackup, String> detail =
         backup ->
@@ -79,7 +82,7 @@ class DataSafetyStatusTest {
                 .detail();
     assertThat(detail.apply(new LastBackup(time, Optional.empty(), true)))
         .contains("the files will be lost", "same disk");
-    assertThat(detail.apply(new LastBackup(time)))
+    assertThat(detail.apply(new LastBackup(time, Optional.empty(), false)))
         .contains("only if the backup is on another disk");
     assertThat(detail.apply(new LastBackup(time, time, false)))
         .contains("restore the files from the last backup")
@@ -94,7 +97,7 @@ class DataSafetyStatusTest {
         new StoreState(
             health,
             singleCopy,
-            new LastBackup(Optional.empty()),
+            new LastBackup(Optional.empty(), Optional.empty(), false),
             cluster,
             cluster.map(ClusterStatus::report),
             List.of(),

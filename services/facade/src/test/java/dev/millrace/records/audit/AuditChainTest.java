@@ -70,7 +70,22 @@ final class AuditChainTest {
 
   @Test
   void theHashOfAStoredBlockNeverChanges() {
-    var block = new Block("p", 1, List.of(new AuditEntry(1, "ä", "", "put", "lab/a", 2)));
+    var block =
+        new Block(
+            "p",
+            1,
+            List.of(
+                new AuditEntry(
+                    1,
+                    "ä",
+                    "",
+                    "put",
+                    "lab/a",
+                    2,
+                    /* sources= */ List.of(),
+                    /* target= */ Optional.empty(),
+                    /* job= */ Optional.empty(),
+                    /* via= */ Optional.empty())));
     assertThat(block.hash())
         .isEqualTo(Sha256.of("1:p1:11:11:ä0:3:put5:lab/a1:21:00:0:0:".getBytes(UTF_8)).toString());
   }

@@ -33,6 +33,7 @@ final class LinkCountTest {
             keys.stream().map(key -> new LinkOperations.Item(LAB, key, Optional.empty())).toList(),
             Optional.empty(),
             Optional.empty(),
+            Optional.empty(),
             Optional.empty());
     store.call(LinkOperations.CREATE_BUNDLE_LINK, link);
 

@@ -197,7 +197,8 @@ final class OpenIdSignInTest extends AbstractSignInTest {
   }
 
   private OpenIdRedirect begin() {
-    return stranger.call(SignInOperations.BEGIN_OPEN_ID, new BeginOpenId(CALLBACK));
+    return stranger.call(
+        SignInOperations.BEGIN_OPEN_ID, new BeginOpenId(CALLBACK, Optional.empty()));
   }
 
   private String finish(OpenIdRedirect redirect, String seed) {

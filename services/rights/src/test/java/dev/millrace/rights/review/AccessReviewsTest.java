@@ -404,7 +404,10 @@ final class AccessReviewsTest extends AbstractRightsTest {
             Set.of(READ),
             recipient,
             Optional.empty(),
-            Optional.empty()));
+            Optional.empty(),
+            /* items= */ List.of(),
+            /* senders= */ List.of(),
+            /* itemIds= */ List.of()));
   }
 
   @Test
@@ -440,7 +443,16 @@ final class AccessReviewsTest extends AbstractRightsTest {
             Bytes.copyOf(new byte[32]));
     store.machines.status = Optional.of(FakeMachines.cluster(0));
     store.machines.clientKeys = List.of(key);
-    backups.add(new BackupOperations.TargetStatus("/disk", Optional.empty(), Optional.empty()));
+    backups.add(
+        new BackupOperations.TargetStatus(
+            "/disk",
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            List.of(),
+            List.of(),
+            /* onStoreDisk= */ false,
+            Optional.empty()));
     store.call(VolunteerOperations.ALLOW_VOLUNTEERS, new VolunteerOperations.Allowance(LAB, true));
     assertThat(report("lab/a").entries())
         .extracting(AccessEntry::by, it -> Right.words(it.rights()))

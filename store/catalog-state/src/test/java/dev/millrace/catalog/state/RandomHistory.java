@@ -467,7 +467,8 @@ public final class RandomHistory {
         10,
         FailureKind.PROGRAM,
         "task: broke: mend it",
-        "log");
+        "log",
+        Optional.empty());
   }
 
   private TaskResult task(int number) {

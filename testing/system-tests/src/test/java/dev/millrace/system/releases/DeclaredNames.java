@@ -10,8 +10,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// Reads the names that a build declares: commands, programs, options, settings, error codes,
-/// public classes, the fields of files, and the names of the Python package.
+/// Reads the names that a build declares: commands, programs, options, settings, error codes, the
+/// fields of files, and the names of the Python package.
 final class DeclaredNames {
   /// A `case` of the completion script: `ls)`, or `run:*:--split)` for the value of an option.
   private static final Pattern CASE =
@@ -37,7 +37,7 @@ final class DeclaredNames {
     addPairs(offer, "settings", SETTING, pages.resolve("configuration.md"));
     Path base = root.resolve(Files.exists(root.resolve("core")) ? "core/base" : "base");
     addPairs(offer, "error codes", ERROR_CODE, base.resolve(ERROR_CODES));
-    PublicClasses.addTo(offer, cli.launcher());
+
     FileFields.addTo(offer, cli.launcher());
     Path python = root.resolve("clients/python/src/millrace");
     if (Files.exists(python)) {

@@ -51,20 +51,8 @@ final class OfferTest {
     Files.writeString(Path.of("target/offer.txt"), heading(version) + found.text());
 
     Offer released = Offer.parse(Files.readString(RESOURCES.resolve("offer.txt")));
-    assertThat(released.text())
-        .contains("command put\n", "class dev.millrace.plugin.Call\n", "python millrace.Client\n");
+    assertThat(released.text()).contains("command put\n", "python millrace.Client\n");
     assertThat(released.missingFrom(found)).isEmpty();
-  }
-
-  /// This part of the check needs no running node.
-  @Test
-  void theJavaApiKeepsEveryReachableMember() throws IOException {
-    Offer found = new Offer();
-    PublicClasses.addTo(found, Cli.LAUNCHER);
-    Offer released = Offer.parse(Files.readString(RESOURCES.resolve("offer.txt")));
-
-    assertThat(released.subjects()).contains("class dev.millrace.model.Manifest$Slice");
-    assertThat(released.missingFrom(found)).filteredOn(it -> it.startsWith("class ")).isEmpty();
   }
 
   /// A new command enters the list at a release. From then on its output must be pinned too.

@@ -21,6 +21,7 @@ import dev.millrace.model.task.JobHistory;
 import dev.millrace.model.task.TaskAttempt;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
 
 /// Makes random jobs and their parts. Otherwise it works like [RandomValues].
@@ -88,7 +89,8 @@ public final class RandomJobs {
         values.natural(),
         values.pick(List.of(FailureKind.values())),
         values.text(),
-        values.text());
+        values.text(),
+        Optional.empty());
   }
 
   public TaskAttempt attempt(int index) {

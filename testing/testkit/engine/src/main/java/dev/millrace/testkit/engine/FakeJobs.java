@@ -71,6 +71,7 @@ public final class FakeJobs implements PrimaryJobs {
         failure,
         List.of(),
         Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 

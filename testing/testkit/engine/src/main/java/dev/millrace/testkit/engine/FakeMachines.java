@@ -114,7 +114,7 @@ public final class FakeMachines implements Admin, ClusterAdmin {
 
   @Override
   public Checkup doctor() {
-    return called("doctor", new Checkup(List.of()));
+    return called("doctor", new Checkup(List.of(), SandboxLevel.FULL));
   }
 
   @Override
