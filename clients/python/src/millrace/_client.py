@@ -341,8 +341,8 @@ class Client:
             ),
             reuse="FRESH" if fresh else "ALWAYS" if reuse else "ALLOWED",
             prune=prune,
-            # An older server refuses this field, whereas it would ignore the new options.
-            **_set(**{"needsRelease0.6": bool(key_separator or output_extension), "needsRelease0.7": no_clobber}),
+            # A server older than 0.8.0 refuses this field, whereas it would ignore newer options.
+            **{"needsRelease0.8": True},
             **_jobs.inputs_of(self._http, _several(inputs), each, _several(include), _several(exclude)),
         )
         accepted = self._http.call("POST", "/jobs", json=request)
@@ -396,8 +396,7 @@ class Client:
             if not place.key:
                 raise MillraceError("INVALID_ARGUMENT", f"output {place}: a folder is required: use {place}results/")
             program |= {"files": True, "callGroup": uuid.uuid4().hex}
-            settings["output"] = {"outputBucket": place.bucket, "outputKey": place.key, "needsRelease0.6": True}
-            settings["output"] |= _set(**{"needsRelease0.7": no_clobber})
+            settings["output"] = {"outputBucket": place.bucket, "outputKey": place.key, "needsRelease0.8": True}
         elif overwrite:
             raise ValueError("no_clobber and replace apply to the files in an output folder: add output=")
         return Executor(lambda: Scheduler(self._stores.get(), settings, logs))

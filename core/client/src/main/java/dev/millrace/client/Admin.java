@@ -35,15 +35,10 @@ public interface Admin {
   }
 
   /// Returns the redundancy report (the ledger) of a standalone node or a cluster: the counts of
-  /// versions by their number of copies, and any volume or disk problems. Fails with UNSUPPORTED on
-  /// a node of release 0.2.
+  /// versions by their number of copies, and any volume or disk problems.
   ///
   /// @param current whether to check the disks first and wait for a fresh count
-  default LedgerReport ledger(boolean current) {
-    throw new MillraceException(
-        ErrorCode.UNSUPPORTED,
-        "ledger: this node does not offer it: upgrade the node, and restart it");
-  }
+  LedgerReport ledger(boolean current);
 
   /// Creates a new master key and rewraps every data key with it.
   KeyRotation rotateKey();

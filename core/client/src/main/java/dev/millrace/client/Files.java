@@ -195,7 +195,7 @@ public interface Files {
   /// Returns the versions that are known to be unreadable, because chunks are missing or damaged,
   /// or their disks or nodes are absent. No content is read. Call this before skipping a file on
   /// the grounds that it is already stored. Versions that don't exist, or that the caller may not
-  /// read, are omitted. A node of release 0.2 never reports a loss.
+  /// read, are omitted.
   ///
   /// @param versions references as returned by [#stat] or [#list]
   default List<ObjectRef> lost(List<ObjectRef> versions) {
@@ -315,8 +315,8 @@ public interface Files {
 
   /// Copies a file's current version and deletes the original key, so earlier versions stay under
   /// the old name. As with a put, the copy replaces any file at the destination. A node normally
-  /// does both atomically. They are separate steps in three cases: in the default implementation,
-  /// when the node must rewrite the data, and when the cluster has not finished an upgrade.
+  /// does both atomically. They are separate steps in the default implementation, and when the node
+  /// must rewrite the data.
   ///
   /// @param current the file's exact version. The call fails with INPUT_CHANGED if it is not the
   ///   newest
@@ -329,8 +329,7 @@ public interface Files {
   /// Renames a folder within its bucket. Each current file is moved as by [#move], and all of them
   /// are moved atomically. Fails with PRECONDITION_FAILED unless the new folder is missing or
   /// empty, and with TOO_LARGE for more than 25,000 files, or fewer small files or long names.
-  /// Fails with UNSUPPORTED if the node is older than release 0.8 or hasn't finished its upgrade,
-  /// or if a policy restricts the files' tags.
+  /// Fails with UNSUPPORTED if a policy restricts the files' tags.
   ///
   /// @param from a prefix that ends with `/`, as `to` does
   /// @return the new versions, in the order of their keys
@@ -340,8 +339,8 @@ public interface Files {
   }
 
   /// Creates a new version with the same content and different attributes. Fails with INPUT_CHANGED
-  /// if `current` is not the newest version, except that the default implementation and nodes of
-  /// release 0.2 don't check this.
+  /// if `current` is not the newest version, except that the default implementation doesn't check
+  /// this.
   default ObjectInfo setAttributes(ObjectRef current, FileAttributes file) {
     return copy(current, current.bucket(), current.key(), Optional.of(file));
   }

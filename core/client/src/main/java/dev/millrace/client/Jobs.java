@@ -16,21 +16,15 @@ import dev.millrace.model.KeySelection;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.Program;
-import dev.millrace.model.TaskId;
 import dev.millrace.model.catalog.Page;
 import dev.millrace.model.task.JobHistory;
 import dev.millrace.model.task.LogRequest;
 import dev.millrace.model.task.ResourceUsage;
 import dev.millrace.model.task.Resources;
 import dev.millrace.model.task.RunningTask;
-import dev.millrace.model.task.TaskAttempt;
-import dev.millrace.model.task.TaskLog;
 import java.io.OutputStream;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -278,30 +272,7 @@ public interface Jobs {
   /// Lists the tasks that are running now, with their CPU and memory use. To read logs line by
   /// line, use [JobLogReader]. If `logs` asks for any output, the tasks of a cancelled job are
   /// listed until they have stopped. Fails with NO_SUCH_JOB.
-  ///
-  /// For a server of release 0.5 or earlier, the default implementation derives the list from
-  /// [#pieces], so it has the tasks' nodes and times but no inputs, resource use or logs.
-  default List<RunningTask> running(JobId id, LogRequest logs) {
-    Map<TaskId, Integer> tries = new HashMap<>();
-    List<RunningTask> running = new ArrayList<>();
-    for (TaskAttempt one : JobHistory.whole(from -> pieces(id, from)).attempts()) {
-      int attempt = tries.merge(one.task(), 1, Integer::sum);
-      // An attempt has no slot until its worker reports which task slot it is running in.
-      if (one.outcome() == TaskAttempt.Outcome.RUNNING && one.slot() != TaskAttempt.NO_SLOT) {
-        running.add(
-            new RunningTask(
-                one.id(),
-                one.task(),
-                attempt,
-                one.node(),
-                /* input= */ "",
-                one.elapsedMillis(),
-                /* load= */ Optional.empty(),
-                TaskLog.EMPTY));
-      }
-    }
-    return running;
-  }
+  List<RunningTask> running(JobId id, LogRequest logs);
 
   /// The CPU time and peak memory of the job's attempts that have ended. Fails with NO_SUCH_JOB.
   default ResourceUsage usage(JobId id) {

@@ -53,20 +53,13 @@ public sealed interface Program {
   /// Returns a copy with other settings.
   Program with(ProgramSettings other);
 
-  /// Whether the program uses a feature that release 0.1 lacks. Release 0.1 ignores unknown fields,
-  /// and would run such a program without the feature. To prevent that, the program is sent and
-  /// stored in a form that release 0.1 rejects.
+  /// Whether the program has settings, a shipped folder or an extended cut. This selects its stored
+  /// encoding and the form of its results' key, so the answer for a program must never change.
   default boolean extended() {
     return !settings().equals(ProgramSettings.NONE);
   }
 
-  /// Returns the program with its input split by lines instead of automatically ([Cut.Unit#AUTO]).
-  /// Release 0.1 lacks automatic splitting, so this lets a command without `--split` run there.
-  default Program withoutAutoCut() {
-    return this;
-  }
-
-  /// Whether this is a command that runs once over all of its inputs, which needs release 0.8.
+  /// Whether this is a command that runs once over all of its inputs.
   default boolean isUnsplitCommand() {
     return this instanceof Executable command && command.cut().unit() == Cut.Unit.NONE;
   }
@@ -167,21 +160,6 @@ public sealed interface Program {
           || shipped.stream().anyMatch(Shipped::folder);
     }
 
-    @Override
-    public Program withoutAutoCut() {
-      if (cut.unit() != Cut.Unit.AUTO) {
-        return this;
-      }
-      Cut lines =
-          new Cut(
-              Cut.Unit.LINES,
-              cut.headerLines(),
-              cut.recordEnd(),
-              cut.recordStart(),
-              cut.recordLines());
-      return new Executable(command, lines, reduce, files, shipped, settings);
-    }
-
     private static void requireValidCommand(String what, String text) {
       if (text.isBlank() || text.indexOf('\0') >= 0) {
         throw MillraceException.invalid(
@@ -248,7 +226,7 @@ public sealed interface Program {
       this(unit, headerLines, recordEnd, /* recordStart= */ "", /* recordLines= */ 0);
     }
 
-    /// Whether the cut uses anything that release 0.1 lacks.
+    /// Whether the cut makes its program [extended][Program#extended].
     public boolean extended() {
       return switch (unit) {
         case BYTES, LINES, RECORDS, WHOLE -> !recordStart.isEmpty() || recordLines != 0;

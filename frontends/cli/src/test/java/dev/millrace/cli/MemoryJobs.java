@@ -32,10 +32,15 @@ import dev.millrace.model.Program;
 import dev.millrace.model.Provenance;
 import dev.millrace.model.Remaining;
 import dev.millrace.model.Sha256;
+import dev.millrace.model.TaskId;
 import dev.millrace.model.VersionId;
 import dev.millrace.model.VolunteerWork;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.task.JobHistory;
+import dev.millrace.model.task.LogRequest;
+import dev.millrace.model.task.RunningTask;
+import dev.millrace.model.task.TaskAttempt;
+import dev.millrace.model.task.TaskLog;
 import dev.millrace.plugin.Option;
 import dev.millrace.testkit.TestValues;
 import java.io.ByteArrayOutputStream;
@@ -291,6 +296,30 @@ public final class MemoryJobs implements Jobs {
         0,
         spread,
         List.of());
+  }
+
+  /// The tasks have no inputs, resource use or logs.
+  @Override
+  public List<RunningTask> running(JobId id, LogRequest logs) {
+    Map<TaskId, Integer> tries = new HashMap<>();
+    List<RunningTask> running = new ArrayList<>();
+    for (TaskAttempt one : JobHistory.whole(from -> pieces(id, from)).attempts()) {
+      int attempt = tries.merge(one.task(), 1, Integer::sum);
+      // An attempt has no slot until its worker reports which task slot it is running in.
+      if (one.outcome() == TaskAttempt.Outcome.RUNNING && one.slot() != TaskAttempt.NO_SLOT) {
+        running.add(
+            new RunningTask(
+                one.id(),
+                one.task(),
+                attempt,
+                one.node(),
+                /* input= */ "",
+                one.elapsedMillis(),
+                /* load= */ Optional.empty(),
+                TaskLog.EMPTY));
+      }
+    }
+    return running;
   }
 
   @Override

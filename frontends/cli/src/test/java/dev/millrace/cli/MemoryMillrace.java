@@ -12,6 +12,8 @@ import dev.millrace.client.Admin.KeyRotation;
 import dev.millrace.client.Files;
 import dev.millrace.client.Jobs;
 import dev.millrace.client.Millrace;
+import dev.millrace.client.operation.HistoryOperations;
+import dev.millrace.client.operation.Operation;
 import dev.millrace.cluster.OpenVolumes;
 import dev.millrace.content.ContentWriter;
 import dev.millrace.content.EncryptedContentStore;
@@ -49,6 +51,7 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /// A whole Millrace: its own object service, over a catalog and a node in memory.
@@ -140,6 +143,20 @@ public final class MemoryMillrace implements Millrace {
   @Override
   public boolean remote() {
     return remote;
+  }
+
+  /// No version in this store has been moved or has expired, and no write has side effects.
+  @Override
+  public <Q extends Record, A extends Record> A call(Operation<Q, A> operation, Q request) {
+    return operation
+        .answer()
+        .cast(
+            switch (request) {
+              case HistoryOperations.OfMoves _ -> new HistoryOperations.MovedKeys(List.of());
+              case HistoryOperations.OfPast _ -> new HistoryOperations.Pasts(Map.of());
+              case HistoryOperations.Writes _ -> new HistoryOperations.Forecast(List.of());
+              default -> Millrace.super.call(operation, request);
+            });
   }
 
   @Override

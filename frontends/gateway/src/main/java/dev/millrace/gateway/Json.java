@@ -79,8 +79,8 @@ final class Json {
         });
   }
 
-  /// A request that this node's shutdown has interrupted is reported as UNAVAILABLE, because
-  /// clients of 0.7.0 take INTERRUPTED for their own interrupt, and give up.
+  /// A request that this node's shutdown has interrupted is reported as UNAVAILABLE, because a
+  /// client could take INTERRUPTED for its own interrupt, and give up.
   static Response error(int status, ErrorCode code, String message) {
     ErrorCode sent = code == ErrorCode.INTERRUPTED ? ErrorCode.UNAVAILABLE : code;
     return error(status, AdminJson.error(sent, message));

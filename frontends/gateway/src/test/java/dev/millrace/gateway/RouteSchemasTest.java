@@ -78,6 +78,8 @@ final class RouteSchemasTest {
        "options": {"volunteers": "all", "overwrite": "unchanged", "cutoff": 7,
          "rerunOf": "00000000000000080000000000000009",
          "localFolders": [{"name": "/in/", "wildcards": false, "include": ["*"], "exclude": ["a"]}]},
+       "needsRelease0.2": true, "needsRelease0.3": true, "needsRelease0.4": true,
+       "needsRelease0.5": true, "needsRelease0.6": true, "needsRelease0.7": true,
        "needsRelease0.8": true, "prune": true, "owner": {"id": "1", "name": "ward"}}\
       """;
 

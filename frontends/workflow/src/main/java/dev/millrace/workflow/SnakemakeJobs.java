@@ -172,8 +172,8 @@ final class SnakemakeJobs {
         .or(() -> Optional.ofNullable(unfitRules.get(job.rules())));
   }
 
-  /// Returns why the cluster can't take a job, such as an input that is too large to send or a
-  /// server of release 0.7. Any other failure is thrown again.
+  /// Returns why the cluster can't take a job, such as an input that is too large to send. Any
+  /// other failure is thrown again.
   private static String refusal(MillraceException failure) {
     return switch (failure.code()) {
       case INVALID_ARGUMENT,

@@ -175,8 +175,6 @@ final class ConsoleJobPageTest {
           .allMatch(time -> time.contains(" · "));
       assertThat(user.get(page.one("tbody a:contains(ALIGN)").attr("href")).one(".log").text())
           .isEqualTo("no reads");
-      assertThat(user.get(url + "&step=" + failed).header("Location")).isEqualTo("/jobs/" + failed);
-
       Answer step = user.get("/jobs/" + failed);
       assertThat(step.one("#job-status").text()).contains("Failed", "exited with code 3");
       assertThat(step.html().select("#edit, #again, #automate")).isEmpty();

@@ -326,7 +326,6 @@ final class ConsolePreviewsTest {
     String url =
         new SnapshotPages.Place(disk.toString(), finished().snapshot().orElseThrow(), bucket + "/")
             .url("/restore");
-    assertThat(user.post(url, "to", "recovered").status()).isEqualTo(404);
     assertThat(user.post(url, "elsewhere", "on", "target", "recovered/").status()).isEqualTo(404);
     console.put(bucket, "a", "damaged");
     Answer question = replace(user.finish(user.post(url)));

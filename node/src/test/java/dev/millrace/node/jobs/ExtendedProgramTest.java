@@ -86,10 +86,9 @@ final class ExtendedProgramTest {
     for (Program program : EXTENDED) {
       JsonObject json = JsonObject.parse(JobJson.of(request(program)).bytes());
 
-      assertThat(json.has("needsRelease0.2")).isTrue();
+      assertThat(json.has("needsRelease0.8")).isTrue();
       assertThat(JobJson.request(json).program()).isEqualTo(program);
     }
-    assertThat(JobJson.of(request(COMMAND)).has("needsRelease0.2")).isFalse();
   }
 
   @Test
@@ -117,7 +116,6 @@ final class ExtendedProgramTest {
             ProgramSettings.NONE.withKeepBraces(true))) {
       Program program = COMMAND.with(settings);
       var json = JobJson.of(request(program));
-      assertThat(json.has("needsRelease0.3")).isTrue();
       assertThat(JobJson.request(json).program()).isEqualTo(program);
       assertThat(formatOf(program)).isEqualTo(FeatureFormat.INDEXES);
     }
@@ -133,7 +131,6 @@ final class ExtendedProgramTest {
             ProgramSettings.NONE.withRows(true))) {
       Program program = COMMAND.with(settings);
       var json = JobJson.of(request(program));
-      assertThat(json.has("needsRelease0.4")).isTrue();
       assertThat(JobJson.request(json).program()).isEqualTo(program);
       assertThat(formatOf(program)).isEqualTo(FeatureFormat.MOVES);
       // Release 0.3 refuses the fields of Settings that it does not know. Its last one is 46.
@@ -148,7 +145,6 @@ final class ExtendedProgramTest {
   void release04IsNeverGivenAReduceByKey() {
     Program program = COMMAND.with(ProgramSettings.NONE.withByKey(true));
     var json = JobJson.of(request(program));
-    assertThat(json.has("needsRelease0.5")).isTrue();
     assertThat(JobJson.request(json).program()).isEqualTo(program);
     assertThat(formatOf(program)).isEqualTo(FeatureFormat.RELEASE_05);
     assertThat(ProgramCodec.read(ProgramCodec.write(program))).isEqualTo(program);
@@ -175,7 +171,6 @@ final class ExtendedProgramTest {
 
   private static void assertNeedsRelease06(Program program) {
     var json = JobJson.of(request(program));
-    assertThat(json.has("needsRelease0.6")).isTrue();
     assertThat(JobJson.request(json).program()).isEqualTo(program);
     assertThat(formatOf(program)).isEqualTo(FeatureFormat.RELEASE_06);
     assertThat(ProgramCodec.read(ProgramCodec.write(program))).isEqualTo(program);
@@ -195,7 +190,6 @@ final class ExtendedProgramTest {
     ObjectRef archive = ObjectRef.current(Lab.LAB, new ObjectKey("kit"));
     Program program =
         ((Program.Executable) COMMAND).withShipped(List.of(new Program.Shipped("kit/", archive)));
-    assertThat(JobJson.of(request(program)).has("needsRelease0.2")).isTrue();
     assertThat(formatOf(program)).isEqualTo(FeatureFormat.RECORDS);
   }
 
@@ -203,7 +197,6 @@ final class ExtendedProgramTest {
   void theOldReleaseTakesACommandWithoutSplitForLines() {
     JsonObject json = JsonObject.parse(JobJson.of(request(command(Program.Cut.AUTO))).bytes());
 
-    assertThat(json.has("needsRelease0.2")).isFalse();
     assertThat(json.object("program").object("cut").text("unit")).isEqualTo("lines");
     assertThat(JobJson.request(json).program()).isEqualTo(command(Program.Cut.AUTO));
   }

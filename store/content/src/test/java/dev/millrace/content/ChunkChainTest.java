@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Limits;
-import dev.millrace.base.MillraceException;
 import dev.millrace.base.Waits;
 import dev.millrace.client.Files.PutRequest;
 import dev.millrace.client.OpenObject;
@@ -27,8 +26,6 @@ import dev.millrace.model.cluster.Partitions;
 import dev.millrace.net.ChunkContext;
 import dev.millrace.net.ChunkFeed;
 import dev.millrace.net.ChunkService;
-import dev.millrace.net.storage.ChunkRoutes;
-import dev.millrace.net.storage.DiskAdmission;
 import dev.millrace.net.stripe.StripeCoder;
 import dev.millrace.testkit.SampleChunks;
 import dev.millrace.testkit.TestValues;
@@ -323,35 +320,6 @@ final class ChunkChainTest {
         .isNotEmpty()
         .allMatch(failure -> failure.code() == ErrorCode.STALE_EPOCH);
     assertEachMemberHas(0);
-  }
-
-  @Test
-  void aNodeThatRefusesAStreamAsMalformedGetsTheWholeChunk() {
-    Volume volume = volume(THREE);
-    cluster.stores.get(1).chunks().failNextPut(ErrorCode.INVALID_ARGUMENT);
-    assertThat(new ReplicaWriter(cluster.nodes).put(volume, chunkIn(volume, SIZE), PATIENT))
-        .isEmpty();
-    assertThat(requests("plain=.*")).isEqualTo(1);
-    assertEachMemberHas(1);
-  }
-
-  @Test
-  void aNodeThatRefusesAStreamBeforeItsBodyGetsTheWholeChunk() {
-    Volume volume = volume(THREE);
-    ChunkCluster.Store old = cluster.stores.get(1);
-    DiskAdmission.Layout refusal =
-        (_, _) -> {
-          throw new MillraceException(ErrorCode.INVALID_ARGUMENT, "chunk: malformed: send another");
-        };
-    var node = old.node();
-    var admission = new DiskAdmission(old.pool(), refusal);
-    var refusing =
-        new ChunkRoutes(old.chunks(), cluster.nodes, node.view(), node.peers(), false, admission);
-    serve(old, it -> (detail(it).startsWith("stream=") ? refusing : old.routes()).handle(it));
-    assertThat(new ReplicaWriter(cluster.nodes).put(volume, chunkIn(volume, SIZE), PATIENT))
-        .isEmpty();
-    assertThat(requests("plain=.*")).isEqualTo(1);
-    assertEachMemberHas(1);
   }
 
   @Test

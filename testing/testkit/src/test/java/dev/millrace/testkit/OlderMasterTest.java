@@ -18,14 +18,13 @@ import dev.millrace.wire.peer.Procedure;
 import dev.millrace.wire.peer.Service;
 import java.security.SecureRandom;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 final class OlderMasterTest {
   private final MemoryCluster cluster = new MemoryCluster(Clock.system());
 
   @Test
-  void aMasterThatKnowsNoRecordsHasNoneAndRefusesThemWithTheRemedy() {
+  void aMasterThatDoesNotKnowACallRefusesItWithTheRemedy() {
     MemoryCluster.Node master = cluster.put(MemoryCluster.member(1, Role.MASTER));
     MemoryCluster.Node node = cluster.put(MemoryCluster.member(2, Role.GATEWAY));
     Codec<byte[]> raw = new Codec<>(bytes -> bytes, bytes -> bytes);
@@ -34,12 +33,6 @@ final class OlderMasterTest {
 
     try (var _ = master.procedures().serve(call, (_, bytes) -> answer(bytes));
         Catalog catalog = new RemoteCatalog(node, node, ids)) {
-      assertThat(catalog.query(new CatalogQuery.GetRecord("user", "a"))).isEmpty();
-      assertThat(
-              catalog
-                  .query(new CatalogQuery.ListRecords("user", "", Optional.empty(), 9))
-                  .entries())
-          .isEmpty();
       assertThatThrownBy(() -> catalog.execute(new CatalogCommand.ChangeRecords(List.of())))
           .isInstanceOfSatisfying(
               MillraceException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.UNSUPPORTED))

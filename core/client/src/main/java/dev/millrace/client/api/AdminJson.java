@@ -17,8 +17,7 @@ import java.util.Map;
 
 /// Converts node and disk information, the results of maintenance tasks, and errors to and from the
 /// JSON of the HTTP API. Each `of` method encodes a value, and the method named after the value,
-/// such as `node` or `disk`, decodes it. Some fields were added in later releases, so the decoders
-/// supply a default for them when an older server omits them.
+/// such as `node` or `disk`, decodes it.
 public final class AdminJson {
   private AdminJson() {}
 
@@ -48,7 +47,7 @@ public final class AdminJson {
         json.text("address"),
         json.objects("disks", AdminJson::disk),
         json.integer("slots"),
-        json.optionalNumber("volumes").orElse(0L), // Older nodes omit this.
+        json.number("volumes"),
         json.number("chunks"),
         json.number("storedBytes"),
         json.number("damagedChunks"));

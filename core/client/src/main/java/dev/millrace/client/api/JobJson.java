@@ -34,22 +34,11 @@ import java.util.Set;
 /// Converts job requests, jobs and their progress to and from the JSON of the HTTP API. The `of`
 /// methods encode a value, and methods such as `request`, `progress` and `job` decode one.
 public final class JobJson {
-  /// Marks a request whose program uses features that release 0.1 lacks. A node on 0.1 ignores
-  /// unknown fields inside the program, so it would silently run the job without those features. It
-  /// does reject unknown top-level fields, such as this marker, and its error message then shows
-  /// the field's name, which tells the user which release is needed.
-  private static final String NEEDS_RELEASE_02 = "needsRelease0.2";
+  /// Every request has this field, so that a server older than 0.8.0 refuses the job. Such a server
+  /// would ignore the options that it doesn't know, and could then replace files.
+  private static final String NEEDS_RELEASE = "needsRelease0.8";
 
-  /// Marks a request whose program would be misread by release 0.2, so that such a node refuses the
-  /// request. The following fields do the same for later releases.
-  private static final String NEEDS_RELEASE_03 = "needsRelease0.3";
-
-  private static final String NEEDS_RELEASE_04 = "needsRelease0.4";
-  private static final String NEEDS_RELEASE_05 = "needsRelease0.5";
-  private static final String NEEDS_RELEASE_06 = "needsRelease0.6";
-  private static final String NEEDS_RELEASE_07 = "needsRelease0.7";
-  private static final String NEEDS_RELEASE_08 = "needsRelease0.8";
-
+  /// The `needsRelease` fields are ignored. Clients may send them, and stored rules contain them.
   private static final Set<String> REQUEST_FIELDS =
       Set.of(
           "program",
@@ -62,14 +51,14 @@ public final class JobJson {
           "prefixes",
           "prune",
           "owner",
-          NEEDS_RELEASE_02,
           "rows",
-          NEEDS_RELEASE_03,
-          NEEDS_RELEASE_04,
-          NEEDS_RELEASE_05,
-          NEEDS_RELEASE_06,
-          NEEDS_RELEASE_07,
-          NEEDS_RELEASE_08);
+          "needsRelease0.2",
+          "needsRelease0.3",
+          "needsRelease0.4",
+          "needsRelease0.5",
+          "needsRelease0.6",
+          "needsRelease0.7",
+          NEEDS_RELEASE);
 
   private static final Set<String> SELECTION_FIELDS =
       Set.of("name", "wildcards", "include", "exclude");
@@ -77,38 +66,12 @@ public final class JobJson {
   private JobJson() {}
 
   public static JsonObject of(JobRequest request) {
-    JsonObject json = withOwner(request.owner());
-    // `extended` means that the program uses a feature that release 0.1 lacks. `withoutAutoCut`
-    // leaves out one such feature, automatic splitting of the input. It is the default, and a
-    // command without --split must still run on release 0.1. That release splits the input by
-    // lines instead, and shows this in the job's progress.
-    if (request.program().withoutAutoCut().extended()) {
-      json.with(NEEDS_RELEASE_02, true);
-    }
-    if (request.program().settings().needsRelease03()) {
-      json.with(NEEDS_RELEASE_03, true);
-    }
-    if (request.program().settings().needsRelease04()) {
-      json.with(NEEDS_RELEASE_04, true);
-    }
-    if (request.program().settings().needsRelease05()) {
-      json.with(NEEDS_RELEASE_05, true);
-    }
-    if (request.program().settings().needsRelease06()) {
-      json.with(NEEDS_RELEASE_06, true);
-    }
-    if (request.options().protectsFiles() || request.program().isStep()) {
-      json.with(NEEDS_RELEASE_07, true);
-    }
-    if (request.program().isUnsplitCommand() || request.program().settings().needsRelease08()) {
-      json.with(NEEDS_RELEASE_08, true);
-    }
+    JsonObject json = withOwner(request.owner()).with(NEEDS_RELEASE, true);
     if (request.orphans().prune()) {
       json.with("prune", true);
     }
     // `localFolders` lists the client's folders that the inputs came from, and only serves to find
-    // outputs whose inputs are gone (`orphans`). It goes among the options, because release 0.2
-    // ignores unknown options and can run the job without it.
+    // outputs whose inputs are gone (`orphans`).
     JsonObject options = ProgramJson.of(request.options());
     if (!request.orphans().localFolders().isEmpty()) {
       options.withObjects("localFolders", request.orphans().localFolders(), JobJson::of);
@@ -181,7 +144,7 @@ public final class JobJson {
             : List.of());
   }
 
-  /// Returns a new object that contains the owner, if there is one. Older nodes reject the field.
+  /// Returns a new object that contains the owner, if there is one.
   private static JsonObject withOwner(Optional<JobOwner> owner) {
     JsonObject json = new JsonObject();
     owner.ifPresent(

@@ -183,11 +183,10 @@ final class ProgramJson {
     return new Program.Instruction(json.text("instruction"), json.texts("arguments"));
   }
 
-  /// Encodes how a job's input is cut into pieces for its tasks. Clients of release 0.1 can't list
-  /// a job with an unknown unit, so newer units are sent in the `format` field, with the closest
-  /// old one in `unit`. Clients before release 0.8 reject an unknown `format` too, so `NONE` is
-  /// sent as the flag `unsplit`. `EXACT` and `AUTO` are both the format `auto`, and the flag
-  /// `exact` tells them apart.
+  /// Encodes how a job's input is cut into pieces for its tasks. `unit` has only four values, so
+  /// the other units are sent in `format`, with the closest of the four in `unit`. `NONE` is sent
+  /// as the flag `unsplit`. `EXACT` and `AUTO` are both the format `auto`, and the flag `exact`
+  /// tells them apart.
   private static JsonObject of(Cut cut) {
     Cut.Unit unit =
         switch (cut.unit()) {

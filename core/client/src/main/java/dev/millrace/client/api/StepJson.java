@@ -34,7 +34,6 @@ final class StepJson {
     JsonObject json = new JsonObject().with("name", step.name()).with("run", step.run());
     step.entrypoint().ifPresent(words -> json.withTexts("entrypoint", words));
     step.stdin().ifPresent(file -> json.with("stdin", VersionJson.ref(file)));
-    // A server of release 0.7 refuses this field, even if it is empty.
     if (!step.environments().isEmpty()) {
       json.withObjects("environments", step.environments(), StepJson::of);
     }

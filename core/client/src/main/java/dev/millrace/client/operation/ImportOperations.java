@@ -109,8 +109,7 @@ public final class ImportOperations {
   public record SettingDifferences(
       List<SettingDifference> differences, boolean versions, boolean locks) {}
 
-  /// Only the command line of release 0.2 calls this operation and `MARK`. Later releases use
-  /// `BEGIN` and `ADD_MARKER` instead.
+  /// The command line uses `BEGIN` and `ADD_MARKER` instead of this operation and `MARK`.
   public static final Operation<TargetBucket, TargetBucket> PREPARE =
       Operation.of(
           "prepare-import",

@@ -114,12 +114,6 @@ final class ApiClient implements NodeDispatcher {
     }
   }
 
-  /// Marks a failure that occurred because the node doesn't have the requested route. Like
-  /// [NotConnected], it is set as the cause of a [MillraceException], where callers look for it.
-  static final class NoRoute extends IOException {
-    private static final long serialVersionUID = 1;
-  }
-
   /// Handles a successful response.
   @FunctionalInterface
   interface ResponseHandler<T> {
@@ -392,7 +386,7 @@ final class ApiClient implements NodeDispatcher {
           e);
     }
 
-    // A stopping node of 0.7.0 or earlier sends INTERRUPTED. For the caller, that is an outage.
+    // A stopping node may send INTERRUPTED. For the caller, that is an outage.
     if (failure.code() == ErrorCode.INTERRUPTED) {
       return new MillraceException(
           ErrorCode.UNAVAILABLE, String.valueOf(failure.getMessage()), failure);
@@ -404,8 +398,7 @@ final class ApiClient implements NodeDispatcher {
             && failure.code() == ErrorCode.INVALID_ARGUMENT
         ? new MillraceException(
             failure.code(),
-            failure.getMessage() + ", or upgrade the server if it is older than this client",
-            new NoRoute())
+            failure.getMessage() + ", or upgrade the server if it is older than this client")
         : failure;
   }
 

@@ -42,11 +42,6 @@ interface NodeDispatcher extends AutoCloseable {
   @Override
   void close();
 
-  /// Whether a call failed because the node's release doesn't have its route.
-  static boolean lacksRoute(MillraceException failure) {
-    return failure.getCause() instanceof ApiClient.NoRoute;
-  }
-
   /// Whether a call that failed in this way may be retried on another node. It may if the first
   /// node certainly didn't execute it, or if the error is temporary and the call is `repeatable`.
   /// An interrupted thread never retries.

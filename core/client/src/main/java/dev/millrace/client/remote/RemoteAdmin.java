@@ -1,6 +1,5 @@
 package dev.millrace.client.remote;
 
-import dev.millrace.base.MillraceException;
 import dev.millrace.base.SandboxLevel;
 import dev.millrace.client.Admin;
 import dev.millrace.client.ClusterAdmin;
@@ -41,17 +40,9 @@ final class RemoteAdmin implements Admin {
 
   @Override
   public LedgerReport ledger(boolean current) {
-    try {
-      return ClusterJson.ledger(
-          api.json(
-              Call.of("GET", ApiClient.path("ledger").with("current", Boolean.toString(current)))));
-    } catch (MillraceException e) {
-      if (NodeDispatcher.lacksRoute(e)) {
-        // The node runs release 0.2. The default implementation fails with UNSUPPORTED.
-        return Admin.super.ledger(current);
-      }
-      throw e;
-    }
+    return ClusterJson.ledger(
+        api.json(
+            Call.of("GET", ApiClient.path("ledger").with("current", Boolean.toString(current)))));
   }
 
   @Override

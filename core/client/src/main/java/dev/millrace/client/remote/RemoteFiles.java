@@ -3,7 +3,6 @@ package dev.millrace.client.remote;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
-import dev.millrace.base.Failures;
 import dev.millrace.base.IdSource;
 import dev.millrace.base.MillraceException;
 import dev.millrace.client.Files;
@@ -28,7 +27,6 @@ import dev.millrace.model.ObjectRef;
 import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.VersionId;
 import dev.millrace.model.VersionInfo;
-import dev.millrace.model.catalog.ObjectCommand;
 import dev.millrace.model.catalog.Page;
 import java.io.InputStream;
 import java.security.SecureRandom;
@@ -40,9 +38,6 @@ import org.jspecify.annotations.Nullable;
 
 /// Implements `Files` by calling a node's HTTP API. If the client knows several gateways (nodes
 /// that serve this API), a call that is safe to repeat may fail over from one to another.
-///
-/// The node may run an older release that lacks an operation. Several methods then fall back to the
-/// default implementation in `Files`.
 final class RemoteFiles implements Files {
   /// [#lost] stops adding versions to a request once they take this many bytes. The last version
   /// may exceed this size, but the request still stays below the node's limit of 64 KiB.
@@ -120,17 +115,9 @@ final class RemoteFiles implements Files {
       }
       var body =
           new JsonObject().withObjects("versions", versions.subList(from, to), VersionJson::ref);
-      try {
-        lost.addAll(
-            api.idempotent(Call.of("POST", ApiClient.path("lost")), body)
-                .objects("versions", VersionJson::ref));
-      } catch (MillraceException e) {
-        if (!NodeDispatcher.lacksRoute(e)) {
-          throw e;
-        }
-        // An older node can't report lost versions.
-        break;
-      }
+      lost.addAll(
+          api.idempotent(Call.of("POST", ApiClient.path("lost")), body)
+              .objects("versions", VersionJson::ref));
     }
     return lost;
   }
@@ -171,9 +158,7 @@ final class RemoteFiles implements Files {
   public Page<VersionInfo> versions(
       BucketName bucket, ObjectKey key, Optional<VersionId> after, int limit) {
     Target target = object("versions", ObjectRef.current(bucket, key)).withOptional("after", after);
-    // The page is absent if the node doesn't support paging for this list.
-    return PagedCall.page(api, target, limit, "versions", VersionJson::version)
-        .orElseGet(() -> Files.super.versions(bucket, key, after, limit));
+    return PagedCall.page(api, target, limit, "versions", VersionJson::version);
   }
 
   @Override
@@ -215,46 +200,23 @@ final class RemoteFiles implements Files {
 
   @Override
   public ObjectInfo move(ObjectRef current, BucketName bucket, ObjectKey key) {
-    try {
-      return copy(
-          ApiClient.path("copy").with("move", "true"), current, bucket, key, Optional.empty());
-    } catch (MillraceException e) {
-      // INVALID_ARGUMENT means either that the file would be moved onto itself, which is a real
-      // error, or that the node is too old to know the parameter `move`.
-      boolean ontoItself = current.bucket().equals(bucket) && current.key().equals(key);
-      if (e.code() != ErrorCode.INVALID_ARGUMENT || ontoItself) {
-        throw e;
-      }
-      return Files.super.move(current, bucket, key); // An older node refuses the parameter.
-    }
+    return copy(
+        ApiClient.path("copy").with("move", "true"), current, bucket, key, Optional.empty());
   }
 
   @Override
   public List<VersionId> moveFolder(BucketName bucket, String from, String to) {
     Target target =
         ApiClient.path("folder-renames").segment(bucket.value()).with("from", from).with("to", to);
-    try {
-      return api.json(Call.of("POST", target)).texts("versions").stream()
-          .map(VersionId::parse)
-          .toList();
-    } catch (MillraceException e) {
-      // If the names are valid, INVALID_ARGUMENT means that the node is too old to have the route.
-      if (e.code() == ErrorCode.INVALID_ARGUMENT
-          && ObjectCommand.MoveFolder.areSeparate(from, to)) {
-        return Files.super.moveFolder(bucket, from, to);
-      }
-      throw e;
-    }
+    return api.json(Call.of("POST", target)).texts("versions").stream()
+        .map(VersionId::parse)
+        .toList();
   }
 
   @Override
   public ObjectInfo setAttributes(ObjectRef current, FileAttributes file) {
     Target target = ApiClient.path("copy").with("ifCurrent", "true");
-    // An older node refuses the parameter `ifCurrent`, so fall back to the default implementation.
-    return Failures.emptyOn(
-            ErrorCode.INVALID_ARGUMENT,
-            () -> copy(target, current, current.bucket(), current.key(), Optional.of(file)))
-        .orElseGet(() -> Files.super.setAttributes(current, file));
+    return copy(target, current, current.bucket(), current.key(), Optional.of(file));
   }
 
   @Override

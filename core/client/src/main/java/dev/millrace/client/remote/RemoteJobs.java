@@ -31,8 +31,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.zip.CRC32C;
 import java.util.zip.CheckedOutputStream;
 
-/// Implements `Jobs` by calling a node's HTTP API. If an older node lacks a route or parameter,
-/// several calls fall back to the interface's default implementation.
+/// Implements `Jobs` by calling a node's HTTP API.
 sealed class RemoteJobs implements Jobs permits ForwardedJobs {
   /// The length to which a program name is truncated in a request. No real program's name is this
   /// long.
@@ -99,9 +98,7 @@ sealed class RemoteJobs implements Jobs permits ForwardedJobs {
             .with("log", Integer.toString(logs.maxBytes()))
             .withOptional("after", TaskJson.after(logs))
             .withOptional("stdout", logs.stdout() ? Optional.of(true) : Optional.empty());
-    return PagedCall.getIfSupported(api, target)
-        .map(TaskJson::tasks)
-        .orElseGet(() -> Jobs.super.running(id, logs));
+    return TaskJson.tasks(api.json(Call.of("GET", target)));
   }
 
   /// Returns a page of the job's task attempts. Each task processes one *piece* of the input.
@@ -113,22 +110,17 @@ sealed class RemoteJobs implements Jobs permits ForwardedJobs {
 
   @Override
   public Explanation explain(JobId id, int maxInputs) {
-    return ExplanationJson.explanation(api.json(Call.of("GET", provenance(id, maxInputs))));
+    return explain(id, 0, maxInputs);
   }
 
   @Override
   public Explanation explain(JobId id, int firstInput, int maxInputs) {
-    if (firstInput == 0) {
-      return explain(id, maxInputs);
-    }
-    return PagedCall.getIfSupported(
-            api, provenance(id, maxInputs).with("from", Integer.toString(firstInput)))
-        .map(ExplanationJson::explanation)
-        .orElseGet(() -> Jobs.super.explain(id, firstInput, maxInputs));
-  }
-
-  private static Target provenance(JobId id, int maxInputs) {
-    return job(id).segment("provenance").with("inputs", Integer.toString(maxInputs));
+    Target target =
+        job(id)
+            .segment("provenance")
+            .with("inputs", Integer.toString(maxInputs))
+            .with("from", Integer.toString(firstInput));
+    return ExplanationJson.explanation(api.json(Call.of("GET", target)));
   }
 
   @Override
@@ -149,15 +141,13 @@ sealed class RemoteJobs implements Jobs permits ForwardedJobs {
             .with("unfinished", Boolean.toString(filter.unfinished()))
             .withOptional("run", filter.run())
             .withOptional("before", before);
-    return PagedCall.page(api, target, limit, "jobs", JobJson::progress)
-        .orElseGet(() -> Jobs.super.list(filter, before, limit));
+    return PagedCall.page(api, target, limit, "jobs", JobJson::progress);
   }
 
   @Override
   public JobCounts count(Optional<String> owner) {
-    return PagedCall.getIfSupported(api, jobs().segment("counts").withOptional("owner", owner))
-        .map(JobJson::counts)
-        .orElseGet(() -> Jobs.super.count(owner));
+    return JobJson.counts(
+        api.json(Call.of("GET", jobs().segment("counts").withOptional("owner", owner))));
   }
 
   @Override

@@ -47,8 +47,7 @@ final class RemoteOperations {
         Call.of(
             "GET",
             ApiClient.path("uses").segment(scope.bucket().value()).with("path", scope.path()));
-    // Treat a refusal as "no uses": the caller may lack permission there, or the node may run
-    // release 0.2.
+    // Treat a refusal as "no uses": the caller may lack permission there.
     return Failures.emptyOn(
             Failures.USER_ERRORS,
             () -> dispatcher.attempt(call::repeatable, api -> api.json(call)).flag("any"))

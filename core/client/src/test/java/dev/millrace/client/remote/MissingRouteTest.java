@@ -46,7 +46,8 @@ final class MissingRouteTest {
 
   @Test
   void theStatusAndTheCodeTellItFromOtherRefusals() throws IOException {
-    assertThat(lost(404, ErrorCode.INVALID_ARGUMENT)).isEmpty();
+    assertThatThrownBy(() -> lost(404, ErrorCode.INVALID_ARGUMENT))
+        .hasMessageEndingWith("upgrade the server if it is older than this client");
     assertThatThrownBy(() -> lost(400, ErrorCode.INVALID_ARGUMENT)).hasMessage("any words");
     assertThatThrownBy(() -> lost(404, ErrorCode.NO_SUCH_BUCKET)).hasMessage("any words");
   }

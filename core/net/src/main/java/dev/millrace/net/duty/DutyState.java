@@ -46,8 +46,8 @@ public record DutyState(
     RETRYING,
     /// The duty fails persistently. Only a successful run clears this status.
     FAILING,
-    /// A run has stopped making progress. Release 0.5 would reject this name, so `write` sends
-    /// `FAILING` as the status, and adds `OVERDUE` as an extra field that 0.5 ignores.
+    /// A run has stopped making progress. `write` sends `FAILING` as the status, and adds `OVERDUE`
+    /// as an extra field.
     OVERDUE
   }
 

@@ -11,7 +11,6 @@ import dev.millrace.net.Registration;
 import dev.millrace.wire.peer.BatchCalls;
 import dev.millrace.wire.peer.BatchCalls.Reply;
 import dev.millrace.wire.peer.Procedure;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -63,27 +62,15 @@ final class CallBatches {
     }
   }
 
-  /// Sends a batch. A node that doesn't serve batches rejects them with NOT_LEADER or UNAVAILABLE,
-  /// so after those errors the calls are sent individually. The exception is an error caused by an
-  /// `IOException`. It means that the node didn't respond at all, and is thrown.
   private List<Reply> send(NodeId node, List<Call> calls) {
     List<byte[]> requests = calls.stream().map(Call::request).toList();
     Duration within = Collections.min(calls.stream().map(Call::within).toList());
-    UnaryOperator<byte[]> callIndividually = request -> peers.call(node, single, request, within);
     if (requests.size() == 1) {
-      return List.of(reply(requests.getFirst(), callIndividually));
+      return List.of(reply(requests.getFirst(), it -> peers.call(node, single, it, within)));
     }
-    try {
-      List<Reply> replies = peers.call(node, batched, requests, within);
-      Check.that(replies.size() == calls.size(), "%d replies in a batch", replies.size());
-      return replies;
-    } catch (MillraceException e) {
-      boolean refused = e.code() == ErrorCode.NOT_LEADER || e.code() == ErrorCode.UNAVAILABLE;
-      if (!refused || e.getCause() instanceof IOException) {
-        throw e;
-      }
-      return inParallel(requests, callIndividually); // A node of release 0.2 serves no batches.
-    }
+    List<Reply> replies = peers.call(node, batched, requests, within);
+    Check.that(replies.size() == calls.size(), "%d replies in a batch", replies.size());
+    return replies;
   }
 
   static List<Reply> inParallel(List<byte[]> requests, UnaryOperator<byte[]> handler) {

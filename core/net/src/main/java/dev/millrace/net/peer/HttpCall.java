@@ -91,7 +91,7 @@ final class HttpCall {
     }
   }
 
-  /// Sends the call as an ordinary HTTP request, the only form that nodes of release 0.2 accept.
+  /// Sends the call as an ordinary HTTP request, because the member has refused the upgrade.
   private HttpReply post(HttpConnection connection) throws IOException {
     var length = Map.of("Content-Length", Integer.toString(request.length));
     connection.send(new Call("POST", DataPort.CALLS + path, length), HOST, request, request.length);

@@ -11,7 +11,6 @@ import dev.millrace.model.NodeId;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.CommandId;
-import dev.millrace.model.catalog.Page;
 import dev.millrace.net.CachedBuckets;
 import dev.millrace.net.Catalog;
 import dev.millrace.net.CatalogMaster;
@@ -24,7 +23,6 @@ import dev.millrace.wire.peer.Codec;
 import dev.millrace.wire.peer.Procedure;
 import dev.millrace.wire.peer.Service;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -162,25 +160,10 @@ public final class RemoteCatalog implements Catalog {
   }
 
   @Override
-  @SuppressWarnings("unchecked") // each case returns its query's result type
   public <R> R query(CatalogQuery<R> query) {
     DutyRun.progressed();
-    try {
-      // `ReadScope` supplies the read barrier of the request that this thread is serving.
-      return ReadScope.query(barrier -> query(query, barrier));
-    } catch (MillraceException e) {
-      if (e.code() != ErrorCode.UNSUPPORTED) {
-        throw e;
-      }
-      // The master runs an older release. If it doesn't support key-value records, it can't have
-      // any, so queries for them get an empty result.
-      return (R)
-          switch (query) {
-            case CatalogQuery.GetRecord _ -> Optional.empty();
-            case CatalogQuery.ListRecords _ -> new Page<>(List.of(), /* last= */ true);
-            default -> throw e;
-          };
-    }
+    // `ReadScope` supplies the read barrier of the request that this thread is serving.
+    return ReadScope.query(barrier -> query(query, barrier));
   }
 
   /// Runs a query on this node's own replica if this node is a follower that is keeping up with its

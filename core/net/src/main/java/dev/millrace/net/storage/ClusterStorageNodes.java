@@ -15,7 +15,6 @@ import dev.millrace.net.StorageNodes;
 import dev.millrace.net.peer.DataConnections;
 import dev.millrace.net.peer.Peers;
 import dev.millrace.wire.access.Access;
-import dev.millrace.wire.access.ChunkToken;
 import dev.millrace.wire.access.ChunkUse;
 import dev.millrace.wire.access.Grant;
 import java.util.List;
@@ -147,20 +146,8 @@ public final class ClusterStorageNodes implements StorageNodes, AutoCloseable {
   /// Fetches short-lived grants for the visitor of a shared link, in the order of `uses`.
   ///
   /// @param uses each must read a single chunk
-  /// @throws MillraceException UNAVAILABLE if the leader runs an earlier release, which issues only
-  ///   long-lived grants
   public List<Grant> visitorGrants(List<ChunkUse> uses) {
-    List<Grant> issued = grants.fetch(uses);
-    // Short-lived grants last seconds, and ordinary ones last `LIFETIME` (minutes), so half of
-    // `LIFETIME` tells them apart.
-    long latestMillis = view.leaderMillis() + Grants.LIFETIME.toMillis() / 2;
-    if (issued.stream()
-        .map(grant -> ChunkToken.decode(grant.token().toArray()).orElseThrow())
-        .anyMatch(token -> token.untilMillis() > latestMillis)) {
-      throw new MillraceException(
-          ErrorCode.UNAVAILABLE, "leading master: its tokens would outlast the link: upgrade it");
-    }
-    return issued;
+    return grants.fetch(uses);
   }
 
   /// Closes the connections to nodes that have restarted, moved or left, or whose `tooSlow` flag

@@ -1,7 +1,6 @@
 package dev.millrace.net.storage;
 
 import dev.millrace.base.Bytes;
-import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import dev.millrace.model.ChunkId;
@@ -17,12 +16,8 @@ import dev.millrace.wire.access.Access.Operation;
 import dev.millrace.wire.volume.RecordLayout;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.function.IntConsumer;
 import java.util.stream.Collectors;
 import javax.net.ssl.SSLContext;
@@ -39,12 +34,6 @@ public final class RemoteChunks implements ChunkService, AutoCloseable {
 
   private final ChunkConnections connections;
   private final StreamQueue queue;
-
-  /// Whether the node accepts batches. Nodes of earlier releases reject them as malformed.
-  private volatile boolean takesBatches = true;
-
-  /// Whether the node accepts streams. Nodes of earlier releases reject them as malformed.
-  private volatile boolean takesStreams = true;
 
   /// @param grants supplies the access tokens that requests must carry
   /// @param tls the TLS context for connecting to `node`, or empty if the caller isn't a member of
@@ -76,9 +65,6 @@ public final class RemoteChunks implements ChunkService, AutoCloseable {
   @Override
   public ChunkFeed.Outcome stream(
       ChunkContext context, ChunkFeed feed, Optional<NodeId> source, Runnable accepted) {
-    if (!takesStreams) {
-      return ChunkFeed.Outcome.UNSUPPORTED;
-    }
     var body =
         new StreamBody(feed, /* withFrames= */ source.isEmpty(), context.progress(), accepted);
     return queue.run(feed, () -> stream(context, feed, source, body));
@@ -100,11 +86,7 @@ public final class RemoteChunks implements ChunkService, AutoCloseable {
       if (body.hasStalled()) {
         return ChunkFeed.Outcome.DECLINED;
       }
-      if (e.code() != ErrorCode.INVALID_ARGUMENT) {
-        throw e;
-      }
-      takesStreams = false;
-      return ChunkFeed.Outcome.UNSUPPORTED;
+      throw e;
     }
   }
 
@@ -125,36 +107,8 @@ public final class RemoteChunks implements ChunkService, AutoCloseable {
   @Override
   public void putAll(ChunkContext context, ChunkBatch batch) {
     List<EncryptedChunk> chunks = batch.chunks();
-    if (takesBatches) {
-      try {
-        String detail = ChunkHttp.BATCH + chunks.size();
-        request(context, Operation.WRITE, chunks.getFirst().id(), detail)
-            .send(batch.table(), chunks);
-        return;
-      } catch (MillraceException e) {
-        if (e.code() != ErrorCode.INVALID_ARGUMENT) {
-          throw e;
-        }
-        takesBatches = false;
-      }
-    }
-    putEach(context, chunks);
-  }
-
-  /// Puts the chunks with separate but concurrent calls, so that they can still share a disk sync.
-  /// It waits for all calls even if one fails, so that the caller can then reuse the buffers.
-  private void putEach(ChunkContext context, List<EncryptedChunk> chunks) {
-    List<Future<?>> puts = new ArrayList<>();
-    try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
-      chunks.forEach(chunk -> puts.add(threads.submit(() -> put(context, chunk))));
-    }
-    for (Future<?> put : puts) {
-      if (put.state() != Future.State.SUCCESS) {
-        throw put.exceptionNow() instanceof RuntimeException failure
-            ? failure
-            : new IllegalStateException("bug: a put died", put.exceptionNow());
-      }
-    }
+    request(context, Operation.WRITE, chunks.getFirst().id(), ChunkHttp.BATCH + chunks.size())
+        .send(batch.table(), chunks);
   }
 
   @Override
@@ -194,11 +148,6 @@ public final class RemoteChunks implements ChunkService, AutoCloseable {
       int count = Integer.parseInt(response.detail().substring(ChunkHttp.BATCH.length()));
       return ChunkBatch.read(
           new ByteArrayInputStream(body), first.volume(), count, response.bodyBytes());
-    } catch (MillraceException e) {
-      if (e.code() != ErrorCode.INVALID_RANGE) {
-        throw e;
-      }
-      return Optional.empty(); // Earlier releases serve only single chunks.
     } catch (IOException e) {
       throw new IllegalStateException("bug: a batch is larger than its limit", e);
     }

@@ -37,9 +37,9 @@ final class CallBatchesTest implements Peers {
   }
 
   @Test
-  void aNodeThatServesNoBatchesGetsSingleCalls() {
+  void aRefusedBatchRefusesEachOfItsCalls() {
     batchFailure = Optional.of(ErrorCode.NOT_LEADER);
-    assertThat(outcomes()).isEqualTo(OWN_OUTCOMES);
+    assertThat(outcomes()).filteredOn("NOT_LEADER batch"::equals).hasSize(batchedCalls.get());
   }
 
   @Test

@@ -64,7 +64,7 @@ public final class LoginCommand implements Command {
           "%s can't be used with --token-stdin: leave it out");
     }
     if (userName.isEmpty() && (arguments.flag("--password-stdin") || arguments.flag("--code"))) {
-      throw LoginFlows.missingUserError();
+      throw new UsageException("no account was specified: add --user NAME");
     }
     URI server;
     Optional<Fingerprint> expected;
@@ -139,9 +139,6 @@ public final class LoginCommand implements Command {
   ///
   /// The test calls a route that needs no sign-in, under that prefix. If the prefix is wrong, the
   /// server doesn't recognize the route, and asks for a token.
-  ///
-  /// A server of release 0.2 lacks the route, so it asks for a token even if the prefix is right.
-  /// The result may therefore only be used to explain a failure, never to prevent a login.
   private static boolean hasWrongPath(URI server, KnownServers knownServers) {
     if (server.getPath().isEmpty()) {
       return false;

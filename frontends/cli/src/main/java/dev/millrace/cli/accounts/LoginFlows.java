@@ -1,33 +1,28 @@
 package dev.millrace.cli.accounts;
 
 import dev.millrace.base.ErrorCode;
-import dev.millrace.base.Failures;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Waits;
 import dev.millrace.cli.command.Arguments;
 import dev.millrace.cli.command.Passwords;
 import dev.millrace.cli.command.Session;
-import dev.millrace.cli.command.UsageException;
 import dev.millrace.cli.show.Printable;
 import dev.millrace.client.Millrace;
 import dev.millrace.client.operation.AccountOperations;
 import dev.millrace.client.operation.AccountOperations.Issued;
-import dev.millrace.client.operation.Operation;
 import dev.millrace.client.operation.SignInOperations;
 import dev.millrace.client.operation.SignInOperations.BeginApproval;
-import dev.millrace.client.operation.SignInOperations.DeviceFlow;
 import dev.millrace.client.operation.SignInOperations.DeviceState;
 import dev.millrace.client.operation.SignInOperations.PendingApproval;
 import dev.millrace.client.operation.SignInOperations.PollApproval;
-import dev.millrace.client.operation.SignInOperations.PollDevice;
 import java.io.Console;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/// The ways in which `millrace login` signs in to a server: with a password, by approval in the web
-/// console, or through an OpenID provider.
+/// The ways in which `millrace login` signs in to a server: with a password, or by approval in the
+/// web console.
 final class LoginFlows {
   private static final Optional<String> LABEL = Optional.of("millrace login");
 
@@ -61,37 +56,13 @@ final class LoginFlows {
 
   /// Signs in by having the user approve the login in the server's console.
   static Issued inBrowser(Millrace server, URI address, Session session) {
-    PendingApproval pending;
-    try {
-      pending = server.call(SignInOperations.BEGIN_APPROVAL, new BeginApproval(LABEL));
-    } catch (MillraceException e) {
-      if (e.code().kind() != ErrorCode.Kind.USER) {
-        throw e;
-      }
-      return byOpenIdDeviceFlow(server, session); // A server before release 0.4 lacks the route.
-    }
+    PendingApproval pending =
+        server.call(SignInOperations.BEGIN_APPROVAL, new BeginApproval(LABEL));
     printInstructions(address + pending.path(), pending.userCode(), session);
     return await(
         () -> server.call(SignInOperations.POLL_APPROVAL, new PollApproval(pending.secret())),
         pending.intervalSeconds(),
         pending.lifeSeconds(),
-        session);
-  }
-
-  /// Signs in by the device flow of the server's OpenID provider.
-  private static Issued byOpenIdDeviceFlow(Millrace server, Session session) {
-    if (!hasProvider(server)) {
-      throw missingUserError();
-    }
-    DeviceFlow flow = server.call(SignInOperations.BEGIN_DEVICE, Operation.NONE);
-    printInstructions(flow.url(), flow.userCode(), session);
-    return await(
-        () ->
-            server.call(
-                SignInOperations.POLL_DEVICE,
-                new PollDevice(flow.deviceCode(), flow.seed(), LABEL)),
-        flow.intervalSeconds(),
-        flow.lifeSeconds(),
         session);
   }
 
@@ -114,18 +85,6 @@ final class LoginFlows {
     throw new MillraceException(
         ErrorCode.UNAUTHENTICATED,
         "sign-in: the code was not confirmed in time: run 'millrace login' again");
-  }
-
-  static UsageException missingUserError() {
-    return new UsageException("no account was specified: add --user NAME");
-  }
-
-  private static boolean hasProvider(Millrace server) {
-    // A server of release 0.2 lacks the route.
-    return Failures.emptyOn(
-            Failures.USER_ERRORS, () -> server.call(SignInOperations.METHODS, Operation.NONE))
-        .flatMap(methods -> methods.openId())
-        .isPresent();
   }
 
   private static void pause(long seconds, Session session) {

@@ -164,9 +164,8 @@ public final class ShareCommand implements Command {
     List<String> ids = link.items().isEmpty() ? List.of(link.id()) : link.itemIds();
     List<SharedFile> files = new ArrayList<>();
     for (KeyScope place : link.places()) {
-      // `files.size()` is the index of this place. `ids` is empty if the server is older than
-      // 0.6.0, and so doesn't report the IDs of items.
-      files.add(new SharedFile(ids.isEmpty() ? "-" : ids.get(files.size()), place.toString()));
+      // `files.size()` is the index of this place.
+      files.add(new SharedFile(ids.get(files.size()), place.toString()));
     }
     session.list(files, new Table("ID", "SHARES"), it -> List.of(it.id(), it.place()));
   }

@@ -126,8 +126,7 @@ final class BackupActions {
                 session.home());
   }
 
-  /// Returns empty instead of false for an absent flag, so that the field is omitted and a 0.3.0
-  /// node accepts the request.
+  /// Returns empty instead of false for an absent flag, so that the field is omitted.
   private Optional<Boolean> flagOrEmpty(String flag) {
     return arguments.flag(flag) ? Optional.of(true) : Optional.empty();
   }

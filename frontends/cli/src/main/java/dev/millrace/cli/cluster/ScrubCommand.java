@@ -1,8 +1,6 @@
 package dev.millrace.cli.cluster;
 
 import dev.millrace.base.ByteUnits;
-import dev.millrace.base.ErrorCode;
-import dev.millrace.base.Failures;
 import dev.millrace.cli.command.Arguments;
 import dev.millrace.cli.command.Command;
 import dev.millrace.cli.command.ExitStatus;
@@ -18,7 +16,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// Verifies all stored data. The command fails if damage remains, a version is lost, lost versions
@@ -30,23 +27,24 @@ public final class ScrubCommand implements Command {
     List<NodeScrub> nodes = session.millrace().admin().scrubAll();
     ScrubSummary total = ScrubSummary.total(nodes.stream().map(NodeScrub::summary).toList());
     boolean failed = nodes.stream().anyMatch(node -> node.failure().isPresent());
-    Optional<LedgerReport> ledger = ledger(session);
-    long lost = ledger.map(report -> report.redundancy().lost()).orElse(0L);
-    boolean counting = ledger.filter(report -> report.redundancy().counting()).isPresent();
+    // A scrub only reads the chunks that exist, whereas the ledger also reveals missing ones.
+    LedgerReport ledger = session.millrace().admin().ledger(true);
+    long lost = ledger.redundancy().lost();
+    boolean counting = ledger.redundancy().counting();
     if (counting) {
       session.printNotice("lost versions are still being counted: see 'millrace health'");
     }
     List<Problem> problems =
         lost > 0 || counting
-            ? ledger.orElseThrow().problems().stream().filter(it -> !it.reminder()).toList()
+            ? ledger.problems().stream().filter(it -> !it.reminder()).toList()
             : List.of();
     if (failed || counting || lost > 0 || total.damagedCount() > total.repairedCount()) {
       session.status(ExitStatus.FAILED);
     }
     if (session.json()) {
       Map<String, @Nullable Object> fields = fields(total);
-      // Null means unknown: there is no ledger, or an unfinished count has found nothing so far.
-      fields.put("lost", ledger.isEmpty() || (counting && lost == 0) ? null : lost);
+      // Null means unknown: an unfinished count has found nothing so far.
+      fields.put("lost", counting && lost == 0 ? null : lost);
       fields.put("problems", problems.stream().map(ClusterJsonViews::problem).toList());
       fields.put("nodes", nodes.stream().map(ScrubCommand::fields).toList());
       session.printJson(fields);
@@ -62,14 +60,6 @@ public final class ScrubCommand implements Command {
       byFile(node.summary().damaged()).forEach(line -> session.line(Printable.of(line)));
     }
     HealthCommand.print(problems, MachineNames.of(List.of()), session.out());
-  }
-
-  /// Fetches the *ledger*, which counts the file versions that are lost or have too few copies. A
-  /// scrub only reads the chunks that exist, whereas the ledger also reveals missing ones.
-  ///
-  /// @return empty if the node's release doesn't support the request
-  private static Optional<LedgerReport> ledger(Session session) {
-    return Failures.emptyOn(ErrorCode.UNSUPPORTED, () -> session.millrace().admin().ledger(true));
   }
 
   /// Returns one line per damaged file, with its first error and the number of further errors.

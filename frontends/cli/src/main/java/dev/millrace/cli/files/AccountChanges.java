@@ -403,10 +403,7 @@ final class AccountChanges {
 
   /// Returns a message, with the reason and the remedy, for each changed file that has no versions
   /// left and so appears in no listing. Call this last.
-  ///
-  /// @param withMoves whether to report the account's moves too. This is for a server that is too
-  ///   old to say where files were moved
-  List<String> problemsOfVanishedFiles(boolean withMoves) {
+  List<String> problemsOfVanishedFiles() {
     List<String> problems = new ArrayList<>();
     destroyed.forEach((key, missingVersions) -> {
       if (destroyedOthersWork(missingVersions, Optional.empty())) {
@@ -419,12 +416,6 @@ final class AccountChanges {
             problems.add(
                 "%s/%s: %s changed or deleted it, and none of its versions is left: %s"
                     .formatted(selected.bucket(), key, user, RestorePlanner.BACKUP_ADVICE)));
-    movesByUser.stream()
-        .filter(it -> withMoves && (overlapsSelection(it.from) || overlapsSelection(it.to)))
-        .forEach(it ->
-            problems.add(
-                "%s: %s moved it to %s: upgrade the node, and restore again"
-                    .formatted(it.from, user, it.to)));
     return problems;
   }
 

@@ -108,7 +108,7 @@ public final class DiskUseCommand implements Command {
     try {
       return session.call(QuotaOperations.LIST_USAGE);
     } catch (MillraceException _) {
-      return new BucketUsages(List.of(), List.of()); // Older servers don't keep these totals.
+      return new BucketUsages(List.of(), List.of()); // The totals are only a supplement.
     }
   }
 

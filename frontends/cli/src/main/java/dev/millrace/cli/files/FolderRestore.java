@@ -21,7 +21,6 @@ import dev.millrace.client.operation.ChangePlan.Consequence;
 import dev.millrace.client.operation.HistoryOperations;
 import dev.millrace.client.operation.HistoryOperations.Past;
 import dev.millrace.client.operation.HistoryOperations.Write;
-import dev.millrace.client.operation.Operation;
 import dev.millrace.model.BucketSettings.Versioning;
 import dev.millrace.model.KeyFilter;
 import dev.millrace.model.KeyHistory;
@@ -76,9 +75,6 @@ final class FolderRestore {
 
   /// The old names of moved files whose content is already back under that old name.
   private final Set<String> restoredFormerNames = ConcurrentHashMap.newKeySet();
-
-  /// Whether the node's release is too old to support `HistoryOperations`.
-  private boolean nodeLacksHistory;
 
   /// The number of files that had no version at the requested time, and weren't deleted.
   private long keptNewerCount;
@@ -150,9 +146,7 @@ final class FolderRestore {
         at.toEpochMilli(),
         moved,
         (key, history, past) -> planner.undo(key, history, past, changes));
-    changes
-        .problemsOfVanishedFiles(nodeLacksHistory)
-        .forEach(problem -> fail(Printable.of(problem)));
+    changes.problemsOfVanishedFiles().forEach(problem -> fail(Printable.of(problem)));
     summarise();
   }
 
@@ -167,33 +161,13 @@ final class FolderRestore {
                 var request =
                     new HistoryOperations.OfMoves(
                         selected.bucket(), selected.selection().prefix(), millis, arrivals, last);
-                List<ObjectKey> page =
-                    callIfSupported(HistoryOperations.MOVED_KEYS, request)
-                        .map(HistoryOperations.MovedKeys::keys)
-                        .orElse(List.of());
+                List<ObjectKey> page = session.call(HistoryOperations.MOVED_KEYS, request).keys();
                 return new Page<>(page, page.isEmpty());
               })
           .filter(key -> selected.selection().selects(key.value()))
           .forEach(keys::add);
     }
     return keys;
-  }
-
-  /// Calls a history operation, or returns empty if the node's release doesn't support it.
-  private <Q extends Record, A extends Record> Optional<A> callIfSupported(
-      Operation<Q, A> operation, Q request) {
-    try {
-      return nodeLacksHistory ? Optional.empty() : Optional.of(session.call(operation, request));
-    } catch (MillraceException e) {
-      // A node responds to an unknown route with INVALID_ARGUMENT.
-      if (e.code() != ErrorCode.UNSUPPORTED && e.code() != ErrorCode.INVALID_ARGUMENT) {
-        throw e;
-      }
-      nodeLacksHistory = true;
-      session.printNotice(
-          "this node can't tell which versions have moved or expired: check the result, or upgrade the node");
-      return Optional.empty();
-    }
   }
 
   /// Plans and restores every selected key, in two passes. The first handles the keys that files
@@ -257,11 +231,9 @@ final class FolderRestore {
   private Map<ObjectKey, Past> fetchPasts(List<ObjectKey> keys, long millis) {
     Map<ObjectKey, Past> pasts = new LinkedHashMap<>();
     if (!keys.isEmpty()) {
-      callIfSupported(
-              HistoryOperations.PAST, new HistoryOperations.OfPast(selected.bucket(), keys, millis))
-          .ifPresent(answer ->
-              keys.forEach(
-                  key -> pasts.put(key, answer.byKey().getOrDefault(key.value(), Past.NONE))));
+      var request = new HistoryOperations.OfPast(selected.bucket(), keys, millis);
+      var byKey = session.call(HistoryOperations.PAST, request).byKey();
+      keys.forEach(key -> pasts.put(key, byKey.getOrDefault(key.value(), Past.NONE)));
     }
     return pasts;
   }
@@ -295,10 +267,10 @@ final class FolderRestore {
                 })
             .toList();
     if (!writes.isEmpty()) {
-      callIfSupported(
-              HistoryOperations.FORECAST, new HistoryOperations.Writes(selected.bucket(), writes))
-          .ifPresent(
-              answer -> answer.entries().forEach(it -> plan.add(it.consequence(), it.name())));
+      session
+          .call(HistoryOperations.FORECAST, new HistoryOperations.Writes(selected.bucket(), writes))
+          .entries()
+          .forEach(it -> plan.add(it.consequence(), it.name()));
     }
   }
 

@@ -211,12 +211,8 @@ final class WatchReporter {
     retryInterval = Optional.of(IDLE_INTERVAL);
     if (!warned) {
       warned = true;
-      // An older server responds to the unknown route with INVALID_ARGUMENT.
-      String reason =
-          failure.code() == ErrorCode.INVALID_ARGUMENT
-              ? "that needs release 0.7.0 or later: upgrade the server"
-              : failure.getMessage();
-      warnings.accept("uploads continue, but the server doesn't monitor this watcher: " + reason);
+      warnings.accept(
+          "uploads continue, but the server doesn't monitor this watcher: " + failure.getMessage());
     }
   }
 

@@ -3,7 +3,6 @@ package dev.millrace.cli.jobs;
 import dev.millrace.base.ByteUnits;
 import dev.millrace.base.Digests;
 import dev.millrace.base.ErrorCode;
-import dev.millrace.base.Failures;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import dev.millrace.cli.command.ObjectName;
@@ -51,15 +50,10 @@ record RowsFile(
   private static final Pattern SEPARATOR = Pattern.compile("[,;\t|]");
 
   /// Tells the store which table a job's rows came from. If the table is later erased, the store
-  /// can then find the results that were derived from it. A node of release 0.4 lacks this
-  /// operation, and its error is ignored.
+  /// can then find the results that were derived from it.
   void recordSource(JobId job, Session session) {
-    Failures.tolerating(
-        ErrorCode.INVALID_ARGUMENT,
-        () ->
-            session.call(
-                EraseOperations.NOTE_ROWS,
-                new EraseOperations.RowTable(job, stored, sizeBytes, md5)));
+    session.call(
+        EraseOperations.NOTE_ROWS, new EraseOperations.RowTable(job, stored, sizeBytes, md5));
   }
 
   /// Reads and parses the table.

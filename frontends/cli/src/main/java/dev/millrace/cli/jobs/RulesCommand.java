@@ -162,7 +162,7 @@ public final class RulesCommand implements Command {
   }
 
   /// Lists a rule's orphans. Prints a notice and returns empty if the request is refused, because
-  /// the node runs release 0.3 or the rule's owner isn't allowed to read the outputs.
+  /// the rule's owner isn't allowed to read the outputs.
   private static Optional<RuleOrphans> orphans(String name, Session session) {
     try {
       return Optional.of(call(RuleOperations.LIST_ORPHANS, name, session));

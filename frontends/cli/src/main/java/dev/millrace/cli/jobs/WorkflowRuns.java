@@ -75,7 +75,7 @@ final class WorkflowRuns {
             + record.map(it -> " of " + it.name()).orElse(""));
   }
 
-  /// The recorded runs by their ids. A server of release 0.7.0 has none.
+  /// The recorded runs by their ids, or none if the request is refused.
   static Map<String, Run> records(Session session) {
     return Failures.emptyOn(
             Failures.USER_ERRORS, () -> session.call(WorkflowOperations.LIST, RunFilter.RECORDED))

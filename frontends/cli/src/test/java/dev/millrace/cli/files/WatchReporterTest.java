@@ -89,7 +89,7 @@ final class WatchReporterTest {
 
   @ParameterizedTest
   @EnumSource(names = {"INVALID_ARGUMENT", "UNSUPPORTED"})
-  void anOlderServerCausesOneWarningAndIsAskedAgainLater(ErrorCode code) {
+  void aRefusalCausesOneWarningAndIsAskedAgainLater(ErrorCode code) {
     refusal = Optional.of(code);
     runMinutes(15);
     reporter.reportExit(Optional.empty());

@@ -103,14 +103,12 @@ public final class BackupRestoreFlow {
         /* isRecheck= */ false);
   }
 
-  /// Returns the destination folder, if the user chose not to restore to the original one. It comes
-  /// from the folder picker, or from the text field `to` if the form is from release 0.5.
+  /// Returns the destination folder, if the user chose not to restore to the original one.
   private Optional<String> otherFolder() {
-    Form form = request.form();
     Optional<Folder> folder =
-        form.checked("elsewhere")
+        request.form().checked("elsewhere")
             ? Optional.of(Picker.target(request))
-            : form.optional("to").map(Folder::parse);
+            : Optional.empty();
     // List one entry, only so that the request fails if the bucket doesn't exist.
     folder.ifPresent(
         it -> request.files().list(ListRequest.all(it.bucket(), it.prefix()).limitedTo(1)));

@@ -36,9 +36,9 @@ public enum ClientSystem {
         : ShellWords.literal(text);
   }
 
-  /// Whether a quoted argument reaches `millrace` unchanged. On Windows, clients before 0.7.0 are
-  /// started by a batch file, which parses its arguments again. PowerShell quotes an argument for
-  /// the batch file only if it contains a space, so characters such as `&` are unsafe otherwise.
+  /// Whether a quoted argument reaches `millrace` unchanged. On Windows, the client may be started
+  /// by a batch file, which parses its arguments again. PowerShell quotes an argument for the batch
+  /// file only if it contains a space, so characters such as `&` are unsafe otherwise.
   boolean reachesCommandUnchanged(String text) {
     String special = text.contains(" ") ? "%!\"\r\n" : "%!\"\r\n&|<>^()";
     return this != WINDOWS || text.chars().noneMatch(c -> special.indexOf(c) >= 0);

@@ -1,7 +1,5 @@
 package dev.millrace.console.jobs;
 
-import dev.millrace.base.ErrorCode;
-import dev.millrace.base.Failures;
 import dev.millrace.client.Explanation;
 import dev.millrace.client.Jobs;
 import dev.millrace.client.Jobs.JobRequest;
@@ -18,7 +16,6 @@ import dev.millrace.model.JobState;
 import dev.millrace.model.Overwrite;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /// The actions that cancel, retry and rerun a job.
 public final class JobActions {
@@ -37,15 +34,11 @@ public final class JobActions {
     if (!respondIfUnconfirmed(request, preview, earlierJob, "Retry job")) {
       JobId id = earlierJob.job().id();
       Jobs jobs = request.jobs();
-      // The job keeps the files that are saved after the preview. A cluster can't enforce that
-      // until its upgrade is finished, and an older balancer rejects the cutoff as invalid.
+      // The job keeps the files that are saved after the preview.
       JobProgress retried =
           preview
               .cutoff()
-              .flatMap(cutoff ->
-                  Failures.emptyOn(
-                      Set.of(ErrorCode.UNSUPPORTED, ErrorCode.INVALID_ARGUMENT),
-                      () -> jobs.retryFailed(id, cutoff)))
+              .map(it -> jobs.retryFailed(id, it))
               .orElseGet(() -> jobs.retryFailed(id));
       request.done("Retrying the failed tasks.", new JobSummary(retried, Optional.empty()).url());
     }
@@ -145,17 +138,15 @@ public final class JobActions {
     String page =
         JobOutput.submit(
             request,
-            rerunPolicy,
-            policy ->
-                new JobRequest(
-                    spec.program(),
-                    earlierJob.inputs().stream().map(Explanation.Input::ref).toList(),
-                    earlierJob.inputs().stream().map(Explanation.Input::label).toList(),
-                    specIfOutputNamed.map(JobSpec::outputBucket),
-                    specIfOutputNamed.map(JobSpec::outputKey),
-                    spec.options().with(policy),
-                    JobRequest.Reuse.FRESH,
-                    List.of()));
+            new JobRequest(
+                spec.program(),
+                earlierJob.inputs().stream().map(Explanation.Input::ref).toList(),
+                earlierJob.inputs().stream().map(Explanation.Input::label).toList(),
+                specIfOutputNamed.map(JobSpec::outputBucket),
+                specIfOutputNamed.map(JobSpec::outputKey),
+                spec.options().with(rerunPolicy),
+                JobRequest.Reuse.FRESH,
+                List.of()));
     request.done("Started the job again.", page);
   }
 }

@@ -195,17 +195,15 @@ public final class JobForm {
       page =
           JobOutput.submit(
               request,
-              confirmed.get(),
-              policy ->
-                  new JobRequest(
-                      program,
-                      inputs.files(),
-                      inputs.labels(),
-                      output.map(Location::bucket),
-                      output.map(it -> new ObjectKey(it.path())),
-                      settings.options().with(policy),
-                      reuse(form, program),
-                      inputs.folders()));
+              new JobRequest(
+                  program,
+                  inputs.files(),
+                  inputs.labels(),
+                  output.map(Location::bucket),
+                  output.map(it -> new ObjectKey(it.path())),
+                  settings.options().with(confirmed.get()),
+                  reuse(form, program),
+                  inputs.folders()));
     } catch (MillraceException e) {
       // If an input is missing, find out which one, and report it at the input field.
       if (e.code() == ErrorCode.NO_SUCH_KEY || e.code() == ErrorCode.NO_SUCH_VERSION) {

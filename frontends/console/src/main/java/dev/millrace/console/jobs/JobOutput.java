@@ -1,7 +1,5 @@
 package dev.millrace.console.jobs;
 
-import dev.millrace.base.ErrorCode;
-import dev.millrace.base.MillraceException;
 import dev.millrace.client.Jobs.JobRequest;
 import dev.millrace.client.serve.ResultName;
 import dev.millrace.console.files.Folder;
@@ -15,7 +13,6 @@ import dev.millrace.model.Overwrite;
 import dev.millrace.model.Program;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
 
 /// Handles the output fields of the web console's job form: where the job stores its result, and
 /// which files it may replace there. The caller reads the location with [#of], gets the overwrite
@@ -45,24 +42,9 @@ public final class JobOutput {
     return preview.respondIfUnconfirmed("Start job") ? Optional.empty() : Optional.of(policy);
   }
 
-  /// Submits a job with an overwrite policy, and returns the address of its page. Until an upgrade
-  /// from release 0.6 is finished, the cluster can't enforce a policy, and the job runs without
-  /// one.
-  ///
-  /// @param job creates the request from the policy
-  static String submit(
-      ConsoleRequest request, Overwrite policy, Function<Overwrite, JobRequest> job) {
-    try {
-      return JobPages.url(request.jobs().submit(job.apply(policy)).job().id());
-    } catch (MillraceException e) {
-      // Retry with `Overwrite.ALWAYS`, which needs no enforcement, because a balancer of release
-      // 0.6 rejects any other policy as invalid. A request that really is invalid fails again in
-      // the same way.
-      if (e.code() != ErrorCode.UNSUPPORTED && e.code() != ErrorCode.INVALID_ARGUMENT) {
-        throw e;
-      }
-      return JobPages.url(request.jobs().submit(job.apply(Overwrite.ALWAYS)).job().id());
-    }
+  /// Submits a job, and returns the address of its page.
+  static String submit(ConsoleRequest request, JobRequest job) {
+    return JobPages.url(request.jobs().submit(job).job().id());
   }
 
   /// Returns whether a program's result is a folder of files. That is the case if the job produces

@@ -70,9 +70,6 @@ public final class JobPages {
           request.page("jobs/job", new View(state(request, live), origin));
         });
     routes.get("/live/jobs/{id}", request -> request.fragment("jobs/state", state(request, live)));
-    // The Log tab of release 0.6 polls this address, and doesn't follow redirects.
-    routes.get(
-        "/live/jobs/{id}/log", request -> request.fragment("jobs/logTab", state(request, live)));
   }
 
   static String url(JobId id) {

@@ -132,11 +132,6 @@ public final class RuleForm {
     routes.post("/jobs/{id}/automate", request -> ofJob(request, request.path("id")).submit());
     routes.get("/rules/{name}/edit", request -> ofRule(request, request.path("name")).show());
     routes.post("/rules/{name}/edit", request -> ofRule(request, request.path("name")).submit());
-    // Browser tabs that were opened under release 0.6 still load the program's fields from this
-    // first address. Current pages use the second one (see `optionsUrl`).
-    routes.get(
-        "/files/{bucket}/rule-options",
-        request -> request.fragment("rules/options", ofFolder(request)));
     routes.get(
         "/jobs/new/rule-options",
         request -> {

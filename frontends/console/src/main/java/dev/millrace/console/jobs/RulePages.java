@@ -39,17 +39,6 @@ public final class RulePages {
     RuleForm.addTo(routes);
     routes.post("/rules/{name}/owner", RulePages::changeOwner);
     routes.get("/rules/{name}/orphans", RulePages::orphans);
-    // This route exists only for browser tabs that were opened under release 0.6. They request this
-    // dialog before they post. Newer pages get their confirmation dialog from `prune`.
-    routes.get(
-        "/rules/{name}/prune",
-        request ->
-            new Confirmation(
-                    "Delete these results?",
-                    "Their input files no longer exist, so the rule can’t recreate them.",
-                    url(name(request).name()) + "/prune",
-                    "Delete results")
-                .showDialog(request));
     routes.post("/rules/{name}/prune", RulePages::prune);
 
     routes.get(

@@ -13,7 +13,6 @@ import dev.millrace.console.frame.Routes;
 import dev.millrace.console.frame.Url;
 import dev.millrace.console.jobs.JobLogs;
 import dev.millrace.console.live.LiveData;
-import dev.millrace.model.JobId;
 import java.util.List;
 import java.util.Optional;
 
@@ -60,17 +59,7 @@ public final class RunPages {
   private RunPages() {}
 
   public static void addTo(Routes routes, LiveData live) {
-    routes.get(
-        "/jobs/workflow",
-        request -> {
-          // Release 0.7.0 showed a step's log on this page.
-          Optional<JobId> step = request.query().optional("step").map(JobId::parse);
-          if (step.isPresent()) {
-            request.redirect("/jobs/" + step.get());
-          } else {
-            request.page("runs/run", view(request, live));
-          }
-        });
+    routes.get("/jobs/workflow", request -> request.page("runs/run", view(request, live)));
     routes.get(
         "/live/jobs/workflow", request -> request.fragment("runs/state", view(request, live)));
     routes.get("/jobs/workflow-results", request -> request.page("runs/files", results(request)));

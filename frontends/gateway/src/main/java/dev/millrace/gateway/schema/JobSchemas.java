@@ -21,8 +21,7 @@ import java.util.Optional;
 /// component is a JSON field. A job runs in stages, and a piece is the part of a stage's input that
 /// one task processes. A step is a workflow container that runs as a job.
 public final class JobSchemas {
-  /// A request to start a job. A client adds a `needsRelease…` field if the request uses a feature
-  /// of that release. An older node rejects the unknown field, instead of misreading the request.
+  /// A request to start a job. The `needsRelease…` fields are accepted and ignored.
   ///
   /// @param labels the name under which each of the `inputs` appears in the result
   /// @param rows the rows of a parameter table. The command runs once for each

@@ -171,8 +171,7 @@ final class KnownWorkers implements Workers.Listener {
 
   /// Finds the strongest sandbox level at which a worker accepts a command, starting with `level`
   /// and then trying each weaker one. A worker refuses a level that it can't provide with
-  /// SANDBOX_INCOMPLETE. A worker of release 0.5 ignores the requested level, so only the full
-  /// level can be detected for it.
+  /// SANDBOX_INCOMPLETE.
   private static TestedSandbox probe(Worker worker, SandboxLevel level) {
     // Only a trusted job may use the level `NONE`.
     JobOptions options =

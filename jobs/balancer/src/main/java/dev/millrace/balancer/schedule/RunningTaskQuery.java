@@ -99,7 +99,7 @@ final class RunningTaskQuery {
     try {
       return target.suspect() ? target.trackedTasks() : target.worker().running(job, logs);
     } catch (MillraceException _) {
-      return target.trackedTasks(); // The worker is unreachable, or runs an older release.
+      return target.trackedTasks(); // The worker is unreachable.
     }
   }
 }

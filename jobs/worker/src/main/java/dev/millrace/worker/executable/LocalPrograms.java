@@ -147,13 +147,6 @@ public final class LocalPrograms implements Programs {
   /// Describes how a program splits its input and combines its output, so that a balancer (job
   /// scheduler) in another process can plan a job without having the program.
   public ProgramTraits traits(Program program, JobOptions options) {
-    if (program.isQuery()) {
-      // A balancer asks for the traits of `sql` only if it runs an older release without that
-      // instruction. Such a balancer would wrongly split the query's inputs.
-      throw new MillraceException(
-          ErrorCode.UNSUPPORTED,
-          "sql: the balancer runs an older release: upgrade all nodes, see 'millrace upgrade'");
-    }
     Call call = call(program, options);
     ProgramTraits.ResultKind resultKind =
         switch (call.combine()) {
@@ -215,8 +208,7 @@ public final class LocalPrograms implements Programs {
     if (settings.asFile() || !settings.with().isEmpty()) {
       throw invalid("--as-file, --with", "only a command opens files by name");
     }
-    // `needsRelease04` is true exactly if --environment or --rows is used.
-    if (settings.needsRelease04()) {
+    if (settings.environmentArchive().isPresent() || settings.rows()) {
       throw invalid("--environment, --rows", "they work only with a command");
     }
     if (settings.keepBraces() || !settings.headerPrefix().isEmpty()) {

@@ -16,9 +16,8 @@ import dev.millrace.model.catalog.ObjectCondition;
 import dev.millrace.records.Handlers;
 import java.util.function.Function;
 
-/// Handles the two [ImportOperations] that the command line of release 0.2 calls when it imports
-/// from another S3 server: one creates the target bucket, and the other adds a delete marker to a
-/// key.
+/// Handles the two basic [ImportOperations]: one creates the target bucket, and the other adds a
+/// delete marker to a key.
 public final class Imports {
   private Imports() {}
 
@@ -33,8 +32,6 @@ public final class Imports {
   }
 
   /// Creates the target bucket unless it exists, and reports whether the bucket keeps old versions.
-  /// It sends the creation command even for an existing bucket, and a cluster rejects that command
-  /// until all its nodes can store imported data.
   ///
   /// A bucket keeps old versions if its versioning is enabled. In any other bucket, `replaces()` is
   /// true.

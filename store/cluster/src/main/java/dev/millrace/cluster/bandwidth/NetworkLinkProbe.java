@@ -265,7 +265,7 @@ public final class NetworkLinkProbe {
                 peers.call(
                     node, CROSS_CHECK, direction.opposite(), clock.stretch(CROSS_CHECK_TIMEOUT)));
       } catch (MillraceException _) {
-        return false; // Our link may be too slow for the call, or the peer runs release 0.5.
+        return false; // Our link may be too slow for the call.
       }
       if (bestPeerRate > rate * CLEARLY_FASTER) {
         return false;

@@ -73,8 +73,7 @@ public final class ClusterDuties {
       Bytes response = peers.call(member.id(), STATES, Done.DONE, RESPONSE_WITHIN);
       return NodeDuties.known(member.id(), DutyState.read(new String(response.toArray(), UTF_8)));
     } catch (MillraceException e) {
-      return NodeDuties.unknown(
-          member.id(), "the node is not responding, or runs release 0.3 (" + e.getMessage() + ")");
+      return NodeDuties.unknown(member.id(), "the node is not responding (" + e.getMessage() + ")");
     }
   }
 
@@ -125,8 +124,7 @@ public final class ClusterDuties {
   }
 
   /// Returns a reminder for each live node whose task status is unknown. Nodes that aren't live are
-  /// left out, because `health` reports them anyway. These are reminders rather than problems,
-  /// because older releases don't respond, and a cluster must stay healthy during an upgrade.
+  /// left out, because `health` reports them anyway.
   public List<Problem> reminders() {
     List<Problem> reminders = new ArrayList<>();
     for (Member member : view.map().members()) {
@@ -134,7 +132,7 @@ public final class ClusterDuties {
         reminders.add(
             new Problem(
                 "the status of background tasks on node " + member.id().brief() + " is unknown",
-                "see 'millrace duties'. A node of release 0.3 reports them after its upgrade",
+                "see 'millrace duties'",
                 true));
       }
     }

@@ -58,7 +58,7 @@ public record ClusterResources(ClusterView view, Peers peers) {
             .call(member.id(), REPORT, historySeconds, TIMEOUT)
             .of(member.id(), member.machine());
       } catch (MillraceException _) {
-        error = "the node is not responding, or runs a release before 0.6.0";
+        error = "the node is not responding";
       }
     }
     return new NodeResources(

@@ -84,7 +84,7 @@ final class ClusterDutiesTest {
   }
 
   @Test
-  void aNodeOfAnEarlierReleaseIsUnknownAndNoProblem() {
+  void aNodeThatDoesNotReportIsUnknownAndNoProblem() {
     NodeId old = cluster.put(MemoryCluster.member(3, Role.STORAGE)).self();
     assertThat(reports.askAll())
         .filteredOn(node -> node.unknown().isPresent())
