@@ -307,7 +307,12 @@ final class MasterRole implements AutoCloseable {
     NodeController nodes =
         parts.add(
             new NodeController(
-                term, raft.voters()::format, membership, config.lostAfter(), duties));
+                term,
+                raft.voters()::format,
+                raft.voters()::raiseFormat,
+                membership,
+                config.lostAfter(),
+                duties));
     parts.add(keyHolder.clusterKeys().serveAsLeader(term, nodes, procedures));
     rotation = keyHolder.rotation(term, nodes);
     parts.add(() -> rotation = null);

@@ -53,8 +53,8 @@ public sealed interface Program {
   /// Returns a copy with other settings.
   Program with(ProgramSettings other);
 
-  /// Whether the program has settings, a shipped folder or an extended cut. This selects its stored
-  /// encoding and the form of its results' key, so the answer for a program must never change.
+  /// Whether the program has settings, a shipped folder or an extended cut. This selects the form
+  /// of the key under which its results are stored, so the answer for a program must never change.
   default boolean extended() {
     return !settings().equals(ProgramSettings.NONE);
   }

@@ -2,8 +2,8 @@ package dev.millrace.wire;
 
 /// The feature format, a single version number that determines what a cluster may write. Every
 /// entry in the catalog's log carries one, and the highest so far is the active format. A running
-/// cluster raises it with `millrace upgrade finish`. A standalone node always writes the newest
-/// format that its release knows.
+/// cluster raises it to [#oldest] by itself, and further with `millrace upgrade finish`. A
+/// standalone node always writes the newest format that its release knows.
 ///
 /// A new catalog command, or any new on-disk layout, needs a new number, and may be written only
 /// once that number is active. `FeatureFormatTest` records the layouts of each number.
@@ -59,6 +59,12 @@ public final class FeatureFormat {
   public static final int RELEASE_09 = 15;
 
   private FeatureFormat() {}
+
+  /// The lowest format that this release's features write, which is that of the previous release. A
+  /// leader refuses the nodes that don't support it.
+  public static int oldest() {
+    return RELEASE_08;
+  }
 
   /// The highest format that this release supports. Entries in older formats are read and executed
   /// with their original behaviour.

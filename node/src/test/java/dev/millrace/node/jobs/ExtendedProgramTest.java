@@ -29,7 +29,7 @@ import java.util.SplittableRandom;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/// A program with settings keeps them on every way, and release 0.1 can't take it for a plain one.
+/// A program with settings keeps them on every way.
 final class ExtendedProgramTest {
   private static final Program COMMAND =
       new Program.Executable("grep x", Program.Cut.LINES, Optional.empty(), false, List.of());
@@ -71,7 +71,7 @@ final class ExtendedProgramTest {
   }
 
   @Test
-  void itsRowHasNoCaseThatTheOldReleaseKnows() {
+  void itsRowHasTheExtendedEncoding() {
     for (Program program : EXTENDED) {
       ProgramRow row = ProgramCodec.write(program);
 
@@ -82,7 +82,7 @@ final class ExtendedProgramTest {
   }
 
   @Test
-  void itsRequestHasAFieldThatTheOldReleaseRefuses() {
+  void itsRequestHasAFieldThatUnsupportedServersRefuse() {
     for (Program program : EXTENDED) {
       JsonObject json = JsonObject.parse(JobJson.of(request(program)).bytes());
 
@@ -100,80 +100,39 @@ final class ExtendedProgramTest {
   }
 
   @Test
-  void aClusterAcceptsItOnlyAfterItsUpgradeIsFinished() {
-    for (Program program : EXTENDED) {
-      assertThat(formatOf(program)).isEqualTo(FeatureFormat.RECORDS);
-    }
-    assertThat(formatOf(command(Program.Cut.AUTO))).isEqualTo(FeatureFormat.RECORDS);
-    assertThat(formatOf(COMMAND)).isEqualTo(FeatureFormat.IDS);
+  void onlyAnExactCommandWaitsForTheUpgradeToFinish() {
+    assertThat(EXTENDED).allMatch(program -> formatOf(program) == FeatureFormat.oldest());
+    assertThat(formatOf(command(Program.Cut.EXACT))).isEqualTo(FeatureFormat.RELEASE_09);
   }
 
   @Test
-  void release02IsNeverGivenAnOptionThatItWouldIgnore() {
-    for (var settings :
-        List.of(
-            ProgramSettings.NONE.withHeaderPrefix("#"),
-            ProgramSettings.NONE.withKeepBraces(true))) {
-      Program program = COMMAND.with(settings);
-      var json = JobJson.of(request(program));
-      assertThat(JobJson.request(json).program()).isEqualTo(program);
-      assertThat(formatOf(program)).isEqualTo(FeatureFormat.INDEXES);
-    }
-  }
-
-  @Test
-  void release03IsNeverGivenAnEnvironmentOrARow() {
+  void eachSettingSurvivesTheRequestAndTheRow() {
     var archive =
         new ObjectRef(Lab.LAB, new ObjectKey("env"), Optional.of(new VersionId(new Id128(0, 1))));
     for (var settings :
         List.of(
+            ProgramSettings.NONE.withHeaderPrefix("#"),
+            ProgramSettings.NONE.withKeepBraces(true),
             ProgramSettings.NONE.withEnvironmentArchive(Optional.of(archive)),
-            ProgramSettings.NONE.withRows(true))) {
+            ProgramSettings.NONE.withRows(true),
+            ProgramSettings.NONE.withByKey(true),
+            ProgramSettings.NONE.withByKey(true).withKeySeparator(" "),
+            ProgramSettings.NONE.withOutputExtension("bam"),
+            ProgramSettings.NONE.withCallGroup("a1"))) {
       Program program = COMMAND.with(settings);
-      var json = JobJson.of(request(program));
-      assertThat(JobJson.request(json).program()).isEqualTo(program);
-      assertThat(formatOf(program)).isEqualTo(FeatureFormat.MOVES);
-      // Release 0.3 refuses the fields of Settings that it does not know. Its last one is 46.
-      ProgramRow row = ProgramCodec.write(program);
-      assertThat(row.getExtended().getSettings().getAllFields().keySet())
-          .anyMatch(field -> field.getNumber() > 46);
-      assertThat(ProgramCodec.read(row)).isEqualTo(program);
+
+      assertThat(JobJson.request(JobJson.of(request(program))).program()).isEqualTo(program);
+      assertThat(ProgramCodec.read(ProgramCodec.write(program))).isEqualTo(program);
     }
   }
 
   @Test
-  void release04IsNeverGivenAReduceByKey() {
-    Program program = COMMAND.with(ProgramSettings.NONE.withByKey(true));
-    var json = JobJson.of(request(program));
-    assertThat(JobJson.request(json).program()).isEqualTo(program);
-    assertThat(formatOf(program)).isEqualTo(FeatureFormat.RELEASE_05);
-    assertThat(ProgramCodec.read(ProgramCodec.write(program))).isEqualTo(program);
-  }
+  void anUnsplitCommandIsSentAsAWholeOne() {
+    var json = JobJson.of(request(command(Program.Cut.NONE)));
 
-  @Test
-  void release05IsNeverGivenAnOptionOfRelease06() {
-    assertNeedsRelease06(COMMAND.with(ProgramSettings.NONE.withByKey(true).withKeySeparator(" ")));
-    assertNeedsRelease06(COMMAND.with(ProgramSettings.NONE.withOutputExtension("bam")));
-    assertNeedsRelease06(COMMAND.with(ProgramSettings.NONE.withCallGroup("a1")));
-  }
-
-  @Test
-  void release07IsNeverGivenAnUnsplitCommandButItsClientsCanListOne() {
-    var program =
-        new Program.Executable("wc -l", Program.Cut.NONE, Optional.empty(), false, List.of());
-    var json = JobJson.of(request(program));
-    assertThat(json.has("needsRelease0.8")).isTrue();
     assertThat(json.object("program").object("cut").text("unit")).isEqualTo("whole");
     assertThat(json.object("program").object("cut").has("format")).isFalse();
-    assertThat(JobJson.request(json).program()).isEqualTo(program);
-    assertThat(formatOf(program)).isEqualTo(FeatureFormat.RELEASE_08);
-  }
-
-  private static void assertNeedsRelease06(Program program) {
-    var json = JobJson.of(request(program));
-    assertThat(JobJson.request(json).program()).isEqualTo(program);
-    assertThat(formatOf(program)).isEqualTo(FeatureFormat.RELEASE_06);
-    assertThat(ProgramCodec.read(ProgramCodec.write(program))).isEqualTo(program);
+    assertThat(JobJson.request(json).program()).isEqualTo(command(Program.Cut.NONE));
   }
 
   private static int formatOf(Program program) {
@@ -186,15 +145,15 @@ final class ExtendedProgramTest {
   }
 
   @Test
-  void aShippedFolderIsNewToo() {
+  void aShippedFolderMakesAProgramExtended() {
     ObjectRef archive = ObjectRef.current(Lab.LAB, new ObjectKey("kit"));
     Program program =
         ((Program.Executable) COMMAND).withShipped(List.of(new Program.Shipped("kit/", archive)));
-    assertThat(formatOf(program)).isEqualTo(FeatureFormat.RECORDS);
+    assertThat(program.extended()).isTrue();
   }
 
   @Test
-  void theOldReleaseTakesACommandWithoutSplitForLines() {
+  void anAutomaticCutIsSentWithTheUnitLines() {
     JsonObject json = JsonObject.parse(JobJson.of(request(command(Program.Cut.AUTO))).bytes());
 
     assertThat(json.object("program").object("cut").text("unit")).isEqualTo("lines");

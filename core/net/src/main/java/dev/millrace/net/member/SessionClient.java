@@ -13,6 +13,7 @@ import dev.millrace.model.cluster.Role;
 import dev.millrace.net.Registration;
 import dev.millrace.net.duty.DutyRun;
 import dev.millrace.net.trust.Der;
+import dev.millrace.wire.FeatureFormat;
 import dev.millrace.wire.crypto.HeartbeatSessionKey;
 import dev.millrace.wire.crypto.SessionCipher;
 import dev.millrace.wire.member.Hello;
@@ -217,6 +218,16 @@ final class SessionClient implements Registration {
       credentials.accept(welcome, port.messenger()::assignGeneration);
     } catch (MillraceException e) {
       LOG.warn("event=welcome-not-kept reason=\"{}\"", e.getMessage());
+      return;
+    }
+    // A leader of this release never reports such a format. Format 13 is accepted, because release
+    // 0.8.0 keeps it until its own upgrade is finished. A follower reports 0.
+    if (welcome.format() > 0 && welcome.format() < FeatureFormat.RELEASE_07) {
+      onRefused.accept(
+          new MillraceException(
+              ErrorCode.UNSUPPORTED,
+              "cluster: its format %d is too old for an upgrade of one node at a time: stop all nodes, then start them with this release"
+                  .formatted(welcome.format())));
       return;
     }
     Bytes salt = Entropy.secret();

@@ -67,6 +67,8 @@ final class SessionClientTest implements Clock, MemberKeys, RequestHandler, Hear
   private final SessionClient sessionClient;
   @AutoClose private final ControlPort port;
   private volatile Equipment equipment = Equipment.UNKNOWN;
+  private volatile int clusterFormat;
+  private final List<MillraceException> refusals = new CopyOnWriteArrayList<>();
 
   SessionClientTest(@TempDir Path folder) {
 
@@ -88,7 +90,7 @@ final class SessionClientTest implements Clock, MemberKeys, RequestHandler, Hear
             () -> NodeUsage.UNKNOWN, () -> equipment, () -> 0, () -> LocalProblems.NONE);
     sessionClient =
         new SessionClient(
-            settings(folder, 7300), credentials, maps, port, statusSources, _ -> {}, this);
+            settings(folder, 7300), credentials, maps, port, statusSources, refusals::add, this);
   }
 
   private static MemberSettings settings(Path folder, int controlPort) {
@@ -151,6 +153,19 @@ final class SessionClientTest implements Clock, MemberKeys, RequestHandler, Hear
     assertThat(said).hasSize(keys);
   }
 
+  @ParameterizedTest
+  @CsvSource({"12, 1", "13, 2"})
+  void aLeaderThatWritesAFormatBelow13IsRefused(int format, int sessions) {
+    clusterFormat = format;
+
+    lastStepAfter(Duration.ofDays(1));
+
+    assertThat(said).hasSize(sessions);
+    assertThat(refusals)
+        .hasSize(2 - sessions)
+        .allMatch(it -> String.valueOf(it.getMessage()).contains("stop all nodes"));
+  }
+
   @Test
   void theSandboxIsReportedWhenItWasTested() {
     equipment = new Equipment(0, 0, Map.of(), Map.of("network", true));
@@ -178,7 +193,7 @@ final class SessionClientTest implements Clock, MemberKeys, RequestHandler, Hear
         request,
         hello ->
             new Hello.Welcome(
-                authorities.certifyNode(from, hello.tlsKey()), 1, Entropy.secret(), 0));
+                authorities.certifyNode(from, hello.tlsKey()), 1, Entropy.secret(), clusterFormat));
   }
 
   @Override

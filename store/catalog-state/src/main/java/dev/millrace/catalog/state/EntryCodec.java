@@ -7,14 +7,8 @@ import com.google.protobuf.WireFormat;
 import dev.millrace.base.Check;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
-import dev.millrace.model.ObjectDetails;
-import dev.millrace.model.Program;
-import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CommandId;
-import dev.millrace.model.catalog.IfReplaceable;
-import dev.millrace.model.catalog.ObjectCommand;
-import dev.millrace.model.catalog.PublishStep;
 import dev.millrace.wire.FeatureFormat;
 import dev.millrace.wire.catalog.CommandCodec;
 import dev.millrace.wire.catalog.ValueCodec;
@@ -39,103 +33,21 @@ public final class EntryCodec {
   /// command. This matters because a master from an older release would stop at a command that it
   /// doesn't know.
   ///
-  /// A format is a number, and includes all lower ones. Each is named after one feature that it
-  /// added, but may have added others. From old to new, they are `IDS`, `CLUSTER`, `JOBS`,
-  /// `RECORDS`, `INDEXES`, `MOVES`, and `RELEASE_05` onwards. Every cluster has at least
-  /// [FeatureFormat#IDS].
-  ///
-  /// Some commands need a newer format only if they use a newer option, such as erasure coding. For
-  /// `AcceptJob`, the cases test the newest options first. A command that wraps another needs the
-  /// higher of their two formats.
+  /// Every command needs at least [FeatureFormat#oldest], except those that the leader uses to
+  /// gather the nodes before it raises an older format.
   public static int requiredFormat(CatalogCommand<?> command) {
-    if (command instanceof CatalogCommand.CreateBucket(_, StoragePolicy.Erasure _)
-        || command instanceof CatalogCommand.SetBucketPolicy(_, StoragePolicy.Erasure _, _)) {
-      return FeatureFormat.RECORDS;
-    }
     return switch (command) {
-      case CatalogCommand.CreateBucket _,
-          CatalogCommand.DeleteBucket _,
-          CatalogCommand.AddDeleteMarker _,
-          CatalogCommand.DestroyVersion _,
-          CatalogCommand.CopyVersion _,
-          CatalogCommand.CreateVolume _,
-          CatalogCommand.SealVolume _,
-          CatalogCommand.ForgetChunks _,
-          CatalogCommand.CondemnChunks _,
-          CatalogCommand.RewrapKeys _,
-          CatalogCommand.ReuseResult _,
-          CatalogCommand.RecordTasks _,
-          CatalogCommand.PublishJob _,
-          CatalogCommand.EndJob _,
-          CatalogCommand.RetryJob _,
-          CatalogCommand.ForgetJob _,
-          CatalogCommand.ImportVersion _,
-          CatalogCommand.Touch _ ->
-          FeatureFormat.IDS;
-      case CatalogCommand.PublishFiles publish ->
-          publish.removals().isEmpty() ? FeatureFormat.IDS : FeatureFormat.INDEXES;
-      case CatalogCommand.CommitVersion commit ->
-          commit.stored().details().equals(ObjectDetails.NONE)
-              ? FeatureFormat.IDS
-              : FeatureFormat.RECORDS;
+      case CatalogCommand.SetRegistry _, CatalogCommand.SetLease _, CatalogCommand.Touch _ ->
+          FeatureFormat.CLUSTER;
       case CatalogCommand.AcceptJob accept when accept.spec().program().isExactCommand() ->
           FeatureFormat.RELEASE_09;
-      case CatalogCommand.AcceptJob accept when needsRelease08(accept.spec().program()) ->
-          FeatureFormat.RELEASE_08;
-      case CatalogCommand.RestoreJob restore when needsRelease08(restore.job().spec().program()) ->
-          FeatureFormat.RELEASE_08;
-      case CatalogCommand.AcceptJob accept when accept.spec().options().protectsFiles() ->
-          FeatureFormat.RELEASE_07;
-      case CatalogCommand.AcceptJob accept
-          when accept.spec().program().settings().needsRelease06() ->
-          FeatureFormat.RELEASE_06;
-      case CatalogCommand.AcceptJob accept
-          when accept.spec().program().settings().needsRelease05() ->
-          FeatureFormat.RELEASE_05;
-      case CatalogCommand.AcceptJob accept
-          when accept.spec().program().settings().needsRelease04()
-              || accept.spec().program().runsScript() ->
-          FeatureFormat.MOVES;
-      case CatalogCommand.AcceptJob accept
-          when accept.spec().program().settings().needsRelease03()
-              || accept.spec().program().isQuery() ->
-          FeatureFormat.INDEXES;
-      case CatalogCommand.AcceptJob accept ->
-          accept.spec().program().extended() ? FeatureFormat.RECORDS : FeatureFormat.IDS;
-      case CatalogCommand.SetLease _,
-          CatalogCommand.SetBucketPolicy _,
-          CatalogCommand.ChangeVolume _,
-          CatalogCommand.SetRegistry _ ->
-          FeatureFormat.CLUSTER;
-      case ObjectCommand.MoveFolder _ -> FeatureFormat.RELEASE_08;
-      case ObjectCommand.Move _ -> FeatureFormat.MOVES;
-      case ObjectCommand.Import<?> _ -> FeatureFormat.INDEXES;
-      case CatalogCommand.ChangeRecords _, CatalogCommand.ReplaceChunks _, ObjectCommand<?> _ ->
-          FeatureFormat.RECORDS;
-      case CatalogCommand.IndexJobs _,
-          CatalogCommand.CountUsage _,
-          CatalogCommand.RedactJob _,
-          CatalogCommand.ReplaceOutputs _ ->
-          FeatureFormat.INDEXES;
-      case CatalogCommand.RestoreJob restore ->
-          restore.job().spec().options().overwrite().isPresent()
-              ? FeatureFormat.RELEASE_07
-              : FeatureFormat.RELEASE_05;
-      case CatalogCommand.RequireFormat(int format) -> Math.max(FeatureFormat.MOVES, format);
+      case CatalogCommand.RequireFormat(int format) -> Math.max(FeatureFormat.oldest(), format);
       case CatalogCommand.WithRecords<?> with ->
-          Math.max(FeatureFormat.RECORDS, requiredFormat(with.command()));
-      case IfReplaceable<?> guarded when guarded.command() instanceof CatalogCommand.RetryJob ->
-          FeatureFormat.RELEASE_08;
-      case IfReplaceable<?> _, PublishStep _ -> FeatureFormat.RELEASE_07;
-      case CatalogCommand.IfCurrent<?> condition ->
-          Math.max(FeatureFormat.RECORDS, requiredFormat(condition.command()));
-      case CatalogCommand.Fenced<?> fenced ->
-          Math.max(FeatureFormat.JOBS, requiredFormat(fenced.command()));
+          Math.max(FeatureFormat.oldest(), requiredFormat(with.command()));
+      case CatalogCommand.IfCurrent<?> condition -> requiredFormat(condition.command());
+      case CatalogCommand.Fenced<?> fenced -> requiredFormat(fenced.command());
+      default -> FeatureFormat.oldest();
     };
-  }
-
-  private static boolean needsRelease08(Program program) {
-    return program.isUnsplitCommand() || program.settings().needsRelease08();
   }
 
   /// Encodes a command for inclusion in an entry. This runs on the thread of the command's caller.

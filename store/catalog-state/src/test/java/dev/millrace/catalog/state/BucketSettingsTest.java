@@ -34,7 +34,6 @@ import dev.millrace.model.catalog.ObjectCondition;
 import dev.millrace.model.catalog.Precondition;
 import dev.millrace.testkit.TestCommands;
 import dev.millrace.testkit.TestValues;
-import dev.millrace.wire.FeatureFormat;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -218,14 +217,6 @@ final class BucketSettingsTest {
                     ObjectDetails.NONE.with(Encryption.ofCustomer(Bytes.copyOf(new byte[32]), 1))));
 
     assertThat(refusal(job(List.of(secret)))).contains(ErrorCode.ACCESS_DENIED);
-  }
-
-  @Test
-  void aClusterTakesTheNewCommandsOnlyAfterItsUpgrade() {
-    assertThat(
-            EntryCodec.requiredFormat(
-                new ObjectCommand.MakeBucket(BUCKET, POLICY, BucketSettings.UNVERSIONED)))
-        .isEqualTo(FeatureFormat.RECORDS);
   }
 
   @Test

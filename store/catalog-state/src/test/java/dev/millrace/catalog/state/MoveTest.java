@@ -36,7 +36,6 @@ import dev.millrace.model.quota.QuotaScope;
 import dev.millrace.model.quota.StorageUse;
 import dev.millrace.testkit.Seeds;
 import dev.millrace.testkit.TestValues;
-import dev.millrace.wire.FeatureFormat;
 import dev.millrace.wire.catalog.QuotaRecords;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -255,7 +254,7 @@ final class MoveTest {
             key("keeps/a"), key("plain/b"), source, newId(), newId(), Optional.empty());
     var move =
         new ObjectCommand.Move(new BucketName(KEEPS), new BucketName(PLAIN), List.of(current));
-    assertThat(EntryCodec.requiredFormat(move)).isEqualTo(FeatureFormat.MOVES);
+
     run(move);
     assertThat(ids("keeps/")).containsExactly(current.marker(), source);
     assertThat(ids("plain/")).containsExactly(current.copy());

@@ -82,9 +82,6 @@ final class OverwriteCheckTest extends AbstractResultsTest {
 
     assertThat(ask(new CatalogQuery.GetJob(accept.id())).spec().options())
         .isEqualTo(JobOptions.USUAL);
-    assertThat(EntryCodec.requiredFormat(accept)).isLessThan(FeatureFormat.RELEASE_07);
-    assertThat(EntryCodec.requiredFormat(accept(BUCKET, Overwrite.Mode.NEVER)))
-        .isEqualTo(FeatureFormat.RELEASE_07);
   }
 
   /// Makes random changes, updates `present`, and returns the saved files that still exist.

@@ -20,14 +20,12 @@ import dev.millrace.model.Manifest;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.Overwrite;
-import dev.millrace.model.Program;
 import dev.millrace.model.Provenance;
 import dev.millrace.model.Step;
 import dev.millrace.model.StepResult;
 import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.StoredVersion;
 import dev.millrace.model.VersionId;
-import dev.millrace.model.WrappedKey;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.ObjectCommand;
@@ -39,7 +37,6 @@ import dev.millrace.model.task.StepReport;
 import dev.millrace.testkit.Seeds;
 import dev.millrace.testkit.TestCommands;
 import dev.millrace.testkit.TestValues;
-import dev.millrace.wire.FeatureFormat;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -141,28 +138,6 @@ final class StepCommitTest extends AbstractResultsTest {
     List<String> before = rows();
     assertThat(run(command)).isEqualTo(ended);
     assertThat(rows()).isEqualTo(before);
-    assertThat(EntryCodec.requiredFormat(command)).isEqualTo(FeatureFormat.RELEASE_07);
-  }
-
-  @Test
-  void aStepWithEnvironmentsOrWithoutAnImageNeedsFormat14() {
-    var archive = ObjectRef.current(new BucketName("lab"), new ObjectKey("archive"));
-    Step plain = Step.of(List.of("true"));
-    Step withEnvironment = plain.withEnvironments(List.of(new Step.Environment("/e", archive)));
-
-    assertThat(formatOf(plain.program(Optional.of(archive)))).isLessThan(FeatureFormat.RELEASE_08);
-    assertThat(formatOf(plain.program(Optional.empty()))).isEqualTo(FeatureFormat.RELEASE_08);
-    assertThat(formatOf(withEnvironment.program(Optional.of(archive))))
-        .isEqualTo(FeatureFormat.RELEASE_08);
-  }
-
-  private static int formatOf(Program program) {
-    var spec =
-        TestValues.jobSpec(
-            program, List.of(), List.of(), new BucketName("lab"), new ObjectKey("a"));
-    return EntryCodec.requiredFormat(
-        new CatalogCommand.AcceptJob(
-            new JobId(new Id128(1, 2)), spec, WrappedKey.NONE, Optional.empty(), Optional.empty()));
   }
 
   @ParameterizedTest

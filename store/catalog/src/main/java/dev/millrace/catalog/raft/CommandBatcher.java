@@ -15,6 +15,7 @@ import dev.millrace.catalog.state.EntryTime;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CommandId;
 import dev.millrace.net.CatalogMaster;
+import dev.millrace.wire.FeatureFormat;
 import dev.millrace.wire.catalog.CallCodec;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -222,12 +223,19 @@ final class CommandBatcher {
   /// Rejects a command that needs a newer storage format than the cluster uses. That can only
   /// happen while `format` is older than `EntryCodec.FORMAT`, the newest that this release knows.
   private void requireFormatSupports(CatalogCommand<?> command) {
-    if (format < EntryCodec.FORMAT && format < EntryCodec.requiredFormat(command)) {
-      throw new MillraceException(
-          ErrorCode.UNSUPPORTED,
-          "catalog: this change needs format %s, but the cluster uses format %s: upgrade all nodes, then run 'millrace upgrade finish'"
-              .formatted(EntryCodec.requiredFormat(command), format));
+    if (format >= EntryCodec.FORMAT || format >= EntryCodec.requiredFormat(command)) {
+      return;
     }
+    if (format < FeatureFormat.oldest()) {
+      throw new MillraceException(
+          ErrorCode.UNAVAILABLE,
+          "catalog: it is upgraded from format %s once every node has connected or is lost: start all nodes with this release, then try again"
+              .formatted(format));
+    }
+    throw new MillraceException(
+        ErrorCode.UNSUPPORTED,
+        "catalog: this change needs format %s, but the cluster uses format %s: upgrade all nodes, then run 'millrace upgrade finish'"
+            .formatted(EntryCodec.requiredFormat(command), format));
   }
 
   /// Fails a command and returns true if it is still queued. It is then never executed.

@@ -16,7 +16,6 @@ import dev.millrace.catalog.state.EntryCodec;
 import dev.millrace.model.Bucket;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.MasterId;
-import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.CommandId;
@@ -392,7 +391,7 @@ final class ReplicatedCatalogTest {
 
   @Test
   void aNewerVersionWritesTheOlderFormatUntilItIsRaised() {
-    int older = FeatureFormat.CLUSTER - 1;
+    int older = FeatureFormat.oldest();
     Node first = masters.add();
     try (RaftCatalog embedded = RaftCatalog.open(first.config)) {
       embedded.setWriteFormat(older);
@@ -409,7 +408,7 @@ final class ReplicatedCatalogTest {
         ErrorCode.PRECONDITION_FAILED,
         "upgrade it",
         () -> voters.raiseFormat(FeatureFormat.newest() + 1));
-    var newer = new CatalogCommand.SetBucketPolicy(TestMasters.BUCKET, StoragePolicy.AUTO, true);
+    var newer = new CatalogCommand.RequireFormat(older + 1);
     assertFails(ErrorCode.UNSUPPORTED, "upgrade finish", () -> masters.client.execute(newer));
     voters.raiseFormat(older + 1);
     voters.raiseFormat(older);

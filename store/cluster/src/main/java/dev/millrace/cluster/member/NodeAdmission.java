@@ -201,7 +201,7 @@ record NodeAdmission(Identity from, Hello hello, Set<NodeId> running, long nowMi
     if (hello.format() < format) {
       throw refusal(
           ErrorCode.UNSUPPORTED,
-          "it supports formats up to %d, but the cluster uses format %d: run the same Millrace version as the other nodes"
+          "it supports formats up to %d, but the cluster needs format %d: run the same Millrace version as the other nodes"
               .formatted(hello.format(), format));
     }
   }

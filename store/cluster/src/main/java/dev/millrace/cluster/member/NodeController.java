@@ -18,6 +18,7 @@ import dev.millrace.model.cluster.ClientKey;
 import dev.millrace.model.cluster.ClientRight;
 import dev.millrace.model.cluster.ClusterMap;
 import dev.millrace.model.cluster.IssuedKey;
+import dev.millrace.model.cluster.Liveness;
 import dev.millrace.model.cluster.Member;
 import dev.millrace.model.cluster.NodeStatus;
 import dev.millrace.model.cluster.Partitions;
@@ -37,6 +38,7 @@ import dev.millrace.net.member.Registrar;
 import dev.millrace.net.member.SessionListener;
 import dev.millrace.net.messenger.CurveKeyPair;
 import dev.millrace.net.trust.Identity;
+import dev.millrace.wire.FeatureFormat;
 import dev.millrace.wire.crypto.KeyFingerprint;
 import dev.millrace.wire.member.Hello;
 import dev.millrace.wire.member.JoinToken;
@@ -51,6 +53,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.IntConsumer;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -72,6 +75,7 @@ public final class NodeController
 
   private final LeadershipTerm term;
   private final IntSupplier format;
+  private final IntConsumer raiseFormat;
   private final NodeId self;
   private final Clock clock;
   private final NodeWatch watch;
@@ -92,9 +96,13 @@ public final class NodeController
   @GuardedBy("this")
   private boolean lastWriteUncertain;
 
+  /// Whether the cluster's format is still below [FeatureFormat#oldest].
+  private volatile boolean hasOldFormat;
+
   /// Publishes the term's first cluster map, and starts the background tasks.
   ///
   /// @param format supplies the cluster's current data format version
+  /// @param raiseFormat raises that version
   /// @param membership this node's own membership, which must already have been started
   /// @param lostAfter how long a node can be unresponsive before it is considered lost
   /// @param duties runs the background tasks
@@ -102,12 +110,15 @@ public final class NodeController
   public NodeController(
       LeadershipTerm term,
       IntSupplier format,
+      IntConsumer raiseFormat,
       Membership membership,
       Duration lostAfter,
       Duties duties) {
     SessionListener sessionListener = membership.sessionListener();
     this.term = term;
     this.format = format;
+    this.raiseFormat = raiseFormat;
+    this.hasOldFormat = format.getAsInt() < FeatureFormat.oldest();
     this.self = membership.self();
     this.clock = duties.clock();
     this.watch = new NodeWatch(term, self, sessionListener, lostAfter, clock);
@@ -120,8 +131,22 @@ public final class NodeController
             sessionListener.installRegistrar(new Admissions()),
             watch,
             duties.start(Duty.MAP_VERSION, sessionListener::announce),
-            duties.start(Duty.NODES, watch::step),
+            duties.start(Duty.NODES, this::watchNodes),
             duties.start(Duty.REGISTRY, this::resolveUncertainWrite));
+  }
+
+  /// Decides which nodes are alive, and raises an old format once they all support the oldest
+  /// current one. Lost nodes are not waited for, because the catalog accepts few changes until
+  /// then. If such a node returns with an older release, it is refused.
+  private void watchNodes() {
+    watch.step();
+    if (hasOldFormat
+        && nodes().stream()
+            .filter(node -> node.member().liveness() != Liveness.LOST)
+            .allMatch(node -> node.format() >= FeatureFormat.oldest())) {
+      raiseFormat.accept(FeatureFormat.oldest());
+      hasOldFormat = false;
+    }
   }
 
   /// Reads the registry from the catalog. If the cluster has just been founded, or its catalog has
@@ -374,7 +399,7 @@ public final class NodeController
   private final class Admissions implements Registrar {
     @Override
     public int format() {
-      return format.getAsInt();
+      return Math.max(format.getAsInt(), FeatureFormat.oldest());
     }
 
     @Override
@@ -390,7 +415,7 @@ public final class NodeController
               .collect(Collectors.toSet());
       try {
         Member member =
-            change(new NodeAdmission(node, hello, running, now, format.getAsInt())::decide)
+            change(new NodeAdmission(node, hello, running, now, format())::decide)
                 .row(node.node())
                 .orElseThrow()
                 .member();

@@ -69,7 +69,7 @@ final class Lab implements AutoCloseable {
   MemoryCatalog catalog = new MemoryCatalog(Clock.system());
   Duration lostAfter = LONG;
   long lineage = 1;
-  int format = FeatureFormat.newest();
+  volatile int format = FeatureFormat.newest();
 
   private final Path folder;
   private final List<Node> nodes = new ArrayList<>();
@@ -135,6 +135,7 @@ final class Lab implements AutoCloseable {
     final AtomicLong aheadMillis = new AtomicLong();
 
     final BlockingQueue<MillraceException> refusals = new LinkedBlockingQueue<>();
+    int newestFormat = FeatureFormat.newest();
     Addresses addresses = freeAddresses();
     Map<String, String> labels = Map.of();
     private @Nullable Membership membership;
@@ -147,7 +148,7 @@ final class Lab implements AutoCloseable {
     }
 
     MemberSettings settings() {
-      return new MemberSettings(home, id, HOST, addresses, labels, "1.2.3", FeatureFormat.newest());
+      return new MemberSettings(home, id, HOST, addresses, labels, "1.2.3", newestFormat);
     }
 
     Enrollment.Joined join(String token) {
@@ -178,6 +179,7 @@ final class Lab implements AutoCloseable {
           new NodeController(
               new FixedTerm(lineage, ++termCount, catalog, 0),
               () -> format,
+              next -> format = next,
               membership(),
               lostAfter,
               new Duties(this));

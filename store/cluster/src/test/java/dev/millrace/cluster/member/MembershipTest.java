@@ -305,15 +305,32 @@ final class MembershipTest {
   }
 
   @Test
-  void anEarlierFormatGetsNoNewFilesAndItsMembersMayMove() {
-    lab.format = FeatureFormat.MOVES;
-    String token = first.token(Role.STORAGE);
-    Node node = lab.home();
-    node.join(token);
-    node.start().awaitOpen().stop().addresses = new Addresses("127.0.0.2", 1, 2, 0, 0);
+  void anOldFormatIsRaisedOnceEveryNodeSupportsItOrIsLost() {
+    Node previous = lab.join(first, Role.STORAGE).stop();
+    previous.newestFormat = FeatureFormat.oldest();
+    lab.format = FeatureFormat.RELEASE_07;
+    lab.lostAfter = Duration.ofHours(1);
+    first.lead().awaitOpen();
+    assertThat(lab.format).isEqualTo(FeatureFormat.RELEASE_07);
 
-    assertThat(node.join(token).warnings()).singleElement().asString().contains("is moving to");
-    assertThat(node.home.toFile().list()).containsOnly("node-keys", "certificates", "start", "map");
+    previous.start();
+    await("the format is raised", () -> lab.format == FeatureFormat.oldest());
+
+    previous.stop();
+    lab.format = FeatureFormat.RELEASE_07;
+    lab.lostAfter = Duration.ofMillis(1500);
+    first.lead();
+    await("it is raised without the lost node", () -> lab.format == FeatureFormat.oldest());
+  }
+
+  @Test
+  void anOlderNodeIsRefusedEvenBeforeTheFormatIsRaised() {
+    lab.format = FeatureFormat.RELEASE_07;
+    Node older = lab.home();
+    older.newestFormat = FeatureFormat.RELEASE_07;
+
+    assertThatThrownBy(() -> older.join(first.token(Role.STORAGE)))
+        .hasMessageContaining("supports formats up to 13, but the cluster needs format 14");
   }
 
   @Test

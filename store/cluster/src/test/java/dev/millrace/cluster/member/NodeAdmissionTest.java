@@ -127,7 +127,7 @@ final class NodeAdmissionTest {
     admit(start(1));
 
     formatInForce = 8;
-    assertRefused(start(2), "formats up to 7, but the cluster uses format 8");
+    assertRefused(start(2), "formats up to 7, but the cluster needs format 8");
     from = identity(2);
     assertRefused(JOIN, "formats up to 7");
   }

@@ -91,7 +91,7 @@ final class MaintenanceTest {
     Await.until("finished", admin::finishUpgrade, format -> format == NextVersion.FORMAT);
 
     restart(storage, "");
-    storage.node().awaitOutput("the cluster uses format " + NextVersion.FORMAT);
+    storage.node().awaitOutput("the cluster needs format " + NextVersion.FORMAT);
     Await.until("the old version has ended", storage.node()::runs, runs -> !runs);
   }
 
