@@ -14,7 +14,6 @@ import dev.millrace.home.HomeDisks;
 import dev.millrace.home.config.NodeConfig;
 import dev.millrace.net.Registration;
 import dev.millrace.net.duty.Duties;
-import dev.millrace.wire.FeatureFormat;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -38,8 +37,8 @@ final class MachineBackups implements AutoCloseable {
       NodeConfig config,
       IdSource ids,
       Duties duties) {
-    // A standalone node always uses the newest data format. The empty value after it means that
-    // there is no `VolumeRestorer`, which only the leader of a cluster has.
+    // The empty value means that there is no `VolumeRestorer`, which only the leader of a cluster
+    // has.
     this.newMaster =
         () ->
             new LocalBackupMaster(
@@ -61,7 +60,6 @@ final class MachineBackups implements AutoCloseable {
                         store.keys(),
                         ids,
                         duties.clock()),
-                    FeatureFormat::newest,
                     Optional::empty,
                     duties));
     this.schedule =

@@ -23,7 +23,6 @@ import dev.millrace.storage.DiskLosses;
 import dev.millrace.storage.StorageVolumes;
 import dev.millrace.storage.maintenance.Scrubber;
 import dev.millrace.volumes.Disks;
-import dev.millrace.wire.FeatureFormat;
 import dev.millrace.wire.crypto.MasterKeys;
 import dev.millrace.wire.member.LocalProblems;
 import java.security.SecureRandom;
@@ -72,13 +71,7 @@ final class MachineHealth implements AutoCloseable {
     ledger.checkKeys(keys);
     this.storeHealth =
         new StoreHealth(
-            catalog,
-            keys,
-            new UnverifiedResultSearch(catalog),
-            this::duties,
-            peakMillis,
-            FeatureFormat::newest,
-            clock);
+            catalog, keys, new UnverifiedResultSearch(catalog), this::duties, peakMillis, clock);
     this.losses = new DiskLosses(disks, home.folder().resolve("damaged"), ledger::isComplete);
     this.leases = new OpenVolumes(catalog, List.of(volumes), losses, new SecureRandom());
   }

@@ -44,7 +44,6 @@ import dev.millrace.node.cluster.LeaderAdmin;
 import dev.millrace.records.Records;
 import dev.millrace.recovery.CatalogCopier;
 import dev.millrace.rights.volunteers.UnverifiedResultSearch;
-import dev.millrace.wire.FeatureFormat;
 import java.net.URI;
 import java.util.List;
 import java.util.Map;
@@ -193,24 +192,19 @@ final class MasterRole implements AutoCloseable {
                     keyHolder.masterKeys(),
                     context.ids(),
                     context.clock()),
-                raft::storedFormat,
                 () -> Optional.ofNullable(controller).map(VolumeController::restorer),
                 context.duties()));
     return Registration.of(master::close, ClusterBackupMasters.serve(master, network.procedures()));
   }
 
-  /// Copies this node's alert settings into the catalog. The catalog can store them only after the
-  /// cluster has been upgraded to the format of release 0.7. Until then, each master uses only its
-  /// own settings.
+  /// Copies this node's alert settings into the catalog.
   private void copyAlertSettings() {
-    if (raft.storedFormat() >= FeatureFormat.RELEASE_07) {
-      alerts.copyConfiguredSettings(
-          /* isMaster= */ node ->
-              network.membership().map().with(Role.MASTER).stream()
-                  .anyMatch(master -> master.id().toString().equals(node)),
-          context.clock(),
-          context.ids());
-    }
+    alerts.copyConfiguredSettings(
+        /* isMaster= */ node ->
+            network.membership().map().with(Role.MASTER).stream()
+                .anyMatch(master -> master.id().toString().equals(node)),
+        context.clock(),
+        context.ids());
   }
 
   /// Records the catalog's format version in the data directory (the *home*), so that older
@@ -244,7 +238,6 @@ final class MasterRole implements AutoCloseable {
               search,
               () -> reports.lastKnownStates(duties),
               term::appliedMillis,
-              raft::storedFormat,
               context.clock());
       health = store;
       LeaderAdmin admin =
@@ -340,9 +333,7 @@ final class MasterRole implements AutoCloseable {
     MonitorController monitors =
         parts.add(new MonitorController(term, membership, procedures, clock));
     BalancerController balancers =
-        parts.add(
-            new BalancerController(
-                term, raft.voters()::format, membership, nodes::partitions, procedures, clock));
+        parts.add(new BalancerController(term, membership, nodes::partitions, procedures, clock));
     parts.add(keyHolder.jobKeyServer(term, balancers::requirePrimary));
     return new LeaderAdmin(
         term,

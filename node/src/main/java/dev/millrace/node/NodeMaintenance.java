@@ -167,9 +167,7 @@ final class NodeMaintenance {
 
   /// Deletes expired file versions, including job results. It spares the inputs of unfinished jobs,
   /// and the scripts and tools (*shipped files*) that automation rules need for their commands.
-  ///
-  /// @return false if the catalog doesn't support the expiry index yet
-  private static boolean expire(Catalog catalog, HomeTime time, NodeConfig config, IdSource ids) {
+  private static void expire(Catalog catalog, HomeTime time, NodeConfig config, IdSource ids) {
     Duration period = config.keepResults();
     Supplier<Set<VersionId>> inUse =
         () ->
@@ -177,18 +175,15 @@ final class NodeMaintenance {
                     new JobCleanup(catalog, time, period).inputsInUse().stream(),
                     new RuleRecords(new Records(catalog)).shippedFiles())
                 .collect(Collectors.toSet());
-    return new Expiry(catalog, time, ids, period, inUse).step();
+    new Expiry(catalog, time, ids, period, inUse).step();
   }
 
-  /// Deletes expired results, jobs and audit entries. Results are normally deleted by `expire`. If
-  /// the catalog doesn't support that yet, `JobCleanup` deletes them instead.
+  /// Deletes expired results, jobs and audit entries.
   private static void applyRetention(
       Catalog catalog, HomeTime time, NodeConfig config, IdSource ids) {
 
-    var cleanup = new JobCleanup(catalog, time, config.keepResults());
-
-    // The argument tells the cleanup to delete results too, which it must if `expire` couldn't.
-    var _ = cleanup.step(!expire(catalog, time, config, ids));
+    expire(catalog, time, config, ids);
+    var _ = new JobCleanup(catalog, time, config.keepResults()).step(/* deleteResults= */ false);
     var records = new Records(catalog);
     var _ =
         new AuditExpiry(records, Audit.shortLived(records, time, ids), time).applyRetentionRule();

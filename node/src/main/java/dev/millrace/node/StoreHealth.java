@@ -18,13 +18,11 @@ import dev.millrace.records.Records;
 import dev.millrace.rights.accounts.DefaultKeyHealth;
 import dev.millrace.rights.volunteers.UnverifiedResultSearch;
 import dev.millrace.rules.RuleRecords;
-import dev.millrace.wire.FeatureFormat;
 import dev.millrace.wire.crypto.MasterKeys;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -37,15 +35,12 @@ import java.util.stream.Stream;
 ///   volunteer PC
 /// @param duties returns the background task states of all nodes, without blocking
 /// @param peakMillis returns the latest timestamp that any catalog entry has had
-/// @param format returns the version of the stored data format, which determines the enabled
-///   features. From release 0.5's format on, new entries may be dated earlier than `peakMillis`
 record StoreHealth(
     Catalog catalog,
     MasterKeys keys,
     UnverifiedResultSearch unverifiedResults,
     Supplier<List<NodeDuties>> duties,
     LongSupplier peakMillis,
-    IntSupplier format,
     Clock clock) {
 
   List<Problem> problems() {
@@ -65,13 +60,7 @@ record StoreHealth(
     var defaultKey = new DefaultKeyHealth(new Records(catalog), keys, StartVariables.DEFAULT_KEY);
     return Stream.of(
             new DutyHealth(duties.get()).problems(),
-            read(
-                "the clock",
-                () ->
-                    ClockProblems.ofClockJumps(
-                        clock,
-                        peakMillis.getAsLong(),
-                        format.getAsInt() >= FeatureFormat.RELEASE_05)),
+            read("the clock", () -> ClockProblems.ofClockJumps(clock, peakMillis.getAsLong())),
             read("backups", new BackupHealth(catalog, clock)::problems),
             read("the root key", defaultKey::problems),
             read("events", new EventHealth(catalog)::problems),

@@ -48,7 +48,6 @@ import dev.millrace.testkit.MemoryTerm;
 import dev.millrace.testkit.SettableClock;
 import dev.millrace.testkit.TestCommands;
 import dev.millrace.testkit.TestValues;
-import dev.millrace.wire.FeatureFormat;
 import dev.millrace.wire.peer.BalancerCalls;
 import dev.millrace.wire.peer.Procedure;
 import dev.millrace.wire.proto.BalancerMessages.LeaseRequest;
@@ -111,7 +110,6 @@ final class TakeoverTest {
     controller =
         new BalancerController(
             new MemoryTerm(catalog),
-            FeatureFormat::newest,
             leader.view(),
             () -> Partitions.NONE,
             leader.procedures(),

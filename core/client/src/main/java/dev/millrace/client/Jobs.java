@@ -335,8 +335,7 @@ public interface Jobs {
   JobProgress retryFailed(JobId id);
 
   /// Like [#retryFailed(JobId)], but a job that could replace any file keeps the files that were
-  /// saved after `cutoff`. A job that already protects files keeps its own policy. Fails with
-  /// UNSUPPORTED until an upgrade to release 0.8 is finished.
+  /// saved after `cutoff`. A job that already protects files keeps its own policy.
   ///
   /// @param cutoff a sequence number, as in [dev.millrace.model.Overwrite]
   default JobProgress retryFailed(JobId id, long cutoff) {

@@ -9,8 +9,7 @@ import java.util.Optional;
 /// @param next where the next page begins; absent on the last page
 /// @param folderMillis the modification times of the common prefixes and of the listed prefix, in a
 ///   listing of current files with the delimiter `/`. A folder's time changes when an entry is
-///   added, removed or renamed. It is missing if the caller may not read the whole folder, and on a
-///   node that is older than release 0.8 or hasn't finished its upgrade
+///   added, removed or renamed. It is missing if the caller may not read the whole folder
 public record ListPage(
     List<Listed> entries,
     List<String> commonPrefixes,

@@ -246,26 +246,6 @@ public record ProgramSettings(
     Optional<Step> step = step();
   }
 
-  /// Whether any setting is used that release 0.5 lacks.
-  public boolean needsRelease06() {
-    return !keySeparator.isEmpty() || !outputExtension.isEmpty() || !callGroup.isEmpty();
-  }
-
-  /// Whether any setting is used that release 0.4 lacks.
-  public boolean needsRelease05() {
-    return byKey;
-  }
-
-  /// Whether any setting is used that release 0.3 lacks.
-  public boolean needsRelease04() {
-    return environmentArchive.isPresent() || rows;
-  }
-
-  /// Whether any setting is used that release 0.2 lacks.
-  public boolean needsRelease03() {
-    return !headerPrefix.isEmpty() || keepBraces || !companions.isEmpty();
-  }
-
   /// Returns the exact versions of all `--with` files, and of each environment archive that has
   /// been pinned to one.
   public List<ObjectRef> withVersions() {
@@ -286,9 +266,8 @@ public record ProgramSettings(
         .toList();
   }
 
-  /// Whether any setting is used that release 0.7 lacks: a step without an image, or with
-  /// environments.
-  public boolean needsRelease08() {
+  /// Whether this is a step without an image, or with environments.
+  public boolean isStepWithOwnSoftware() {
     return step.filter(one -> environmentArchive.isEmpty() || !one.environments().isEmpty())
         .isPresent();
   }

@@ -56,8 +56,6 @@ public final class JobCleanup {
 
   /// Completes the catalog's index of jobs, in short steps. Only a catalog from release 0.2 or
   /// earlier needs this. The `CountJobs` query returns empty until the index is complete.
-  ///
-  /// This method fails with UNSUPPORTED in a cluster whose upgrade is not finished.
   public void indexJobs() {
     while (catalog.query(new CatalogQuery.CountJobs(Optional.empty())).isEmpty()) {
       catalog.execute(new CatalogCommand.IndexJobs());
@@ -100,11 +98,7 @@ public final class JobCleanup {
   /// Frees the output that expired jobs have kept for a retry. Their records can last much longer:
   /// a failed `--each` job is remembered as long as any of its outputs exists.
   private void discardExpiredOutput() {
-    // A cluster that is still on an early release has no general records.
-    List<KeptOutput> kept =
-        Failures.emptyOn(ErrorCode.UNSUPPORTED, () -> KeptOutput.all(catalog::query).toList())
-            .orElse(List.of());
-    for (KeptOutput output : kept) {
+    for (KeptOutput output : KeptOutput.all(catalog::query).toList()) {
       Failures.emptyOn(
               ErrorCode.NO_SUCH_JOB, () -> catalog.query(new CatalogQuery.GetJob(output.job())))
           .filter(job -> !rule.expiredJobs(List.of(job), clock.currentMillis()).isEmpty())

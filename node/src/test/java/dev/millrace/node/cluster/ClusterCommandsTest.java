@@ -90,12 +90,7 @@ final class ClusterCommandsTest {
     BalancerController balancers =
         closer.add(
             new BalancerController(
-                term,
-                FeatureFormat::newest,
-                first.view(),
-                () -> Partitions.NONE,
-                first.procedures(),
-                Clock.system()));
+                term, first.view(), () -> Partitions.NONE, first.procedures(), Clock.system()));
     leader =
         new LeaderAdmin(
             term,

@@ -4,12 +4,10 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.millrace.base.Clock;
 import dev.millrace.base.Uptime;
 import dev.millrace.net.storage.DiskThreads;
-import dev.millrace.wire.FeatureFormat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
-import java.util.function.IntSupplier;
 import java.util.function.IntToLongFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -36,8 +34,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// - `seen CLOCK JUMP LASTED ORIGIN UPTIME` holds the clock's last reading, the size of a pending
 ///   jump and how long that jump has lasted. ORIGIN identifies the machine's boot, and UPTIME is
-///   the time since then, so a later process can measure how much time has really passed. This line
-///   is only written from data format 11 (release 0.5) on.
+///   the time since then, so a later process can measure how much time has really passed.
 ///
 /// The first releases wrote an empty file, whose modification time is the time of the last daily
 /// cleanup.
@@ -64,7 +61,6 @@ public final class HomeTime implements Clock {
 
   private final Path file;
   private final Clock clock;
-  private final IntSupplier format;
 
   /// Held while the file is written. It is a separate lock so that a hung disk doesn't block
   /// [#observe].
@@ -82,13 +78,12 @@ public final class HomeTime implements Clock {
   ///
   /// @param clock the underlying clock, which may jump
   public HomeTime(Home home, Clock clock) {
-    this(home.folder().resolve("tidied"), clock, home::format);
+    this(home.folder().resolve("tidied"), clock);
   }
 
-  HomeTime(Path file, Clock clock, IntSupplier format) {
+  HomeTime(Path file, Clock clock) {
     this.file = file;
     this.clock = clock;
-    this.format = format;
     this.state = read(file);
     this.saved = state;
   }
@@ -166,16 +161,14 @@ public final class HomeTime implements Clock {
     String text =
         "daily %s\nsettled %s\nahead %s\n"
             .formatted(now.dailyMillis(), time.settledMillis(), aheadMillis);
-    return format.getAsInt() < FeatureFormat.RELEASE_05
-        ? text
-        : text
-            + "seen %s %s %s %s %s\n"
-                .formatted(
-                    time.clockMillis(),
-                    time.jumpMillis(),
-                    time.lastedMillis(),
-                    now.uptime().origin(),
-                    now.uptime().millis());
+    return text
+        + "seen %s %s %s %s %s\n"
+            .formatted(
+                time.clockMillis(),
+                time.jumpMillis(),
+                time.lastedMillis(),
+                now.uptime().origin(),
+                now.uptime().millis());
   }
 
   private static @Nullable State read(Path file) {

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.testkit.MachineClock;
 import dev.millrace.testkit.Seeds;
-import dev.millrace.wire.FeatureFormat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,7 +26,7 @@ final class HomeTimeTest {
 
   /// Each command reads the file again.
   private HomeTime open() {
-    return new HomeTime(temp.resolve("tidied"), clock, FeatureFormat::newest);
+    return new HomeTime(temp.resolve("tidied"), clock);
   }
 
   private Duration lag() {
@@ -142,10 +141,9 @@ final class HomeTimeTest {
   }
 
   @Test
-  void anEarlierFormatKeepsItsThreeLines() {
-    new HomeTime(temp.resolve("tidied"), clock, () -> FeatureFormat.MOVES).save();
-    assertThat(temp.resolve("tidied"))
-        .hasContent("daily %s\nsettled %s\nahead 0\n".formatted(START, START));
+  void theThreeLinesOfAnEarlierReleaseAreRead() throws IOException {
+    Files.writeString(
+        temp.resolve("tidied"), "daily %s\nsettled %s\nahead 0\n".formatted(START, START));
     clock.jump(MONTH);
     assertThat(lag()).isEqualTo(MONTH);
   }

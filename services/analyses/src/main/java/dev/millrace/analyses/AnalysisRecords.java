@@ -277,11 +277,7 @@ public final class AnalysisRecords {
           "analysis: no inputs, or a path with a final '/': specify the files and the folder");
     }
     Template template = BuiltIn.fromNameOrJson(request.template());
-    TemplateRecords.requireFormat(records, template);
 
-    // Don't store reviews while release 0.3 may still use the catalog, because it would not delete
-    // their index entries. Once the `MOVES` data format is enabled, that release is ruled out.
-    boolean reviewsSupported = records.isFormatEnabled(FeatureFormat.MOVES);
     Optional<UnseenFinding> replaced =
         records
             .get(KIND, request.bucket() + "/" + request.path())
@@ -295,7 +291,7 @@ public final class AnalysisRecords {
                 Optional.of(request.path()),
                 JobOptions.USUAL
                     .with(priority)
-                    .withOverwrite(overwrite(request, mode))
+                    .withOverwrite(Optional.of(overwrite(request, mode)))
                     .with(request.volunteers().orElse(VolunteerUse.NONE))));
     var started =
         new StoredAnalysis(
@@ -306,12 +302,11 @@ public final class AnalysisRecords {
             progress.job().id(),
             progress.job().createdMillis(),
             /* contents= */ List.of(),
-            reviewsSupported ? Optional.of(review) : Optional.empty(),
+            Optional.of(review),
             replaced);
     Optional<StoredAnalysis> earlier = byFile.put(started);
     // Closing other analyses' reviews needs write permission on the recording's main file, input 0.
-    if (reviewsSupported
-        && guard.may(caller, Right.WRITE, started.input(0).bucket(), started.input(0).path())) {
+    if (guard.may(caller, Right.WRITE, started.input(0).bucket(), started.input(0).path())) {
       closeInconclusiveReviews(started);
     }
     if (earlier.isPresent() && may(caller, Right.DELETE, started)) {
@@ -365,16 +360,13 @@ public final class AnalysisRecords {
                 .map(it -> new UnseenFinding(it.priority(), it.announced() || announced)));
   }
 
-  /// Returns the job's overwrite policy, or empty if the data format doesn't support one yet. The
-  /// job may not overwrite files that are saved while it runs. The exception is the output of the
-  /// analysis being replaced (`rerunOf`), because that analysis may still be running.
-  private Optional<Overwrite> overwrite(AnalysisOperations.Start request, Overwrite.Mode mode) {
-    if (!records.isFormatEnabled(FeatureFormat.RELEASE_07)) {
-      return Optional.empty();
-    }
+  /// Returns the job's overwrite policy. The job may not overwrite files that are saved while it
+  /// runs. The exception is the output of the analysis being replaced (`rerunOf`), because that
+  /// analysis may still be running.
+  private Overwrite overwrite(AnalysisOperations.Start request, Overwrite.Mode mode) {
     Optional<JobId> earlier =
         records.get(KIND, request.bucket() + "/" + request.path()).map(row -> row.value().job());
-    return Optional.of(new Overwrite(mode, request.cutoff(), /* rerunOf= */ earlier));
+    return new Overwrite(mode, request.cutoff(), /* rerunOf= */ earlier);
   }
 
   /// Closes the reviews of earlier, inconclusive analyses of the same recording, wherever their

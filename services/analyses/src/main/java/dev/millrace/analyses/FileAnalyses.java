@@ -287,10 +287,7 @@ public final class FileAnalyses {
     return key == null
         ? input
         : new Input(
-            key.to().bucket(),
-            new ObjectKey(key.to().path()),
-            input.version().map(id -> key.copies().getOrDefault(id, id)),
-            input.name());
+            key.to().bucket(), new ObjectKey(key.to().path()), input.version(), input.name());
   }
 
   /// Updates the records whose inputs or results have moved from `from` to `to`.

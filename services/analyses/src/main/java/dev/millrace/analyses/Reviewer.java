@@ -17,7 +17,6 @@ import dev.millrace.net.duty.DutyRun;
 import dev.millrace.records.FileIndex;
 import dev.millrace.records.Records;
 import dev.millrace.records.Row;
-import dev.millrace.wire.FeatureFormat;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -76,9 +75,7 @@ public final class Reviewer {
       DutyRun.idleUntilCatalogChanges();
       return;
     }
-    // The backfill waits until the cluster has been upgraded to data format 10 (`MOVES`).
-    if (!records.any(StoredAnalysis.BY_FILE, BACKFILL_DONE_KEY)
-        && records.isFormatEnabled(FeatureFormat.MOVES)) {
+    if (!records.any(StoredAnalysis.BY_FILE, BACKFILL_DONE_KEY)) {
       backfillReviews();
     }
     var page =

@@ -15,7 +15,6 @@ import dev.millrace.records.Handlers;
 import dev.millrace.records.Kind;
 import dev.millrace.records.Records;
 import dev.millrace.records.audit.Audit;
-import dev.millrace.wire.FeatureFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -53,23 +52,6 @@ public final class TemplateRecords {
         AnalysisOperations.REMOVE_TEMPLATE, (caller, request) -> remove(caller, request.name()));
   }
 
-  /// Fails if the cluster may still contain a node that is too old to read this template. The
-  /// option `algorithm.setting` (the care setting, such as a ward) needs release 0.5, and
-  /// `algorithm.news2` (whether the NEWS2 early warning score applies) needs release 0.7. Each can
-  /// be set for the whole template, or for individual files.
-  public static void requireFormat(Records records, Template template) {
-    if (template.algorithm().flatMap(Template.Algorithm::setting).isPresent()
-        || template.files().orElse(List.of()).stream()
-            .anyMatch(answer -> answer.setting().equals("algorithm.setting"))) {
-      records.requireFormat(FeatureFormat.RELEASE_05);
-    }
-    if (template.algorithm().flatMap(Template.Algorithm::news2).isPresent()
-        || template.files().orElse(List.of()).stream()
-            .anyMatch(answer -> answer.setting().equals("algorithm.news2"))) {
-      records.requireFormat(FeatureFormat.RELEASE_07);
-    }
-  }
-
   private static String keyPrefix(Caller caller) {
     return caller.administrator() ? SHARED : caller.id() + "/";
   }
@@ -93,7 +75,6 @@ public final class TemplateRecords {
     var _ = TemplateScript.of(template).map(TemplateScript::settings);
     String name = template.name();
     refuseBuiltIn(name);
-    requireFormat(records, template);
     String key = keyPrefix(caller) + name;
     var before = records.get(KIND, key);
     if (before.isEmpty() && records.all(KIND, keyPrefix(caller)).size() >= MAX_TEMPLATES) {

@@ -61,10 +61,6 @@ import java.util.function.Supplier;
 /// Handles the administrative requests in [BackupOperations]: managing backup *targets*
 /// (destinations), the schedule, and backup tasks. A target may consist of several disks that are
 /// rotated. Thread-safe.
-///
-/// Some requests call `requireFormat`, which refuses a newer feature until the whole cluster has
-/// been upgraded. For example, the data format `FeatureFormat.MOVES` guarantees that no 0.3.0 node
-/// remains.
 public final class BackupAdmin {
 
   private static final Duration POLL = Duration.ofMillis(20);
@@ -171,9 +167,6 @@ public final class BackupAdmin {
   }
 
   private AddedTarget add(Caller caller, AddTarget request) {
-    if (request.disk().isPresent() || request.keepFiles().isPresent()) {
-      catalogRecords.requireFormat(FeatureFormat.MOVES);
-    }
     AddedTarget added = master.add(new BackupMaster.Addition(request, /* mayCreate= */ true));
     // Use `audit.record`, which never fails, rather than a catalog command, which could. After a
     // failure here, the caller would lose the only response that contains the recovery key.
@@ -204,7 +197,6 @@ public final class BackupAdmin {
   /// The request is refused while a task is running. It is also refused if the target's `owner` is
   /// empty, which means that this store was restored and hasn't taken over the target yet.
   private AddedTarget replaceKey(Caller caller, OfTarget request) {
-    catalogRecords.requireFormat(FeatureFormat.MOVES);
     String address = records.target(request.target()).address();
     Row<BackupRecords.StoredTarget> row =
         catalogRecords.get(BackupRecords.TARGETS, address).orElseThrow();
@@ -273,9 +265,6 @@ public final class BackupAdmin {
   }
 
   private SnapshotFolder listSnapshotFolder(Caller caller, OfSnapshotFolder request) {
-    // A 0.4.0 master would ignore the search terms and list the whole folder.
-    catalogRecords.requireFormat(
-        request.find().isPresent() ? FeatureFormat.RELEASE_05 : FeatureFormat.MOVES);
     SnapshotFolder folder = master.folder(request);
     audit.record(caller, "list-backup", request.target() + " " + request.folder().orElse(""));
     return folder;
@@ -292,12 +281,6 @@ public final class BackupAdmin {
                 MillraceException.invalid(
                     "backup: invalid request to restore files: send exactly the action 'get', 'target' and 'files'"));
     var _ = FileSelection.of(files); // Validates the request.
-    // A cutoff protects the files that have changed since the restore was previewed.
-    files.cutoff().ifPresent(_ -> catalogRecords.requireFormat(FeatureFormat.RELEASE_06));
-    // A 0.3.0 node can't read this task's record. A 0.4.0 node would ignore the `choices`, which
-    // say what to do with files that differ from the snapshot or have moved.
-    catalogRecords.requireFormat(
-        files.choices().isPresent() ? FeatureFormat.RELEASE_05 : FeatureFormat.MOVES);
     BackupTask task = scheduler.start(request);
     audit.record(
         caller,
@@ -329,8 +312,6 @@ public final class BackupAdmin {
         throw MillraceException.invalid(
             "backup: dryRun and forget apply only to the action 'prune', and can't be combined: send only one, with that action");
       }
-      // A 0.3.0 master would ignore these options and run an ordinary prune.
-      catalogRecords.requireFormat(FeatureFormat.MOVES);
     }
     // Flush the audit log, so that the snapshot includes the entries from the last second.
     audit.flush();

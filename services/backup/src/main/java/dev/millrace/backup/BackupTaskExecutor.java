@@ -28,7 +28,6 @@ import dev.millrace.monitoring.backup.DiskRecords;
 import dev.millrace.monitoring.backup.SnapshotRetention;
 import dev.millrace.monitoring.backup.VerificationProgress;
 import dev.millrace.net.Catalog;
-import dev.millrace.wire.FeatureFormat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -74,11 +73,6 @@ final class BackupTaskExecutor {
   private final Path scratch;
   private final TaskProgress progress;
 
-  /// Whether the cluster's data format is at least `MOVES`, so that no master of release 0.3.0
-  /// remains. Two features stay off until then, because a prune by a 0.3.0 master ignores them: the
-  /// second copies that a target keeps of some files, and the catalog's list of expected snapshots.
-  private final boolean upgraded;
-
   BackupTaskExecutor(
       LocalBackupMaster.Parts parts, Repository repository, Path scratch, TaskProgress progress) {
     this.parts = parts;
@@ -89,13 +83,9 @@ final class BackupTaskExecutor {
     this.scratch = scratch;
     this.progress = progress;
     repository.target().setWaitCallback(progress::check);
-    this.upgraded = parts.format().getAsInt() >= FeatureFormat.MOVES;
   }
 
   BackupReport run(StartBackupTask request) {
-    if (!upgraded) {
-      repository.disableSecondCopies();
-    }
     try {
       Files.createDirectories(scratch);
       return switch (request.action()) {
@@ -142,7 +132,7 @@ final class BackupTaskExecutor {
       if (repository.hasSeenDamage()) {
         // The catalog's list of snapshots applies only if this store owns the target.
         KnownSnapshots knownSnapshots =
-            markerIfOwned().map(this::knownSnapshots).orElse(KnownSnapshots.NONE);
+            markerIfOwned().<KnownSnapshots>map(this::disk).orElse(KnownSnapshots.NONE);
         new Verification(repository, knownSnapshots, progress)
             .recordDamageAfterReading(scratch)
             .ifPresent(why -> records.update(address, target -> target.damaged(why)));
@@ -161,9 +151,7 @@ final class BackupTaskExecutor {
     BackupRecords.StoredTarget target = records.target(address);
     TargetMarker marker = repository.requireOwner(target.owner());
     new HomeCopyCheck(parts.home()).refuseCopy(repository, target);
-    if (upgraded) {
-      foreign().refuseNewest(repository, target, disk(marker).stored());
-    }
+    foreign().refuseNewest(repository, target, disk(marker).stored());
     return repository.beginKeyChange(marker);
   }
 
@@ -180,17 +168,12 @@ final class BackupTaskExecutor {
             records.targets().stream()
                 .filter(it -> it.address().equals(address) && it.owner().equals(marker.owner()))
                 .filter(it -> !new HomeCopyCheck(parts.home()).isCopy(it))
-                .anyMatch(it ->
-                    !upgraded || !foreign().includeNewest(repository, it, disk(marker).stored())));
+                .anyMatch(it -> !foreign().includeNewest(repository, it, disk(marker).stored())));
   }
 
   private TargetDisk disk(TargetMarker marker) {
     return new TargetDisk(
         new DiskRecords(catalog, parts.store().clock()), address, marker.diskName());
-  }
-
-  private KnownSnapshots knownSnapshots(TargetMarker marker) {
-    return upgraded ? disk(marker) : KnownSnapshots.NONE;
   }
 
   /// Writes a snapshot, checks and repairs the target, and records whether the snapshot is
@@ -202,7 +185,7 @@ final class BackupTaskExecutor {
   /// isn't up to date, so it gets the fingerprint of the empty list instead.
   private BackupReport createSnapshot() {
     TargetMarker marker = requireOwnedMarker();
-    KnownSnapshots knownSnapshots = knownSnapshots(marker);
+    KnownSnapshots knownSnapshots = disk(marker);
     new Verification(repository, knownSnapshots, progress).verifyAllIfNewestDamaged(scratch);
     long erasures = ErasedList.read(catalog).fingerprint();
     Snapshot snapshot =
@@ -235,12 +218,10 @@ final class BackupTaskExecutor {
       repository.target().renewLocks().ifPresent(notes::add);
       Optional<String> delayedErasures = ErasureLog.describeDelayedErasures(repository);
       delayedErasures.ifPresent(notes::add);
-      if (parts.format().getAsInt() >= FeatureFormat.RELEASE_05) {
-        disk(marker)
-            .update(disk ->
-                disk.withErasures(
-                    delayedErasures.isEmpty() ? erasures : ErasedList.EMPTY.fingerprint()));
-      }
+      disk(marker)
+          .update(disk ->
+              disk.withErasures(
+                  delayedErasures.isEmpty() ? erasures : ErasedList.EMPTY.fingerprint()));
     } catch (MillraceException e) {
       // If the task was cancelled, this throws. Any other error is only listed as a failure.
       progress.check();
@@ -264,7 +245,7 @@ final class BackupTaskExecutor {
     BackupReport report =
         new Verification(
                 repository,
-                ownedMarker.map(this::knownSnapshots).orElse(KnownSnapshots.NONE),
+                ownedMarker.<KnownSnapshots>map(this::disk).orElse(KnownSnapshots.NONE),
                 progress)
             .run(percent, scratch);
     if (percent == 100 && report.failures().isEmpty()) {
@@ -328,7 +309,7 @@ final class BackupTaskExecutor {
     // The period is the time until the next backup. Without a schedule, assume one day.
     int end = before.endOfDueSlices(now(), records.period().orElse(RECENT));
     List<String> failures =
-        new Verification(repository, knownSnapshots(marker), progress)
+        new Verification(repository, disk(marker), progress)
             .readSlices(before.slice(), end, scratch)
             .failures();
     if (failures.isEmpty()) {
@@ -381,7 +362,7 @@ final class BackupTaskExecutor {
     TargetMarker marker = requireOwnedMarker();
     List<String> held = disk(marker).stored().snapshots().held();
     Pruning.Outcome outcome =
-        new Pruning(repository, knownSnapshots(marker), scratch, progress)
+        new Pruning(repository, disk(marker), scratch, progress)
             .run(policy.alsoKeeping(held), dryRun);
     List<String> notes = new ArrayList<>(UnrecognizedSnapshots.describe(held).stream().toList());
     if (dryRun) {

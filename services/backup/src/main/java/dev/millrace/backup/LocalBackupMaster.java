@@ -30,11 +30,9 @@ import dev.millrace.monitoring.backup.StoredDisk;
 import dev.millrace.net.VolumeRestorer;
 import dev.millrace.net.duty.Duties;
 import dev.millrace.net.storage.DiskThreads;
-import dev.millrace.wire.FeatureFormat;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -54,7 +52,6 @@ public final class LocalBackupMaster implements BackupMaster, AutoCloseable {
   /// @param volumeFolders supplies the folders in which this machine stores volumes
   /// @param store the catalog, keys and data from which a snapshot is written
   /// @param files the store into which files from a snapshot are restored
-  /// @param format supplies the store's active format version
   /// @param restorer supplies the means to write restored data to the cluster's volumes, or empty
   ///   unless this master is the leader of a cluster
   /// @param duties the runner for background tasks
@@ -64,7 +61,6 @@ public final class LocalBackupMaster implements BackupMaster, AutoCloseable {
       Supplier<List<Path>> volumeFolders,
       SnapshotWriter.Source store,
       FileRestore.Store files,
-      IntSupplier format,
       Supplier<Optional<VolumeRestorer>> restorer,
       Duties duties) {
     /// Whether a target shares a disk with this machine's home or volumes; empty if unknown.
@@ -73,11 +69,9 @@ public final class LocalBackupMaster implements BackupMaster, AutoCloseable {
           target, Stream.concat(Stream.of(home), volumeFolders.get().stream()).toList());
     }
 
-    /// Adds the result of `onStoreDisk` to a disk's record, once all nodes can read that field.
+    /// Adds the result of `onStoreDisk` to a disk's record.
     StoredDisk withSharedDiskFlag(StoredDisk disk) {
-      return format.getAsInt() >= FeatureFormat.RELEASE_06
-          ? disk.withOnStoreDisk(onStoreDisk(disk.target()))
-          : disk;
+      return disk.withOnStoreDisk(onStoreDisk(disk.target()));
     }
   }
 
@@ -104,13 +98,6 @@ public final class LocalBackupMaster implements BackupMaster, AutoCloseable {
 
   @Override
   public AddedTarget add(BackupMaster.Addition addition) {
-    if (parts.format().getAsInt() < FeatureFormat.INDEXES) {
-      // Below this format version, a master with an older release could still become the leader,
-      // and it wouldn't pause garbage collection during a backup.
-      throw new MillraceException(
-          ErrorCode.UNSUPPORTED,
-          "backup: the upgrade of the cluster is not finished: run 'millrace upgrade finish'");
-    }
     requireNotPaused();
     return DiskThreads.call(
         () -> new TargetSetup(parts).add(addition.request(), addition.mayCreate()));

@@ -196,7 +196,7 @@ final class TaskRecords {
     if (recordOnTarget
         && task.request().action() != BackupAction.GET
         && !report.failures().isEmpty()) {
-      ErrorMessage why = records.storable(new ErrorMessage(report.failures().getFirst(), info));
+      ErrorMessage why = new ErrorMessage(report.failures().getFirst(), info);
       records
           .get(BackupRecords.TARGETS, task.request().target())
           .ifPresent(target ->

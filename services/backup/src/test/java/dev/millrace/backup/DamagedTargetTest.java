@@ -25,7 +25,6 @@ import dev.millrace.monitoring.backup.DiskRecords;
 import dev.millrace.monitoring.backup.VerificationProgress;
 import dev.millrace.net.StorePause;
 import dev.millrace.records.Records;
-import dev.millrace.wire.FeatureFormat;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -184,11 +183,11 @@ final class DamagedTargetTest {
 
   @Test
   void afterOneRunAnyOneFileOfAnOldTargetCanGoAndNoRowIsLost() {
-    store.useFormat(FeatureFormat.INDEXES);
+    store.writeSecondCopies(false);
     String old = store.snapshot();
     target.lose(Repository.secondCopyName(BackupTarget.MARKER));
     assertThat(target.files().keySet()).noneMatch(file -> file.startsWith(BackupTarget.COPIES));
-    store.useFormat(FeatureFormat.MOVES);
+    store.writeSecondCopies(true);
     store.put("small", 200);
     String next = store.snapshot();
     Map<String, byte[]> whole = target.files();
@@ -204,7 +203,7 @@ final class DamagedTargetTest {
   void aSnapshotWithoutSettingsBringsTheTimeForResultsThatWasInForce() throws IOException {
     store.catalog.execute(new CatalogCommand.CreateBucket(BucketName.RESULTS, StoragePolicy.AUTO));
     var ids = new IdSource(store.clock, new Random(1));
-    var _ = new Expiry(store.catalog, store.clock, ids, Duration.ofDays(365), Set::of).step();
+    new Expiry(store.catalog, store.clock, ids, Duration.ofDays(365), Set::of).step();
     store.snapshot();
     assertThat(store.restoreSettings()).isEqualTo(Map.of("compute.keep-results", "365"));
   }
@@ -243,7 +242,7 @@ final class DamagedTargetTest {
 
   @Test
   void lostRowsOfAnOldTargetCostOnlyWhatTheyHeld() {
-    store.useFormat(FeatureFormat.INDEXES);
+    store.writeSecondCopies(false);
     IntStream.range(10, 40).forEach(i -> store.put("n" + i, 1000));
     String id = store.snapshot();
     target.lose(Repository.secondCopyName(BackupTarget.MARKER));

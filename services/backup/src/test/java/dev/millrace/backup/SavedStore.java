@@ -44,7 +44,6 @@ import dev.millrace.records.Records;
 import dev.millrace.testkit.MemoryNodes;
 import dev.millrace.testkit.SettableClock;
 import dev.millrace.testkit.TestKeys;
-import dev.millrace.wire.FeatureFormat;
 import dev.millrace.wire.crypto.DataKey;
 import dev.millrace.wire.crypto.MasterKeys;
 import java.io.ByteArrayInputStream;
@@ -94,7 +93,7 @@ final class SavedStore implements AutoCloseable {
   final FileRestore.Store restoring;
   private final List<BackupKey> earlierKeys = new ArrayList<>();
   private BackupKey key = new BackupKey(DataKey.random(new SecureRandom()));
-  private int format = FeatureFormat.newest();
+  private boolean secondCopies = true;
 
   SavedStore(Path folder) {
     this.folder = folder;
@@ -146,9 +145,9 @@ final class SavedStore implements AutoCloseable {
     clock.advanceMillis(Duration.ofHours(hours).toMillis());
   }
 
-  /// The tasks write as those of release 0.3.0 while the format is below 10.
-  void useFormat(int next) {
-    format = next;
+  /// Without second copies, the tasks write as those of release 0.3.0 did.
+  void writeSecondCopies(boolean on) {
+    secondCopies = on;
   }
 
   /// Returns the key that was replaced.
@@ -205,12 +204,14 @@ final class SavedStore implements AutoCloseable {
             List::of,
             source,
             restoring,
-            () -> format,
             () -> Optional.of(sameVolumes),
             new Duties(clock));
     try {
-      return new BackupTaskExecutor(
-              parts, repository().open(), folder.resolve("scratch"), UNWATCHED)
+      Repository opened = repository().open();
+      if (!secondCopies) {
+        opened.disableSecondCopies();
+      }
+      return new BackupTaskExecutor(parts, opened, folder.resolve("scratch"), UNWATCHED)
           .run(request);
     } catch (MillraceException e) {
       return BackupReport.failed(String.valueOf(e.getMessage()));

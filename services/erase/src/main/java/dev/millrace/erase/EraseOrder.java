@@ -3,7 +3,6 @@ package dev.millrace.erase;
 import dev.millrace.client.operation.EraseOperations.Group;
 import dev.millrace.model.KeyScope;
 import dev.millrace.records.Kind;
-import dev.millrace.wire.FeatureFormat;
 import java.util.List;
 
 /// A request to erase files permanently, along with their copies and derived results. It is stored
@@ -17,8 +16,7 @@ import java.util.List;
 /// @param storedUntilMillis the cutoff time. Anything stored in the target or moved there later
 ///   isn't erased
 record EraseOrder(KeyScope target, Group upTo, List<KeyScope> except, long storedUntilMillis) {
-  static final Kind<EraseOrder> KIND =
-      new Kind<>("erasure", EraseOrder.class, Kind.Access.NONE).sinceFormat(FeatureFormat.INDEXES);
+  static final Kind<EraseOrder> KIND = new Kind<>("erasure", EraseOrder.class, Kind.Access.NONE);
 
   /// Returns whether a name is in the target and not excluded.
   boolean covers(KeyScope name) {

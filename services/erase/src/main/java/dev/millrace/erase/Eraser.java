@@ -15,7 +15,6 @@ import dev.millrace.records.Records;
 import dev.millrace.records.Row;
 import dev.millrace.records.UncheckedVersionLookup;
 import dev.millrace.runs.RunRecords;
-import dev.millrace.wire.FeatureFormat;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -208,16 +207,10 @@ final class Eraser {
     parts.listFile().update();
   }
 
-  /// Saves the versions that a round found. A version of ambiguous origin, which could equally come
-  /// from another file, is saved only if the store's data format is at least that of release 0.5.
+  /// Saves the versions that a round found.
   private void storeTracedVersions(Round round) {
-    List<TracedVersion> found = round.trace().results().existing();
-    boolean keepAmbiguous =
-        found.stream().noneMatch(TracedVersion::hasAmbiguousOrigin)
-            || records.isFormatEnabled(FeatureFormat.RELEASE_05);
     change(
-        found.stream()
-            .filter(it -> keepAmbiguous || !it.hasAmbiguousOrigin())
+        round.trace().results().existing().stream()
             .map(it -> TracedVersion.KIND.put(keyPrefix + it.id(), it)));
   }
 

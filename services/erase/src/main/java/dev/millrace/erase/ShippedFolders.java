@@ -21,7 +21,6 @@ import dev.millrace.model.catalog.SourceRecords.Source;
 import dev.millrace.net.Catalog;
 import dev.millrace.records.Records;
 import dev.millrace.records.UncheckedVersionLookup;
-import dev.millrace.wire.FeatureFormat;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -44,14 +43,12 @@ public record ShippedFolders(Catalog catalog, ContentStore content) {
     var records = new Records(catalog);
     missingSourceRecords(_ -> {})
         .filter(changes -> !changes.isEmpty())
-        .takeWhile(_ -> records.isFormatEnabled(FeatureFormat.RELEASE_05))
         .forEach(
             changes -> Failures.tolerating(ErrorCode.DISK_FULL, () -> records.change(changes)));
   }
 
   /// Reads each shipped file that has no source records yet, and returns the records that it needs.
-  /// A version's records are numbered from 0, so it has none if the key `VERSION/0` is missing. The
-  /// records are created in the layout of data format 11 (release 0.5).
+  /// A version's records are numbered from 0, so it has none if the key `VERSION/0` is missing.
   ///
   /// @param onUnreadable receives the name of each shipped file that can't be read
   Stream<List<RecordChange>> missingSourceRecords(Consumer<KeyScope> onUnreadable) {
@@ -66,7 +63,7 @@ public record ShippedFolders(Catalog catalog, ContentStore content) {
         .flatMap(it -> versions.find(it.in(BucketName.PROGRAMS)).stream())
         .map(archive -> {
           try {
-            return SourceRecords.ofCopy(Source.of(archive), files(archive), true);
+            return SourceRecords.ofCopy(Source.of(archive), files(archive));
           } catch (MillraceException e) {
             if (e.code() == ErrorCode.INTERRUPTED) {
               throw e;

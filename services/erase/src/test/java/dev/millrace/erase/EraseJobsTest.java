@@ -231,7 +231,7 @@ final class EraseJobsTest {
             Optional.of(job.id()),
             Optional.of(1),
             Optional.empty());
-    store.records.change(SourceRecords.ofCopy(copy, List.of(output), true));
+    store.records.change(SourceRecords.ofCopy(copy, List.of(output)));
 
     assertThat(store.erase("lab/adams").complete()).isTrue();
 

@@ -199,7 +199,7 @@ final class EraseRenamedFilesTest {
     rename(Method.COPY, "plain/inbox", "lab/home");
     store.copyThroughMount("lab/home", "lab/other");
     store.records.change(
-        SourceRecords.ofCopy(store.source("lab/home"), List.of(store.source("lab/other")), true));
+        SourceRecords.ofCopy(store.source("lab/home"), List.of(store.source("lab/other"))));
     assertOnlyAllErasesIt("lab/bed");
   }
 

@@ -27,7 +27,6 @@ import dev.millrace.net.OutputFolder;
 import dev.millrace.records.Handlers;
 import dev.millrace.records.Records;
 import dev.millrace.rights.accounts.PermissionCheck;
-import dev.millrace.wire.FeatureFormat;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -67,12 +66,9 @@ public final class ChangePreviews {
     handlers.add(PreviewOperations.EARLIER_OUTPUTS, this::earlierOutputs);
   }
 
-  /// Returns the current cutoff. It has no number until the cluster has finished upgrading to 0.6.
+  /// Returns the current cutoff.
   private Cutoff cutoff() {
-    return new Cutoff(
-        records.isFormatEnabled(FeatureFormat.RELEASE_06)
-            ? Optional.of(catalog.query(new CatalogQuery.LastSequence()))
-            : Optional.empty());
+    return new Cutoff(Optional.of(catalog.query(new CatalogQuery.LastSequence())));
   }
 
   /// Returns the requested keys that have changed since the cutoff, among those that the caller may

@@ -32,10 +32,8 @@ import dev.millrace.model.catalog.Page;
 import dev.millrace.model.catalog.StoredRecord;
 import dev.millrace.net.Catalog;
 import dev.millrace.records.Handlers;
-import dev.millrace.records.Records;
 import dev.millrace.records.UncheckedVersionLookup;
 import dev.millrace.rights.accounts.PermissionCheck;
-import dev.millrace.wire.FeatureFormat;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -60,7 +58,6 @@ public final class NameHistories {
   private static final int CONCURRENT_LOOKUPS = 32;
 
   private final Catalog catalog;
-  private final Records records;
   private final UncheckedVersionLookup versions;
   private final MoveTrail trail;
   private final PermissionCheck permissions;
@@ -68,7 +65,6 @@ public final class NameHistories {
 
   public NameHistories(Catalog catalog, PermissionCheck permissions, Clock clock) {
     this.catalog = catalog;
-    this.records = new Records(catalog);
     this.versions = new UncheckedVersionLookup(catalog);
     this.trail = new MoveTrail(catalog);
     this.permissions = permissions;
@@ -119,12 +115,9 @@ public final class NameHistories {
   /// Calls `past` for each requested key that the caller may read. Keys with nothing to report are
   /// left out.
   private Pasts pasts(Caller caller, OfPast request) {
-    // Gaps are recorded once the catalog has the format of release 0.5. The special `UNRECORDED`
-    // gap covers the time before that upgrade. If it is absent, gaps have always been recorded.
-    long gapsRecordedSinceMillis =
-        records.isFormatEnabled(FeatureFormat.RELEASE_05)
-            ? gap(HistoryGap.UNRECORDED).map(HistoryGap::toMillis).orElse(0L)
-            : Long.MAX_VALUE;
+    // The special `UNRECORDED` gap covers the time in which an earlier release recorded no gaps.
+    // If it is absent, gaps have always been recorded.
+    long gapsRecordedSinceMillis = gap(HistoryGap.UNRECORDED).map(HistoryGap::toMillis).orElse(0L);
     return new Pasts(
         HistoryOperations.requireBatch(request.keys()).stream()
             .distinct()

@@ -40,7 +40,6 @@ import dev.millrace.model.WrappedKey;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.testkit.TestCommands;
 import dev.millrace.testkit.TestValues;
-import dev.millrace.wire.FeatureFormat;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -114,12 +113,6 @@ final class ChangePreviewsTest extends AbstractFilesStoreTest {
             anna.call(
                 PreviewOperations.CHANGED,
                 new ChangedSince(LAB, Collections.nCopies(1001, keys.getLast()), cutoff)));
-  }
-
-  @Test
-  void aClusterBeforeItsUpgradeHasNoCutoff() {
-    store.limitFormat(FeatureFormat.RELEASE_05);
-    assertThat(store.call(PreviewOperations.CUTOFF, NONE).sequence()).isEmpty();
   }
 
   @Test

@@ -8,11 +8,9 @@ import dev.millrace.model.ContentTag;
 import dev.millrace.model.KeyScope;
 import dev.millrace.model.Sha256;
 import dev.millrace.model.catalog.RecordChange;
-import dev.millrace.wire.FeatureFormat;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Gatherers;
@@ -26,8 +24,7 @@ import java.util.stream.Stream;
 /// entry per term, whose key is the term followed by a hash of the record's key. A search lists the
 /// entries by prefix, and checks each hit against its record, so stale entries are harmless.
 ///
-/// Release 0.2 wrote no entries, so the index is built by the first search after the store has been
-/// upgraded to data format 9. Until then, every search reads all records.
+/// Release 0.2 wrote no entries, so the index is built by the first search.
 ///
 /// @param kind the kind of the indexed records
 /// @param entries the kind under which the index entries are stored
@@ -147,12 +144,11 @@ public record FileIndex<T extends Record>(
     return terms.apply(row.value()).stream().anyMatch(term -> term.startsWith(prefix));
   }
 
-  /// Builds the index. Returns false if the catalog can't store it yet, or the disk is full.
+  /// Builds the index. Returns false if the disk is full.
   private boolean build() {
     return Failures.tolerating(
-        Set.of(ErrorCode.UNSUPPORTED, ErrorCode.DISK_FULL),
+        ErrorCode.DISK_FULL,
         () -> {
-          records.requireFormat(FeatureFormat.INDEXES);
           records.stream(kind, "")
               .gather(
                   Gatherers.mapConcurrent(

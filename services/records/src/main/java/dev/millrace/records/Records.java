@@ -1,7 +1,6 @@
 package dev.millrace.records;
 
 import dev.millrace.base.ErrorCode;
-import dev.millrace.base.ErrorMessage;
 import dev.millrace.base.Failures;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Retry;
@@ -24,9 +23,8 @@ import java.util.stream.Stream;
 public final class Records {
   private final Catalog catalog;
 
-  /// The highest data format version that the cluster is known to have been upgraded to. It starts
-  /// at the format that introduced records. [FeatureFormat] names each format after a feature.
-  private final AtomicInteger confirmedFormat = new AtomicInteger(FeatureFormat.RECORDS);
+  /// The highest data format version that the cluster is known to have been upgraded to.
+  private final AtomicInteger confirmedFormat = new AtomicInteger(FeatureFormat.oldest());
 
   public Records(Catalog catalog) {
     this.catalog = catalog;
@@ -73,15 +71,7 @@ public final class Records {
     if (format <= confirmedFormat.get()) {
       return;
     }
-    // The command `RequireFormat` is available from format 10 (`MOVES`) on.
-    if (format >= FeatureFormat.MOVES) {
-      catalog.execute(new CatalogCommand.RequireFormat(format));
-    } else if (catalog.query(new CatalogQuery.CountJobs(Optional.empty())).isEmpty()) {
-      // That leaves format 9, which must be tested indirectly, because masters of release 0.3 don't
-      // have `RequireFormat`. Format 9 added job counts, so if they exist, the test has passed.
-      // Otherwise send `IndexJobs`, which the masters reject before format 9.
-      catalog.execute(new CatalogCommand.IndexJobs());
-    }
+    catalog.execute(new CatalogCommand.RequireFormat(format));
     confirmedFormat.accumulateAndGet(format, Math::max);
   }
 
@@ -89,14 +79,6 @@ public final class Records {
   /// passes.
   public boolean isFormatEnabled(int format) {
     return Failures.tolerating(ErrorCode.UNSUPPORTED, () -> requireFormat(format));
-  }
-
-  /// Returns the failure in a form that may be stored. Until the cluster has been upgraded to data
-  /// format 13 (`RELEASE_07`), only the text is kept, without the error code and details (`info`).
-  public ErrorMessage storable(ErrorMessage failure) {
-    return failure.info().isEmpty() || isFormatEnabled(FeatureFormat.RELEASE_07)
-        ? failure
-        : new ErrorMessage(failure.text(), Optional.empty());
   }
 
   /// The first key of a kind after `key`. Its record is not parsed.

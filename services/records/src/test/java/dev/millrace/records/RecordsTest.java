@@ -15,7 +15,7 @@ final class RecordsTest {
   private record Note(String text) {}
 
   private static final Kind<Note> ANY = new Kind<>("note", Note.class, Kind.Access.NONE);
-  private static final Kind<Note> NEW = ANY.sinceFormat(FeatureFormat.MOVES);
+  private static final Kind<Note> NEW = ANY.sinceFormat(FeatureFormat.newest());
 
   private final MemoryCatalog catalog = new MemoryCatalog(Clock.system());
   private final Records records = new Records(catalog);
@@ -24,13 +24,13 @@ final class RecordsTest {
   void aKindIsWrittenOnlyInItsFormatAndDeletedInAny() {
     catalog.beforeCommand(command -> {
       if (command instanceof CatalogCommand.RequireFormat) {
-        throw new MillraceException(ErrorCode.UNSUPPORTED, "catalog: format 9: upgrade");
+        throw new MillraceException(ErrorCode.UNSUPPORTED, "catalog: old format: upgrade");
       }
     });
     records.change(ANY.put("old", new Note("a")));
     assertThatThrownBy(() -> records.change(NEW.put("new", new Note("b")).expecting(0)))
-        .hasMessageContaining("format 9");
-    assertThat(records.isFormatEnabled(FeatureFormat.MOVES)).isFalse();
+        .hasMessageContaining("old format");
+    assertThat(records.isFormatEnabled(NEW.format())).isFalse();
     records.change(NEW.delete("old"));
     assertThat(records.all(NEW, "")).isEmpty();
 
@@ -38,6 +38,6 @@ final class RecordsTest {
     records.change(NEW.put("new", new Note("b")));
     records.change(NEW.put("next", new Note("c")));
     assertThat(records.all(NEW, "")).hasSize(2);
-    assertThat(catalog.executed()).containsOnlyOnce(new CatalogCommand.RequireFormat(10));
+    assertThat(catalog.executed()).containsOnlyOnce(new CatalogCommand.RequireFormat(NEW.format()));
   }
 }

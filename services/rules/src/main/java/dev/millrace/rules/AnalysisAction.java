@@ -1,6 +1,5 @@
 package dev.millrace.rules;
 
-import dev.millrace.analyses.TemplateRecords;
 import dev.millrace.analysis.io.Recording;
 import dev.millrace.analysis.job.AnalyseInstruction;
 import dev.millrace.analysis.report.Report;
@@ -90,7 +89,6 @@ record AnalysisAction(
 
   @Override
   public void requireRunnable() {
-    TemplateRecords.requireFormat(parts.records(), template);
     // Only the script needs checking here, because the rest of the template was checked when it was
     // parsed.
     var _ = scriptVersions();

@@ -28,7 +28,6 @@ import dev.millrace.model.WithFiles;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.task.JobHistory;
-import dev.millrace.wire.FeatureFormat;
 import dev.millrace.wire.task.ResultKey;
 import java.util.HashMap;
 import java.util.List;
@@ -144,7 +143,7 @@ record EachAction(RuleParts parts, RuleScope scope, Caller owner, JobRequest pat
   /// the program's environment and `--with` files, and is empty if it has neither.
   @Override
   public Optional<String> codeVersions() {
-    if (pattern.program().isQuery() && parts.records().isFormatEnabled(FeatureFormat.RELEASE_05)) {
+    if (pattern.program().isQuery()) {
       // For a query, the value is present only if the input folder is part of a Delta table, which
       // is recognized by its log folder. The value therefore changes when the log appears or
       // disappears, and after an upgrade from a release before 0.5, which ignored the log.
@@ -172,7 +171,6 @@ record EachAction(RuleParts parts, RuleScope scope, Caller owner, JobRequest pat
     // outputs are checked again.
     return pattern.program() instanceof Program.Executable command
             && BackgroundProcesses.usesBackgroundSyntax(command)
-            && parts.records().isFormatEnabled(FeatureFormat.RELEASE_06)
         ? Optional.of(version.orElse("") + "+background")
         : version;
   }
@@ -229,11 +227,8 @@ record EachAction(RuleParts parts, RuleScope scope, Caller owner, JobRequest pat
         .options()
         .withSandbox(Optional.of(JobSandbox.STRICTEST))
         .withOverwrite(
-            parts.records().isFormatEnabled(FeatureFormat.RELEASE_07)
-                ? Optional.of(
-                    new Overwrite(
-                        Overwrite.Mode.GENERATED, cutoff, /* rerunOf= */ Optional.empty()))
-                : Optional.empty());
+            Optional.of(
+                new Overwrite(Overwrite.Mode.GENERATED, cutoff, /* rerunOf= */ Optional.empty())));
   }
 
   private JobRequest request(List<TrackedFile> files, Optional<Long> cutoff) {

@@ -12,7 +12,6 @@ import dev.millrace.model.Program;
 import dev.millrace.model.catalog.RecordChange;
 import dev.millrace.records.Row;
 import dev.millrace.records.feed.Feed;
-import dev.millrace.wire.FeatureFormat;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -72,20 +71,6 @@ record RuleDefinitions(RuleParts parts) {
       throw invalid(
           definition,
           "a summary reads all current files: omit --quiet-time, --each-version and --prune");
-    }
-    // Newer features need the data format of the release that added them. Rule options and queries
-    // share the format that is named `MOVES`.
-    if (definition.options().isPresent() || query.isPresent()) {
-      parts.records().requireFormat(FeatureFormat.MOVES);
-    }
-    if (rule.job().filter(job -> job.program().settings().needsRelease05()).isPresent()) {
-      parts.records().requireFormat(FeatureFormat.RELEASE_05);
-    }
-    if (rule.job().filter(job -> job.program().settings().needsRelease06()).isPresent()) {
-      parts.records().requireFormat(FeatureFormat.RELEASE_06);
-    }
-    if (rule.job().filter(job -> job.program().isUnsplitCommand()).isPresent()) {
-      parts.records().requireFormat(FeatureFormat.RELEASE_08);
     }
     parts.action(rule, owner).requireRunnable();
     return rule;
@@ -156,11 +141,6 @@ record RuleDefinitions(RuleParts parts) {
     boolean onlyOwnerChanged =
         after.definition().equals(before.definition())
             && after.bucketIds().equals(before.bucketIds());
-    if (!onlyOwnerChanged) {
-      // Changing a definition needs a newer data format, because a node of release 0.3 would keep
-      // tracking the files that the rule no longer selects.
-      parts.records().requireFormat(FeatureFormat.MOVES);
-    }
     // For a changed definition, scan the input folder again, and forget what the old definition
     // left behind: when the next quiet time ends, and whether analysis results were skipped.
     trackedFiles.commit(

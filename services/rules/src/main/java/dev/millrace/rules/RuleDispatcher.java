@@ -18,7 +18,6 @@ import dev.millrace.model.quota.StorageUse;
 import dev.millrace.net.Catalog;
 import dev.millrace.rules.RulePlanner.Finding;
 import dev.millrace.rules.RulePlanner.Plan;
-import dev.millrace.wire.FeatureFormat;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -82,17 +81,14 @@ record RuleDispatcher(
     List<TrackedFile> files = trackedFiles.files(job.id());
     Map<ObjectKey, ErrorMessage> failures =
         files.isEmpty() ? Map.of() : action.failures(job, files);
-    Optional<String> warning =
-        parts.records().isFormatEnabled(FeatureFormat.RELEASE_08)
-            ? JobNotes.incompleteWarnings(job).stream().findFirst()
-            : Optional.empty();
+    Optional<String> warning = JobNotes.incompleteWarnings(job).stream().findFirst();
     recordOutcomes(
         job.id(),
         files,
         file -> {
           ErrorMessage failure = failures.get(file.key());
           if (failure != null) {
-            return file.failed(parts.records().storable(failure));
+            return file.failed(failure);
           }
           if (job.state() == JobState.SUCCEEDED) {
             TrackedFile done = finished(file);
@@ -112,17 +108,14 @@ record RuleDispatcher(
   /// is queued again with one more setback. There are two exceptions for a file that was alone in
   /// its job:
   ///
-  /// - If the job exceeded a quota, the file waits for free space. This state can only be stored
-  ///   once the data format `RELEASE_05` is enabled.
+  /// - If the job exceeded a quota, the file waits for free space.
   /// - Otherwise the file fails once it reaches `MAX_SETBACKS`.
   private TrackedFile setBack(TrackedFile file, int filesOfJob, ErrorMessage why) {
-    if (filesOfJob == 1
-        && Quota.neededSpace(why).isPresent()
-        && parts.records().isFormatEnabled(FeatureFormat.RELEASE_05)) {
-      return file.waitingForQuota(parts.records().storable(why));
+    if (filesOfJob == 1 && Quota.neededSpace(why).isPresent()) {
+      return file.waitingForQuota(why);
     }
     return filesOfJob == 1 && file.setbacks() + 1 >= MAX_SETBACKS
-        ? file.failed(parts.records().storable(why))
+        ? file.failed(why)
         : file.queued(file.setbacks() + 1);
   }
 

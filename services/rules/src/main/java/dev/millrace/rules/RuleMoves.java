@@ -19,7 +19,6 @@ import dev.millrace.records.UncheckedVersionLookup;
 import dev.millrace.records.audit.Audit;
 import dev.millrace.records.move.Move;
 import dev.millrace.records.move.MoveParticipant;
-import dev.millrace.wire.FeatureFormat;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -161,11 +160,10 @@ public final class RuleMoves implements MoveParticipant {
         .flatMap(rule -> new OutputMoves(parts, rule, move).laterMoves());
   }
 
-  /// Whether the rule may have outputs that can follow their inputs. The store's data format must
-  /// support that, the rule must have started work, and its buckets must not have been replaced.
+  /// Whether the rule may have outputs that can follow their inputs. The rule must have started
+  /// work, and its buckets must not have been replaced.
   private boolean hasResults(StoredRule rule) {
-    return parts.records().isFormatEnabled(FeatureFormat.MOVES)
-        && parts.records().get(RuleProgress.KIND, rule.id()).isPresent()
+    return parts.records().get(RuleProgress.KIND, rule.id()).isPresent()
         && bucketsAreUnchanged(rule);
   }
 
@@ -208,9 +206,6 @@ public final class RuleMoves implements MoveParticipant {
   /// other people's files, or write its results to another bucket.
   private Optional<String> blockingReason(Move move, StoredRule rule) {
     RuleScope scope = rule.scope();
-    if (!parts.records().isFormatEnabled(FeatureFormat.MOVES)) {
-      return Optional.of("the cluster’s upgrade is not finished");
-    }
     for (KeyScope from : folders(scope).filter(it -> move.newNameOf(it).isPresent()).toList()) {
       KeyScope to = move.newNameOf(from).orElseThrow();
       if (parts.versions().currentVersions(to).anyMatch(file -> !file.folderMarker())) {

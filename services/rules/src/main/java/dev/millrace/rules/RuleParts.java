@@ -24,7 +24,6 @@ import dev.millrace.records.Row;
 import dev.millrace.records.UncheckedVersionLookup;
 import dev.millrace.records.feed.Feed;
 import dev.millrace.rights.guard.Guard;
-import dev.millrace.wire.FeatureFormat;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
@@ -202,11 +201,8 @@ public record RuleParts(
     return new MillraceException(ErrorCode.ACCESS_DENIED, message);
   }
 
-  /// Returns the catalog's latest sequence number, or empty until the data format lets a job
-  /// protect the files that are stored after it.
+  /// Returns the catalog's latest sequence number. A job protects the files stored after it.
   Optional<Long> cutoff() {
-    return records().isFormatEnabled(FeatureFormat.RELEASE_07)
-        ? Optional.of(catalog().query(new CatalogQuery.LastSequence()))
-        : Optional.empty();
+    return Optional.of(catalog().query(new CatalogQuery.LastSequence()));
   }
 }

@@ -176,7 +176,7 @@ record RulePlanner(
       if (RuleDispatcher.isTransient(e)) {
         throw e;
       }
-      ErrorMessage why = parts.records().storable(ErrorMessage.of(e));
+      ErrorMessage why = ErrorMessage.of(e);
       return new Plan(file, Optional.of(file.failed(why)), finding);
     } catch (UncheckedIOException e) {
       return new Plan(file, Optional.of(file.failed(String.valueOf(e.getMessage()))), finding);

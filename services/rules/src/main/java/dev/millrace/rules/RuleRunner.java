@@ -125,8 +125,7 @@ public final class RuleRunner {
       }
     }
     if (!isProblemRecorded(trackedFiles, problem)) {
-      trackedFiles.commit(
-          trackedFiles.progress().withProblem(problem.map(parts.records()::storable)));
+      trackedFiles.commit(trackedFiles.progress().withProblem(problem));
       LOG.info("event=rule-changed rule={} blocked={}", rule.name(), problem.isPresent());
     }
   }

@@ -31,7 +31,6 @@ import dev.millrace.net.Catalog;
 import dev.millrace.records.Kind;
 import dev.millrace.records.Row;
 import dev.millrace.tables.Source;
-import dev.millrace.wire.FeatureFormat;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -135,18 +134,16 @@ record SummaryWriter(RuleParts parts, StoredRule rule) {
       }
       String name = rule.summaryName().orElse(CohortTable.FILE);
       ErrorMessage why = ErrorMessage.of(e.reworded(name + " is out of date: " + e.getMessage()));
-      failure = Optional.of(parts.records().storable(why.with("summary", name)));
+      failure = Optional.of(why.with("summary", name));
     }
     var written =
         new Written(
             progress.outcomes(),
             failure.map(ErrorMessage::text),
             failure.flatMap(ErrorMessage::info),
-            parts.records().isFormatEnabled(FeatureFormat.RELEASE_08)
-                ? lastWritten()
-                    .unmarkedUntilMillis()
-                    .or(() -> Optional.of(parts.clock().currentMillis()))
-                : Optional.empty());
+            lastWritten()
+                .unmarkedUntilMillis()
+                .or(() -> Optional.of(parts.clock().currentMillis())));
     parts.records().change(KIND.put(rule.id(), written));
   }
 

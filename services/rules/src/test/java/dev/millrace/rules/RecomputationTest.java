@@ -17,7 +17,7 @@ final class RecomputationTest extends AbstractRuleTest {
   @BeforeEach
   void runAnEarlierRelease() {
     store.programs.earlierRelease = true;
-    store.format = FeatureFormat.RELEASE_07;
+    store.format = FeatureFormat.oldest();
   }
 
   private void upgrade(String rule) {

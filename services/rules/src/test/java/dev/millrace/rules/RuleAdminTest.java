@@ -37,7 +37,6 @@ import dev.millrace.model.catalog.FeedEntry;
 import dev.millrace.model.catalog.StoredRecord;
 import dev.millrace.records.audit.Audit;
 import dev.millrace.testkit.engine.MemoryEngine;
-import dev.millrace.wire.FeatureFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -318,37 +317,6 @@ final class RuleAdminTest extends AbstractRuleTest {
   }
 
   @Test
-  void aFeatureWaitsForTheUpgradeToTheReleaseThatAddedIt() {
-    var unsplit =
-        new Program.Executable("cat", Program.Cut.NONE, Optional.empty(), false, List.of());
-    store.format = FeatureFormat.INDEXES;
-    add("a", "in/", "out/", COPY);
-    assertFails(ErrorCode.UNSUPPORTED, () -> edit(definition("a", "other/", "out/", COPY)));
-    assertFails(ErrorCode.UNSUPPORTED, () -> add("b", "in/", "b/", QUERY));
-    assertFails(
-        ErrorCode.UNSUPPORTED, () -> add(definition("b", "in/", "b/", Optional.of(COPY), PRUNE)));
-    user("nina");
-    store.call(
-        RuleOperations.EDIT_RULE, new RuleChange("a", Optional.empty(), Optional.of("nina")));
-    putAll("in/a");
-    assertThat(effects("in/", "other/"))
-        .singleElement()
-        .asString()
-        .contains("upgrade is not finished");
-
-    store.format = FeatureFormat.MOVES;
-    assertFails(
-        ErrorCode.UNSUPPORTED,
-        () -> add("b", "in/", "b/", command("cat", ProgramSettings.NONE.withByKey(true))));
-    store.format = FeatureFormat.RELEASE_05;
-    assertFails(
-        ErrorCode.UNSUPPORTED,
-        () -> add("b", "in/", "b/", COPY.with(ProgramSettings.NONE.withOutputExtension("txt"))));
-    store.format = FeatureFormat.RELEASE_07;
-    assertFails(ErrorCode.UNSUPPORTED, () -> add("b", "in/", "b/", unsplit));
-  }
-
-  @Test
   void twoRulesThatAreAddedAtOnceCannotFormACycle() {
     add("first", "x/", "y/", COPY);
     store.beforeCommand =
@@ -439,12 +407,13 @@ final class RuleAdminTest extends AbstractRuleTest {
   @CsvSource({"sort & wait, WORKING", "sort, IDLE"})
   void aCommandWithBackgroundProcessesIsCheckedAgainAfterTheUpgradeToRelease06(
       String text, RuleState state) {
-    store.format = FeatureFormat.RELEASE_05;
     add("sort", "in/", "out/", command(text, ProgramSettings.NONE));
     assertThat(settle("sort").rule().program()).isEqualTo(text);
 
-    store.format = FeatureFormat.RELEASE_06;
-
+    // Release 0.5 recorded no version for either command.
+    StoredRule rule = store.parts.rules().findFirst().orElseThrow();
+    RuleProgress progress = store.parts.trackedFiles(rule).progress();
+    store.records.change(RuleProgress.KIND.put(rule.id(), progress.withSoftware(Optional.empty())));
     assertThat(status("sort").state()).isEqualTo(state);
   }
 }

@@ -17,7 +17,6 @@ import dev.millrace.records.Records;
 import dev.millrace.records.Row;
 import dev.millrace.records.move.Move;
 import dev.millrace.records.move.MoveParticipant;
-import dev.millrace.wire.FeatureFormat;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -35,8 +34,7 @@ public final class RunRecords implements MoveParticipant {
   record JournalPage(List<Change> changes) {}
 
   static final Kind<JournalPage> JOURNAL =
-      new Kind<>("workflow-run-journal", JournalPage.class, Kind.Access.NONE)
-          .sinceFormat(FeatureFormat.RELEASE_08);
+      new Kind<>("workflow-run-journal", JournalPage.class, Kind.Access.NONE);
 
   private final Catalog catalog;
   private final Records records;

@@ -10,7 +10,6 @@ import dev.millrace.client.operation.WorkflowOperations.WorkFolder;
 import dev.millrace.client.operation.WorkflowReportOperations;
 import dev.millrace.model.KeyScope;
 import dev.millrace.records.Kind;
-import dev.millrace.wire.FeatureFormat;
 import java.util.List;
 import java.util.Optional;
 
@@ -31,9 +30,7 @@ record StoredRun(
     Progress progress,
     boolean cancelRequested,
     Optional<Outcome> outcome) {
-  static final Kind<StoredRun> KIND =
-      new Kind<>("workflow-run", StoredRun.class, Kind.Access.NONE)
-          .sinceFormat(FeatureFormat.RELEASE_08);
+  static final Kind<StoredRun> KIND = new Kind<>("workflow-run", StoredRun.class, Kind.Access.NONE);
 
   /// How the engine was started.
   ///

@@ -11,7 +11,6 @@ import dev.millrace.records.Records;
 import dev.millrace.records.Row;
 import dev.millrace.sharing.StoredLink.BundleRole;
 import dev.millrace.sharing.StoredLink.Target;
-import dev.millrace.wire.FeatureFormat;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -71,8 +70,6 @@ record Bundles(Links links, FileLinks fileLinks, Records records) {
           links.parts().audit().entryAsChange(caller, "create-link", member.auditSubject(id, "")));
       members.add(changes);
     }
-    // Release 0.4 would mistake the head for a link to the whole bucket.
-    records.requireFormat(FeatureFormat.RELEASE_05);
     members.stream()
         .gather(Gatherers.windowFixed(MEMBERS_PER_COMMIT))
         .forEach(some -> records.change(some.stream().flatMap(List::stream).toList()));
@@ -102,8 +99,6 @@ record Bundles(Links links, FileLinks fileLinks, Records records) {
     if (names.stream().allMatch(it -> KeyPaths.parent(it).isEmpty())) {
       return targets;
     }
-    // Release 0.5 can't open a member whose name contains a slash.
-    records.requireFormat(FeatureFormat.RELEASE_06);
     return IntStream.range(0, targets.size())
         .mapToObj(i -> named(targets.get(i), names.get(i)))
         .toList();

@@ -22,7 +22,6 @@ import dev.millrace.records.UncheckedVersionLookup;
 import dev.millrace.records.move.MovedKey;
 import dev.millrace.sharing.StoredLink.BundleRole;
 import dev.millrace.sharing.StoredLink.Target;
-import dev.millrace.wire.FeatureFormat;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -291,8 +290,7 @@ public final class FileLinks {
   }
 
   /// Suspends a link whose files are about to be deleted. Links to a pinned version are left
-  /// unchanged. Fails with `UNSUPPORTED` until the store has been upgraded to a data format that
-  /// can record suspensions.
+  /// unchanged.
   public void suspend(FileLink link) {
     if (link.version().isEmpty() && !link.suspended()) {
       Optional<String> digest = Optional.of(digest(link.scope()));
@@ -384,11 +382,7 @@ public final class FileLinks {
     if (row.isEmpty()) {
       return List.of();
     }
-    Target target =
-        movedTarget(
-            row.get().value().target(),
-            key.to(),
-            link.version().map(id -> key.copies().getOrDefault(id, id)));
+    Target target = movedTarget(row.get().value().target(), key.to(), link.version());
     if (!key.live() && link.version().isEmpty()) {
       target =
           target.withSuspension(target.suspendedOver().or(() -> Optional.of(digest(key.from()))));
@@ -429,10 +423,6 @@ public final class FileLinks {
       if (row.isPresent()) {
         Target target = change.apply(row.get().value().target());
         List<RecordChange> changes = index.write(row, link.id(), row.get().value().with(target));
-        // Storing a suspension requires at least this version of the data format.
-        if (target.suspendedOver().isPresent()) {
-          records.requireFormat(FeatureFormat.INDEXES);
-        }
         records.change(changes);
       }
     });

@@ -47,7 +47,6 @@ import dev.millrace.sharing.StoredLink.BundleRole;
 import dev.millrace.sharing.StoredLink.OfUser;
 import dev.millrace.sharing.StoredLink.Target;
 import dev.millrace.sharing.StoredLink.Terms;
-import dev.millrace.wire.FeatureFormat;
 import dev.millrace.wire.crypto.MasterKeys;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -184,10 +183,8 @@ public final class Links {
     records.change(KIND.replace(read, read.value().with(usage)));
   }
 
-  /// Stores an upload link's record of senders and folders. Fails with `UNSUPPORTED` in a cluster
-  /// whose upgrade is not finished.
+  /// Stores an upload link's record of senders and folders.
   void store(Row<StoredLink> read, UploadVisitors arrivals) {
-    records.requireFormat(FeatureFormat.RELEASE_05);
     records.change(KIND.replace(read, read.value().with(arrivals)));
   }
 
@@ -369,11 +366,6 @@ public final class Links {
     if (!target.folder()) {
       var file = new ObjectRef(target.bucket(), new ObjectKey(target.path()), target.version());
       SymbolicLinks.requireFile(parts.files().stat(file));
-    }
-    if (recipient.isPresent() || uploads.isPresent()) {
-      // Require a data format newer than release 0.2's. A node of that release would mistake this
-      // link for a public download link.
-      records.requireFormat(FeatureFormat.INDEXES);
     }
     String id = link.secret().id();
     List<RecordChange> changes = new ArrayList<>(fileLinks.changesToCreate(id, link));

@@ -22,7 +22,6 @@ import dev.millrace.net.Catalog;
 import dev.millrace.records.Records;
 import dev.millrace.records.Row;
 import dev.millrace.records.UncheckedVersionLookup;
-import dev.millrace.wire.FeatureFormat;
 import java.io.InputStream;
 import java.io.SequenceInputStream;
 import java.net.URLEncoder;
@@ -138,7 +137,7 @@ record UploadLink(
   }
 
   /// Stores the time of a rejected file in the link's record, for the link's owner to see. Does
-  /// nothing if one was recorded recently, or if the store's data format is too old to hold it.
+  /// nothing if one was recorded recently.
   private void recordRefusal() {
     var records = new Records(links.parts().catalog());
     long now = links.parts().clock().currentMillis();
@@ -149,8 +148,7 @@ record UploadLink(
                 () -> {
                   Row<StoredLink> row = links.find(id).orElseThrow(LinkErrors::unknownLink);
                   if (Math.abs(now - row.value().refusedMillis().orElse(0L))
-                          >= REFUSAL_RECORD_INTERVAL.toMillis()
-                      && records.isFormatEnabled(FeatureFormat.RELEASE_05)) {
+                      >= REFUSAL_RECORD_INTERVAL.toMillis()) {
                     records.change(StoredLink.KIND.replace(row, row.value().withRefusalTime(now)));
                   }
                   return row;

@@ -1,7 +1,6 @@
 package dev.millrace.content;
 
 import dev.millrace.base.Bytes;
-import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Failures;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
@@ -18,13 +17,11 @@ import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.SourceRecords;
 import dev.millrace.model.catalog.SourceRecords.Source;
 import dev.millrace.net.Catalog;
-import dev.millrace.wire.FeatureFormat;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 
 /// Records the source of a copy whose bytes were rewritten instead of shared, so that erasing the
 /// source can find the copy. Such a copy has its own data key, so nothing else links it to its
@@ -35,8 +32,7 @@ public final class CopySources {
 
   private CopySources() {}
 
-  /// Records the sources of a copy, and must be called before the copy is committed. Does nothing
-  /// in a cluster whose data format is too old to store these records.
+  /// Records the sources of a copy, and must be called before the copy is committed.
   public static void recordSources(
       Catalog catalog, VersionId id, Stored copy, List<Source> sources) {
     if (sources.isEmpty()) {
@@ -47,19 +43,9 @@ public final class CopySources {
     sources.forEach(source ->
         distinct.merge(
             source.version(), source, (a, b) -> a.taking(a.takenBytes() + b.takenBytes())));
-    var changes =
-        SourceRecords.ofCopy(
-            Source.of(id, copy), List.copyOf(distinct.values()), hasFormat11(catalog));
-    Failures.tolerating(
-        ErrorCode.UNSUPPORTED, () -> catalog.execute(new CatalogCommand.ChangeRecords(changes)));
-  }
-
-  /// Whether the cluster's data format is at least 11, that of release 0.5. Older formats store
-  /// sources in a different form.
-  private static boolean hasFormat11(Catalog catalog) {
-    return Failures.tolerating(
-        Set.of(ErrorCode.UNSUPPORTED, ErrorCode.HOME_VERSION),
-        () -> catalog.execute(new CatalogCommand.RequireFormat(FeatureFormat.RELEASE_05)));
+    catalog.execute(
+        new CatalogCommand.ChangeRecords(
+            SourceRecords.ofCopy(Source.of(id, copy), List.copyOf(distinct.values()))));
   }
 
   /// Returns the version that a body is read from, or an empty list if it isn't read from a
@@ -86,10 +72,7 @@ public final class CopySources {
       Catalog catalog, BucketName target, ObjectStore.Body body) {
     Map<String, String> metadata = new HashMap<>(UploadPart.metadata(target));
     if (body.source().isPresent()) {
-      List<Source> sources = of(catalog, body);
-      Bytes value =
-          SourceRecords.encode(
-              hasFormat11(catalog) ? sources : SourceRecords.beforeFormat11(sources));
+      Bytes value = SourceRecords.encode(of(catalog, body));
       metadata.put(PART_SOURCE, Text.hex(value.toArray()));
     }
     return metadata;

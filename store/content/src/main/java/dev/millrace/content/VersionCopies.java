@@ -1,7 +1,5 @@
 package dev.millrace.content;
 
-import dev.millrace.base.ErrorCode;
-import dev.millrace.base.Failures;
 import dev.millrace.base.IdSource;
 import dev.millrace.base.Limits;
 import dev.millrace.model.Bucket;
@@ -145,8 +143,8 @@ final class VersionCopies {
   /// Moves a file's newest version to `key`. A single catalog command creates the copy and deletes
   /// the source's key.
   ///
-  /// @return the copy, or empty if the bytes must be rewritten or the cluster doesn't support the
-  ///   command yet. Nothing has changed in that case, and the caller copies and deletes separately
+  /// @return the copy, or empty if the bytes must be rewritten. Nothing has changed in that case,
+  ///   and the caller copies and deletes separately
   Optional<ObjectInfo> move(StoredVersion source, BucketName bucket, ObjectKey key) {
     Bucket target = catalog.query(new CatalogQuery.GetBucket(bucket));
     Optional<Shortfall> shortfall =
@@ -161,10 +159,7 @@ final class VersionCopies {
     var move =
         new KeyMove.Current(
             source.key(), key, source.id(), id, new VersionId(ids.timeOrdered()), shortfall);
-    var command = new ObjectCommand.Move(source.bucket(), bucket, List.of(move));
-    if (!Failures.tolerating(ErrorCode.UNSUPPORTED, () -> catalog.execute(command))) {
-      return Optional.empty();
-    }
+    catalog.execute(new ObjectCommand.Move(source.bucket(), bucket, List.of(move)));
     shortfall.ifPresent(missing -> LeasedChunkAllocator.logDegraded(bucket, id, missing));
     var copy = new ObjectRef(bucket, key, Optional.of(id));
     return Optional.of(

@@ -22,7 +22,6 @@ import dev.millrace.model.ObjectRef;
 import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.VersionId;
 import dev.millrace.model.VersionInfo;
-import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.Precondition;
 import dev.millrace.net.BufferPool;
 import dev.millrace.net.LostChunks;
@@ -50,7 +49,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("optimized")
 final class LocalFilesTest {
@@ -316,25 +314,19 @@ final class LocalFilesTest {
   }
 
   /// Stores a version just before the next version or marker is added.
-  ///
-  /// @param upgraded whether the catalog takes conditional commands
-  private void putInBetween(boolean upgraded, byte[] body) {
+  private void putInBetween(byte[] body) {
     AtomicBoolean first = new AtomicBoolean(true);
     catalog.beforeCommand(command -> {
-      if (!upgraded && command instanceof CatalogCommand.IfCurrent) {
-        throw new MillraceException(ErrorCode.UNSUPPORTED, "catalog: format 7: finish the upgrade");
-      }
       if (first.getAndSet(false)) {
         put(body);
       }
     });
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void aConditionalDeleteNeverHidesAPutThatComesInBetween(boolean upgraded) {
+  @Test
+  void aConditionalDeleteNeverHidesAPutThatComesInBetween() {
     Optional<VersionId> seen = Optional.of(put(bytes(1)).id());
-    putInBetween(upgraded, bytes(2));
+    putInBetween(bytes(2));
 
     assertFails(ErrorCode.INPUT_CHANGED, () -> files.delete(BUCKET, KEY, seen));
     ObjectInfo current = files.stat(ObjectRef.current(BUCKET, KEY));
@@ -344,12 +336,11 @@ final class LocalFilesTest {
     assertThat(files.versions(BUCKET, KEY)).hasSize(3).startsWith(marker);
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void aRestoreNeverHidesAPutThatComesInBetween(boolean upgraded) {
+  @Test
+  void aRestoreNeverHidesAPutThatComesInBetween() {
     ObjectRef earlier = put(bytes(1)).ref();
     VersionId marker = files.delete(BUCKET, KEY).id();
-    putInBetween(upgraded, bytes(2));
+    putInBetween(bytes(2));
 
     assertFails(ErrorCode.INPUT_CHANGED, () -> files.restore(earlier, marker));
     ObjectInfo current = files.stat(ObjectRef.current(BUCKET, KEY));

@@ -22,7 +22,7 @@ public final class PreviewOperations {
   /// cutoff before the preview and pass it with the change, which then skips files that have
   /// changed since.
   ///
-  /// @param sequence absent until the cluster has finished its upgrade to 0.6
+  /// @param sequence always present in a response
   public record Cutoff(Optional<Long> sequence) {}
 
   /// Asks which keys were stored, moved in or put in the trash after a [Cutoff].

@@ -13,8 +13,7 @@ import java.util.List;
 import java.util.Optional;
 
 /// Declares the API operations for profiles, invitations, two-factor authentication, and signing in
-/// by OpenID Connect. In a cluster that is being upgraded from release 0.2, changes fail with
-/// UNSUPPORTED until the upgrade is finished.
+/// by OpenID Connect.
 ///
 /// `withPassword()` marks an operation that carries a password or another secret, and is therefore
 /// refused over an insecure connection. `Issued` is a newly created session, with its token.

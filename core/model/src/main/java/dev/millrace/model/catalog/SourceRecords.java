@@ -195,13 +195,8 @@ public final class SourceRecords {
   }
 
   /// Returns the records that list a copy's sources.
-  ///
-  /// @param format11 whether the store has been upgraded to data format 11
-  public static List<RecordChange> ofCopy(Source copy, List<Source> sources, boolean format11) {
-    Id128 id = copy.version().value();
-    return format11
-        ? records(OF_COPY, id, List.of(copy), sources)
-        : records(OF_COPY, id, List.of(copy.beforeFormat11()), beforeFormat11(sources));
+  public static List<RecordChange> ofCopy(Source copy, List<Source> sources) {
+    return records(OF_COPY, copy.version().value(), List.of(copy), sources);
   }
 
   /// Splits `sources` into numbered records, each of which starts with the entries in `head`.

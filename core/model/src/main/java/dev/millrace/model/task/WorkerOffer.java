@@ -92,7 +92,7 @@ public record WorkerOffer(
     return !foreign()
         && scratchBytes > 0
         && job.imageArchitecture().map(equipment::runsImages).orElse(true)
-        && (!job.program().settings().needsRelease08()
+        && (!job.program().settings().isStepWithOwnSoftware()
             || equipment.sandbox().getOrDefault(Equipment.STEP_ENVIRONMENTS, false))
         && (job.options().unsandboxed()
             || equipment

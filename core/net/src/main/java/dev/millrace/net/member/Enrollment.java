@@ -18,7 +18,6 @@ import dev.millrace.net.messenger.CurveKeyPair;
 import dev.millrace.net.trust.CertificateAuthority;
 import dev.millrace.net.trust.Der;
 import dev.millrace.net.trust.Identity;
-import dev.millrace.wire.FeatureFormat;
 import dev.millrace.wire.crypto.MasterKeys;
 import dev.millrace.wire.member.Certificates;
 import dev.millrace.wire.member.ClusterSecrets;
@@ -38,9 +37,8 @@ import java.util.Set;
 /// cluster map (the list of members) in the folder that [Membership] opens. Both can be repeated
 /// after a crash at any point.
 ///
-/// That folder is in the node's *home*, its data directory. From data format 11 on, it also records
-/// the id of the last join token and a fingerprint of the home, which are used to detect a cloned
-/// home.
+/// That folder is in the node's *home*, its data directory. It also records the id of the last join
+/// token and a fingerprint of the home, which are used to detect a cloned home.
 public final class Enrollment {
   private Enrollment() {}
 
@@ -129,15 +127,10 @@ public final class Enrollment {
     JoinToken token = JoinToken.parse(tokenText);
     Path folder = settings.folder();
     boolean member = isMember(folder);
-    // The token's id is stored only if the cluster has data format 11 (`RELEASE_05`) or later. An
-    // existing member has a fingerprint file in that case. A new node learns the format when it is
-    // admitted.
-    boolean recordsTokenId = MemberFile.FINGERPRINT.existsIn(folder);
     if (!member) {
       try (JoinClient joinClient = new JoinClient(settings, keys(folder), token, clock)) {
         JoinClient.Admitted admitted = joinClient.requestAdmission(roles);
         saveMemberFiles(folder, admitted.certificates(), admitted.map());
-        recordsTokenId = admitted.format() >= FeatureFormat.RELEASE_05;
       }
     }
     ClusterMapCache mapCache = new ClusterMapCache(folder);
@@ -152,9 +145,7 @@ public final class Enrollment {
     if (member) {
       rejectIfCloned(settings, map, token, clock).ifPresent(warnings::add);
     }
-    if (recordsTokenId) {
-      MemberFile.TOKEN.writeIfPossible(folder, idOf(token));
-    }
+    MemberFile.TOKEN.writeIfPossible(folder, idOf(token));
     if (member
         && !token.masters().stream().allMatch(master -> hasMasterAtSameAddress(map, master))) {
       updateMap(settings, token, mapCache, clock).ifPresent(warnings::add);

@@ -53,10 +53,8 @@ final class JoinClient implements AutoCloseable {
 
   /// What a node receives when it is admitted to the cluster.
   ///
-  /// @param format the cluster's data format version, or 0 if the responding master isn't the
-  ///   leader
   /// @param map the cluster map, which lists the members
-  record Admitted(Certificates certificates, int format, SignedMap map) {}
+  record Admitted(Certificates certificates, SignedMap map) {}
 
   private final MemberSettings settings;
   private final NodeKeys keys;
@@ -169,7 +167,6 @@ final class JoinClient implements AutoCloseable {
     try {
       return new Admitted(
           certificates,
-          welcome.format(),
           ClusterMapCache.fetch(
               /* ownEntries= */ List.of(),
               Der.certificate(certificates.masters()),

@@ -28,12 +28,10 @@ record MemberFile<T>(String name, Codec<T> codec) {
       new MemberFile<>("certificates", Certificates.FILE);
   static final MemberFile<NodeStart> START = new MemberFile<>("start", NodeStart.FILE);
 
-  /// The id of the last join token with which this node was started. Written from data format 11
-  /// on.
+  /// The id of the last join token with which this node was started.
   static final MemberFile<Bytes> TOKEN = new MemberFile<>("token-id", Codec.BYTES);
 
-  /// The [HomeFingerprint] from the last time that the cluster allowed this node to start. Written
-  /// from data format 11 on.
+  /// The [HomeFingerprint] from the last time that the cluster allowed this node to start.
   static final MemberFile<HomeFingerprint> FINGERPRINT =
       new MemberFile<>("fingerprint", HomeFingerprint.FILE);
 

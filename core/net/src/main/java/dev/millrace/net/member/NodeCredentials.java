@@ -9,7 +9,6 @@ import dev.millrace.net.trust.CertificateAuthority;
 import dev.millrace.net.trust.Der;
 import dev.millrace.net.trust.Identity;
 import dev.millrace.net.trust.NodeKeySelector;
-import dev.millrace.wire.FeatureFormat;
 import dev.millrace.wire.crypto.MasterKeys;
 import dev.millrace.wire.member.Certificates;
 import dev.millrace.wire.member.ClusterSecrets;
@@ -144,8 +143,8 @@ final class NodeCredentials {
       start = next;
     }
     // Once per process, save the fingerprint that distinguishes this data directory (the *home*)
-    // from a copy of it. This waits until the cluster has the data format of release 0.5.
-    if (!homeFingerprintWritten && welcome.format() >= FeatureFormat.RELEASE_05) {
+    // from a copy of it.
+    if (!homeFingerprintWritten) {
       homeFingerprintWritten = true;
       MemberFile.FINGERPRINT.writeIfPossible(folder, HomeFingerprint.of(folder));
     }

@@ -162,7 +162,6 @@ public final class TransferCalls {
                   .toList());
 
   /// Asks a node that serves clients or runs tasks which of these chunks its readers still need.
-  /// Available once the cluster has been upgraded to version 9 of the data format.
   public static final Procedure<List<ChunkId>, List<ChunkId>> BEING_READ =
       new Procedure<>(Service.BULK_ORDERS, "being-read", CHUNKS, CHUNKS);
 

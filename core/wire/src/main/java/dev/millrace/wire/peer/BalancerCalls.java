@@ -37,8 +37,7 @@ public final class BalancerCalls {
           Codec.of(LeaseRequest.parser()),
           Codec.of(LeaseResponse.parser()));
 
-  /// Returns the node that holds the lease, if any. The request is empty (`Done`). Fails with
-  /// PRECONDITION_FAILED while the cluster's data format is too old to support the lease.
+  /// Returns the node that holds the lease, if any. The request is empty (`Done`).
   public static final Procedure<Done, Optional<NodeId>> PRIMARY =
       new Procedure<>(
           Service.MEMBERS,

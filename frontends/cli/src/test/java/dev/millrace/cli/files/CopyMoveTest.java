@@ -3,8 +3,6 @@ package dev.millrace.cli.files;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.millrace.base.ErrorCode;
-import dev.millrace.base.MillraceException;
 import dev.millrace.cli.Shell;
 import dev.millrace.cli.Shell.Outcome;
 import dev.millrace.model.Shortfall;
@@ -158,18 +156,6 @@ final class CopyMoveTest {
     assertThat(outcome.err()).contains("another version was stored in the meantime");
     assertThat(shell.keys("other")).isEmpty();
     assertThat(shell.stored("lab", "a")).isEqualTo("newer");
-  }
-
-  @Test
-  void aClusterBeforeFormat10CopiesAndThenDeletes() {
-    shell.millrace.catalog.beforeCommand(command -> {
-      if (command instanceof ObjectCommand.Move) {
-        throw new MillraceException(ErrorCode.UNSUPPORTED, "catalog: format 9: upgrade");
-      }
-    });
-    assertThat(shell.run("mv", "lab/a", "other/b").status()).isZero();
-    assertThat(shell.stored("other", "b")).isEqualTo("in a");
-    assertThat(shell.keys("lab")).doesNotContain("a");
   }
 
   @Test

@@ -83,7 +83,7 @@ public final class QuotaForms {
           request.call(
               QuotaOperations.GET_ACCOUNT, new AccountOperations.OfUser(Optional.of(name))));
     } catch (MillraceException e) {
-      if (e.code() != ErrorCode.UNSUPPORTED && e.code().kind() != ErrorCode.Kind.EXHAUSTED) {
+      if (e.code().kind() != ErrorCode.Kind.EXHAUSTED) {
         throw e;
       }
       return Optional.empty();

@@ -71,8 +71,7 @@ public final class ChangePreview {
   private final ConsoleRequest request;
   private final Form form;
 
-  /// Empty until the cluster has been upgraded to release 0.6. No file is skipped in that case.
-  private final Optional<Long> cutoff;
+  private final long cutoff;
 
   private final List<String> skippedNames;
   private long skippedCount;
@@ -82,13 +81,16 @@ public final class ChangePreview {
   public ChangePreview(ConsoleRequest request) {
     this.request = request;
     this.form = request.form();
-    this.cutoff = form.number("cutoff").or(() -> request.call(PreviewOperations.CUTOFF).sequence());
+    this.cutoff =
+        form.number("cutoff")
+            .or(() -> request.call(PreviewOperations.CUTOFF).sequence())
+            .orElseThrow();
     this.skippedCount = form.number("skipped").orElse(0L);
     this.skippedNames = new ArrayList<>(form.text("skipped-names").lines().toList());
   }
 
   public Optional<Long> cutoff() {
-    return cutoff;
+    return Optional.of(cutoff);
   }
 
   /// Returns whether the user has confirmed a dialog. If not, the action applies to the files in
@@ -109,7 +111,7 @@ public final class ChangePreview {
   /// Returns `others` plus the hidden fields of a dialog that shows these sections.
   public Map<String, String> dialogFields(List<Section> sections, Map<String, String> others) {
     Map<String, String> fields = new HashMap<>(others);
-    cutoff.ifPresent(it -> fields.put("cutoff", it.toString()));
+    fields.put("cutoff", Long.toString(cutoff));
     fields.put("confirmed", "on");
     fields.put(
         "shown", sections.stream().flatMap(Section::hashes).collect(Collectors.joining(" ")));
@@ -119,7 +121,7 @@ public final class ChangePreview {
   /// Returns `others` plus the fields that carry this preview to the action's next request.
   public Map<String, String> nextFields(Map<String, String> others) {
     Map<String, String> fields = new HashMap<>(others);
-    cutoff.ifPresent(it -> fields.put("cutoff", it.toString()));
+    fields.put("cutoff", Long.toString(cutoff));
     Stream.of("confirmed", "shown")
         .filter(form::checked)
         .forEach(it -> fields.put(it, form.text(it)));
@@ -185,11 +187,8 @@ public final class ChangePreview {
 
   /// Returns the given keys that have changed since the cutoff.
   public Set<ObjectKey> changedKeys(BucketName bucket, Stream<ObjectKey> keys) {
-    if (cutoff.isEmpty()) {
-      return Set.of();
-    }
     return keys.gather(Gatherers.windowFixed(PreviewOperations.MAX_FILES))
-        .map(batch -> new PreviewOperations.ChangedSince(bucket, batch, cutoff.get()))
+        .map(batch -> new PreviewOperations.ChangedSince(bucket, batch, cutoff))
         .flatMap(it -> request.call(PreviewOperations.CHANGED, it).keys().stream())
         .collect(Collectors.toSet());
   }

@@ -79,7 +79,7 @@ public final class ResultPreview {
     return new Overwrite(Overwrite.Mode.UNCHANGED, preview.cutoff(), rerunOf);
   }
 
-  /// The moment of the preview, as a sequence number. It is empty if the store can't provide one.
+  /// The moment of the preview, as a sequence number.
   public Optional<Long> cutoff() {
     return preview.cutoff();
   }

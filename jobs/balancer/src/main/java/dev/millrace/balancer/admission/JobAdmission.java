@@ -338,7 +338,7 @@ public final class JobAdmission {
     admitted
         .imageArchitecture()
         .ifPresent(image -> programs.requireImageWorker(image, spec.options()));
-    if (spec.program().settings().needsRelease08()) {
+    if (spec.program().settings().isStepWithOwnSoftware()) {
       programs.requireStepWorker(spec.options());
     }
     return admitted;

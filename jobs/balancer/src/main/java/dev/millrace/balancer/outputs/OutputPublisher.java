@@ -24,7 +24,6 @@ import dev.millrace.model.catalog.CatalogCommand.ReplaceOutputs;
 import dev.millrace.model.catalog.FeedOrigin;
 import dev.millrace.model.catalog.IfReplaceable;
 import dev.millrace.model.catalog.OutputRemoval;
-import dev.millrace.model.catalog.Precondition;
 import dev.millrace.model.catalog.PublishStep;
 import dev.millrace.model.task.JobHistory;
 import dev.millrace.net.Catalog;
@@ -53,10 +52,6 @@ import org.slf4j.LoggerFactory;
 /// output for each input, and an input's new files replace its earlier files in one catalog
 /// command. If there are more earlier files than one command can remove, the excess is deleted
 /// first. Thread-safe.
-///
-/// Until an upgrade from release 0.2 is finished, the catalog doesn't accept removals. The new
-/// files are then committed, but the earlier ones remain, so a later job doesn't consider that
-/// input's output up to date.
 public final class OutputPublisher {
   private static final Logger LOG = LoggerFactory.getLogger(OutputPublisher.class);
 
@@ -101,14 +96,9 @@ public final class OutputPublisher {
           changes(publishCommand.id(), spec, _ -> true, publishCommand.files());
       List<PublishedFile> files = changes.stream().flatMap(it -> it.files().stream()).toList();
       List<ObjectRef> outdated = changes.stream().flatMap(it -> it.outdated().stream()).toList();
-      try {
-        return catalog.execute(
-            withFiles(
-                publishCommand, files, removeExcess(spec, outdated), deletionNote(spec, outdated)));
-      } catch (MillraceException e) {
-        rethrowUnlessUpgrading(e);
-        return catalog.execute(withFiles(publishCommand, files, List.of(), Optional.empty()));
-      }
+      return catalog.execute(
+          withFiles(
+              publishCommand, files, removeExcess(spec, outdated), deletionNote(spec, outdated)));
     }
   }
 
@@ -190,8 +180,6 @@ public final class OutputPublisher {
   }
 
   /// Deletes outputs. A file that someone has replaced in the meantime is kept.
-  ///
-  /// @throws MillraceException UNSUPPORTED while an upgrade from release 0.2 is unfinished
   public void remove(BucketName bucket, Optional<JobOwner> owner, List<ObjectRef> files) {
     remove(bucket, owner, files, Overwrite.ALWAYS);
   }
@@ -334,26 +322,13 @@ public final class OutputPublisher {
   }
 
   /// Stores the output of one input without checking for conflicts, in one `ReplaceOutputs`
-  /// command. If an unfinished upgrade rules that out, the new files are committed one by one and
-  /// the outdated ones remain.
+  /// command.
   ///
   /// @return the files that were deleted
   private List<ObjectRef> store(JobSpec spec, Change change) {
-    BucketName bucket = spec.outputBucket();
-    try {
-      executeFor(
-          spec.owner(),
-          new ReplaceOutputs(bucket, change.files(), removeExcess(spec, change.outdated())));
-      return change.outdated();
-    } catch (MillraceException e) {
-      rethrowUnlessUpgrading(e);
-    }
-    for (PublishedFile file : change.files()) {
-      catalog.execute(
-          new CatalogCommand.CommitVersion(
-              bucket, file.key(), file.versionId(), file.stored(), new Precondition.None()));
-    }
-    return List.of();
+    List<OutputRemoval> removals = removeExcess(spec, change.outdated());
+    executeFor(spec.owner(), new ReplaceOutputs(spec.outputBucket(), change.files(), removals));
+    return change.outdated();
   }
 
   /// Returns the removals for `files`, for the caller to include in its command. One command holds
@@ -374,13 +349,5 @@ public final class OutputPublisher {
         .map(file ->
             new OutputRemoval(file.version().orElseThrow(), new VersionId(ids.timeOrdered())))
         .toList();
-  }
-
-  /// Rethrows a failure unless it means that the store format or the leader is too old for the
-  /// command.
-  private static void rethrowUnlessUpgrading(MillraceException failure) {
-    if (failure.code() != ErrorCode.UNSUPPORTED && failure.code() != ErrorCode.HOME_VERSION) {
-      throw failure;
-    }
   }
 }

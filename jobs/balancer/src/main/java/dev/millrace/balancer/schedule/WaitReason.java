@@ -48,7 +48,7 @@ final class WaitReason {
       String sandbox =
           level == SandboxLevel.FULL ? "a complete sandbox" : "a " + level.label() + " sandbox";
       Optional<String> image = live.program.imageArchitecture();
-      if (live.program.program().settings().needsRelease08()) {
+      if (live.program.program().settings().isStepWithOwnSoftware()) {
         sandbox += " with bubblewrap and release 0.8.0 or later";
       } else if (image.isPresent()) {
         sandbox += " that runs " + Text.printable(image.get()) + " images (release 0.7.0 or later)";

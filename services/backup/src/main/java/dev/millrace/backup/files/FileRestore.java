@@ -35,9 +35,7 @@ import dev.millrace.model.StoredVersion;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.net.Catalog;
 import dev.millrace.net.VolumeLeases;
-import dev.millrace.records.Records;
 import dev.millrace.records.UncheckedVersionLookup;
-import dev.millrace.wire.FeatureFormat;
 import dev.millrace.wire.crypto.MasterKeys;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -125,12 +123,7 @@ public final class FileRestore {
     this.progress = progress;
     this.liveVersions = new UncheckedVersionLookup(store.catalog());
     this.jobs = new JobRestore(store.catalog(), files);
-    this.writer =
-        new VersionWriter(
-            store,
-            files,
-            files.snapshot().keys(),
-            new Records(store.catalog()).isFormatEnabled(FeatureFormat.RELEASE_05));
+    this.writer = new VersionWriter(store, files, files.snapshot().keys());
     this.erasuresReadNanos = store.clock().nanoTime();
     this.erasedAtStart = ErasedList.read(store.catalog());
     this.bucket =
@@ -166,10 +159,7 @@ public final class FileRestore {
       }
     }
     checkProgress();
-    return tally.report(
-        files.id(),
-        plan.build(),
-        new Records(store.catalog()).isFormatEnabled(FeatureFormat.RELEASE_05));
+    return tally.report(files.id(), plan.build());
   }
 
   /// Whether the destination bucket exists and doesn't have versioning enabled. A write to such a

@@ -14,7 +14,6 @@ import dev.millrace.model.catalog.StoredRecord;
 import dev.millrace.net.Catalog;
 import dev.millrace.records.Records;
 import dev.millrace.records.UncheckedVersionLookup;
-import dev.millrace.wire.FeatureFormat;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -41,8 +40,7 @@ final class JobRestore {
   }
 
   /// Restores the job records. Call this after the file versions are committed, because the
-  /// versions keep the records from expiring again. Records can be restored only if the stored data
-  /// has the format of release 0.5 or later.
+  /// versions keep the records from expiring again.
   ///
   /// Each round scans the snapshot's job records once, and may find further jobs that the restored
   /// ones depend on. The number of scans is therefore the length of the longest chain of dependent
@@ -55,7 +53,7 @@ final class JobRestore {
       pendingJobs.clear();
       // Keep only the jobs that no earlier round has handled, and that the catalog doesn't have.
       missing.removeIf(id -> !seen.add(id) || existsAndQueueDependencies(id));
-      if (!missing.isEmpty() && new Records(catalog).isFormatEnabled(FeatureFormat.RELEASE_05)) {
+      if (!missing.isEmpty()) {
         // In a snapshot, the records of a job's inputs come before the job's own record. The job is
         // therefore still in `missing` when they are reached.
         files
@@ -73,7 +71,7 @@ final class JobRestore {
     }
     if (lost > 0) {
       notes.accept(
-          "the inputs of some results are unknown, so erasing an input won't find them: repeat this after 'millrace upgrade finish', or with an older snapshot");
+          "the inputs of some results are unknown, so erasing an input won't find them: repeat this with an older snapshot");
     }
   }
 

@@ -80,19 +80,9 @@ final class RestoreTally {
   }
 
   /// Builds the report.
-  ///
-  /// @param canStorePlan whether the cluster's data format allows a report to include the plan of
-  ///   changes. If not, the plan's warnings are added to the notes
-  synchronized BackupReport report(String snapshot, ChangePlan plan, boolean canStorePlan) {
-    if (!canStorePlan) {
-      plan.warnings().forEach(item -> note(item.text()));
-    }
+  synchronized BackupReport report(String snapshot, ChangePlan plan) {
     Stream.of(Figure.values()).forEach(figure -> add(figure, 0));
     return new BackupReport(
-        Optional.of(snapshot),
-        Map.copyOf(figures),
-        notes.all(),
-        failures.all(),
-        canStorePlan ? Optional.of(plan) : Optional.empty());
+        Optional.of(snapshot), Map.copyOf(figures), notes.all(), failures.all(), Optional.of(plan));
   }
 }

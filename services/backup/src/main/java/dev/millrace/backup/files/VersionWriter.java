@@ -28,13 +28,7 @@ import java.util.function.IntConsumer;
 /// omitted, because they may have been removed since the backup.
 ///
 /// @param savedKeys the master keys that were saved in the snapshot
-/// @param hasRelease05Format whether the cluster's stored data format is at least 11, that of
-///   release 0.5
-record VersionWriter(
-    FileRestore.Store store,
-    SnapshotFiles files,
-    MasterKeys savedKeys,
-    boolean hasRelease05Format) {
+record VersionWriter(FileRestore.Store store, SnapshotFiles files, MasterKeys savedKeys) {
 
   /// Copies a version's data, and returns an action that makes it durable and commits it. Run that
   /// action exactly once, from any thread.
@@ -111,9 +105,7 @@ record VersionWriter(
           .execute(
               new CatalogCommand.WithRecords<>(
                   SourceRecords.ofCopy(
-                      Source.of(writeSpec.version(), stored),
-                      List.of(Source.of(saved)),
-                      hasRelease05Format),
+                      Source.of(writeSpec.version(), stored), List.of(Source.of(saved))),
                   new ObjectCommand.Put(
                       writeSpec.bucket(),
                       writeSpec.key(),

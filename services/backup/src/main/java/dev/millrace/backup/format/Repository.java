@@ -179,7 +179,8 @@ public final class Repository {
     return changing;
   }
 
-  /// Writes each file only once from now on, as release 0.3.0 does.
+  /// Writes each file only once from now on, as release 0.3.0 did. Tests create old targets with
+  /// it.
   public void disableSecondCopies() {
     writesSecondCopies = false;
   }

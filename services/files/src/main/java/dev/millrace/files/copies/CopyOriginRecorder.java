@@ -21,7 +21,6 @@ import dev.millrace.records.Handlers;
 import dev.millrace.records.Records;
 import dev.millrace.records.UncheckedVersionLookup;
 import dev.millrace.rights.guard.Guard;
-import dev.millrace.wire.FeatureFormat;
 import java.util.List;
 import java.util.Optional;
 
@@ -49,9 +48,8 @@ public record CopyOriginRecorder(Catalog catalog, ContentStore content, Guard ri
     }
     Optional<StoredVersion> stored = table.stored().flatMap(ref -> read(caller, ref));
     var records = new Records(catalog);
-    if (records.isFormatEnabled(FeatureFormat.RELEASE_05)
-        && CatalogQuery.ListRecords.all(catalog::query, SourceRecords.OF_JOB, job.id() + "/")
-            .allMatch(it -> SourceRecords.table(it).isEmpty())) {
+    if (CatalogQuery.ListRecords.all(catalog::query, SourceRecords.OF_JOB, job.id() + "/")
+        .allMatch(it -> SourceRecords.table(it).isEmpty())) {
       records.change(
           SourceRecords.ofTable(
               job.id(),

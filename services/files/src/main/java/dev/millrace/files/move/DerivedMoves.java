@@ -62,7 +62,7 @@ record DerivedMoves(MoveParts parts) {
     return Failures.tolerating(
         Failures.USER_ERRORS,
         () ->
-            new MovePrecheck(move, parts.catalog(), parts.clock().earliestMillis(), true)
+            new MovePrecheck(move, parts.catalog(), parts.clock().earliestMillis())
                 .add(result, false));
   }
 

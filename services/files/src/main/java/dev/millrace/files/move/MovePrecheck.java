@@ -50,7 +50,6 @@ final class MovePrecheck {
   private final Catalog catalog;
   private final UncheckedVersionLookup versions;
   private final long nowMillis;
-  private final boolean withHistories;
   private final List<KeyScope> conflicts = new ArrayList<>();
   private final VersionCharges charges = new VersionCharges();
   private final Map<QuotaScope, StorageUse> quotaChanges = new HashMap<>();
@@ -71,14 +70,11 @@ final class MovePrecheck {
   /// a new file that reuses a name, and the move leaves it alone.
   private long newestStoredMillis;
 
-  /// @param withHistories whether files move with all their versions. It is false until the store
-  ///   has been upgraded to a data format with moves, and only the current versions are then copied
-  MovePrecheck(Move move, Catalog catalog, long nowMillis, boolean withHistories) {
+  MovePrecheck(Move move, Catalog catalog, long nowMillis) {
     this.move = move;
     this.catalog = catalog;
     this.versions = new UncheckedVersionLookup(catalog);
     this.nowMillis = nowMillis;
-    this.withHistories = withHistories;
   }
 
   /// Rejects source and destination names that are never valid for a move. It doesn't read the
@@ -185,22 +181,18 @@ final class MovePrecheck {
       }
     }
     // A move between buckets transfers its storage use from one bucket's quota to the other's.
-    if (withHistories && !source.equals(target)) {
+    if (!source.equals(target)) {
       charge(target.name(), use);
       charge(source.name(), use.negated());
     }
   }
 
-  /// Rejects a key whose new name is inside the folder being moved. If histories are moved, it also
-  /// rejects a history that is too long, that an unversioned target bucket can't hold, or that has
-  /// a locked version.
+  /// Rejects a key whose new name is inside the folder being moved. It also rejects a history that
+  /// is too long, that an unversioned target bucket can't hold, or that has a locked version.
   private void check(SourceKey key, Bucket source, Bucket target) {
     if (key.rename().from().covers(key.to())) {
       throw invalid(
           key.from(), "its destination is inside the folder being moved: rename that folder first");
-    }
-    if (!withHistories) {
-      return;
     }
     if (key.history().size() > ObjectCommand.Move.VERSIONS) {
       throw ObjectChecks.historyTooLong(key.from());
@@ -241,12 +233,9 @@ final class MovePrecheck {
     }
   }
 
-  /// Counts all joins among these keys, but lists only the first `MAX_LISTED_JOINS`. If histories
-  /// aren't moved, deleted source files stay behind, and so can't cause a join.
+  /// Counts all joins among these keys, but lists only the first `MAX_LISTED_JOINS`.
   private void findJoins(List<SourceKey> keys) {
-    for (KeyScope name :
-        SourceKey.mergedHistoryNames(
-            versions, keys.stream().filter(it -> withHistories || it.isNotDeleted()).toList())) {
+    for (KeyScope name : SourceKey.mergedHistoryNames(versions, keys)) {
       if (++joinCount <= MAX_LISTED_JOINS) {
         joins.add(name);
       }

@@ -22,7 +22,6 @@ import dev.millrace.records.UncheckedVersionLookup;
 import dev.millrace.records.move.Move;
 import dev.millrace.records.move.MoveParticipant;
 import dev.millrace.records.move.MovedKey;
-import dev.millrace.wire.FeatureFormat;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -42,8 +41,7 @@ import java.util.stream.Collectors;
 /// A step moves the next batch of keys in a single commit, together with the new state and the
 /// records that depend on those keys, such as links. Each [MoveParticipant] supplies the changes to
 /// its own records. Every file therefore has exactly one name at all times, and any gateway (a node
-/// that serves clients) can take the next step. The exception is a cluster whose data format is
-/// older than 10, where [CopyingMove] copies the files and then deletes the old names.
+/// that serves clients) can take the next step.
 final class MoveStep {
   /// Limits the size of a batch, because a larger command would delay other writers.
   private static final int MAX_BATCH_KEYS = 500;
@@ -267,16 +265,8 @@ final class MoveStep {
       RecordChange state = MoveState.KIND.replace(row, after);
       if (moving.isEmpty()) {
         records.change(state);
-      } else if (records.isFormatEnabled(FeatureFormat.MOVES)) {
-        moveWithHistories(moving, state);
-      } else if (mayConflict) {
-        // Until the cluster's upgrade has enabled the `MOVES` format, keys can't be moved together
-        // with their version histories, so copy the files instead.
-        new CopyingMove(parts, move)
-            .run(List.copyOf(moving.keySet()), moved -> records.change(changes(moved, state)));
       } else {
-        // Copying needs the destinations to be checked first, so start again with that check.
-        commit(/* mayConflict= */ true);
+        moveWithHistories(moving, state);
       }
     }
 
@@ -331,7 +321,7 @@ final class MoveStep {
                 new ObjectKey(to.path()),
                 key.newest().version(),
                 occupant.map(it -> new KeyMove.Replaced(it.version(), newId()))));
-        moved.add(new MovedKey(key.from(), to, key.isNotDeleted(), /* copies= */ Map.of()));
+        moved.add(new MovedKey(key.from(), to, key.isNotDeleted()));
       });
       BucketName target = moved.getFirst().to().bucket();
       var command = new ObjectCommand.Move(moved.getFirst().from().bucket(), target, keyMoves);

@@ -32,7 +32,6 @@ import dev.millrace.records.move.Move;
 import dev.millrace.records.move.MoveParticipant;
 import dev.millrace.rights.accounts.DenyCheck;
 import dev.millrace.rights.accounts.PermissionCheck;
-import dev.millrace.wire.FeatureFormat;
 import dev.millrace.wire.catalog.AuditEvent;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -179,8 +178,6 @@ public final class Moves {
   private Move withCompanions(Caller caller, Request request) {
     MovePrecheck.checkNames(request.renames());
     boolean skips = request.onConflict().equals(Optional.of(OnConflict.SKIP));
-    // The cutoff is the moment of the user's preview. Files that changed after it aren't moved.
-    request.cutoff().ifPresent(_ -> records.requireFormat(FeatureFormat.RELEASE_06));
     Move asked =
         new Move(caller, request.renames(), request.leaveRights(), skips, request.cutoff())
             .withoutChangedFiles(versions);
@@ -207,12 +204,7 @@ public final class Moves {
   /// Checks each of the move's renames, and the quota. The requested renames come first, and only
   /// their files are counted. The remaining renames were added automatically.
   private MovePrecheck precheck(Move move, Request request) {
-    var precheck =
-        new MovePrecheck(
-            move,
-            parts.catalog(),
-            parts.clock().earliestMillis(),
-            records.isFormatEnabled(FeatureFormat.MOVES));
+    var precheck = new MovePrecheck(move, parts.catalog(), parts.clock().earliestMillis());
     request.renames().forEach(rename -> precheck.add(rename, /* requestedByUser= */ true));
     move.renames().stream()
         .skip(request.renames().size())
@@ -226,13 +218,6 @@ public final class Moves {
   private List<Effect> effects(Move move) {
     List<Effect> effects = new ArrayList<>();
     parts.participants().forEach(it -> effects.addAll(it.plan(move)));
-    if (!records.isFormatEnabled(FeatureFormat.MOVES)) {
-      effects.add(
-          new Effect(
-              "history",
-              Outcome.STAYS,
-              "Earlier versions and deleted files stay under the old name, because the cluster’s upgrade is not finished."));
-    }
     return effects;
   }
 

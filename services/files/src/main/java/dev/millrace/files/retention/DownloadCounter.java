@@ -5,7 +5,6 @@ import static dev.millrace.files.retention.RetentionRecords.COUNTS;
 import static dev.millrace.files.retention.RetentionRecords.RULES;
 
 import dev.millrace.base.Clock;
-import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.files.retention.RetentionRecords.Count;
 import dev.millrace.files.retention.RetentionRecords.Mark;
@@ -55,10 +54,7 @@ public final class DownloadCounter {
         var _ = updates.run(key, () -> add(key, version));
       }
     } catch (MillraceException e) {
-      if (e.code() != ErrorCode.UNSUPPORTED) {
-        LOG.warn(
-            "event=request-not-counted version={} reason=\"{}\"", version.id(), e.getMessage());
-      }
+      LOG.warn("event=request-not-counted version={} reason=\"{}\"", version.id(), e.getMessage());
     }
   }
 

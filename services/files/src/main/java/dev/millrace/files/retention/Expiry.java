@@ -80,13 +80,8 @@ public final class Expiry {
   }
 
   /// Expires everything that is due.
-  ///
-  /// @return false in a cluster whose upgrade isn't finished. Such a cluster has no rules or
-  ///   request counts, so the caller must remove old results itself
-  public boolean step() {
-    if (!Failures.tolerating(ErrorCode.UNSUPPORTED, this::storeConfiguredPeriod)) {
-      return false;
-    }
+  public void step() {
+    storeConfiguredPeriod();
     long now = clock.currentMillis();
     var keys = new KeyExpiry(catalog, ids, periodMillis, now, inUse);
     String firstNotDuePrefix = RetentionRecords.duePrefix(now + 1);
@@ -104,7 +99,6 @@ public final class Expiry {
     if (destroyed > 0) {
       LOG.info("event=versions-expired count={}", destroyed);
     }
-    return true;
   }
 
   /// Stores the configured retention period, and the keep rule of the bucket for job results. Does

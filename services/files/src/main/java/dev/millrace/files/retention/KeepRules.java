@@ -44,7 +44,6 @@ import dev.millrace.records.Row;
 import dev.millrace.records.audit.Audit;
 import dev.millrace.rights.accounts.DenyCheck;
 import dev.millrace.rights.accounts.PermissionCheck;
-import dev.millrace.wire.FeatureFormat;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -259,7 +258,6 @@ public final class KeepRules {
       Count before = row.map(Row::value).orElse(Count.NONE);
       var after =
           new Count(before.requests(), Optional.of(before.effectiveExpiry(request.untilMillis())));
-      records.requireFormat(FeatureFormat.INDEXES);
       // Expecting revision 0 means that the record must not exist yet.
       records.change(
           List.of(

@@ -164,9 +164,7 @@ public final class RetentionMoves implements MoveParticipant {
       return List.of();
     }
     List<RecordChange> changes = new ArrayList<>();
-    // A store with an older data format moves a key by copying its versions, and lists them in
-    // `copies()`. Skip such keys, because the counted versions stay under the old name.
-    for (MovedKey key : keys.stream().filter(it -> it.copies().isEmpty()).toList()) {
+    for (MovedKey key : keys) {
       String from = countPrefix(key.from());
       for (Row<Count> row : records.all(RetentionRecords.COUNTS, from)) {
         changes.add(RetentionRecords.COUNTS.delete(row));

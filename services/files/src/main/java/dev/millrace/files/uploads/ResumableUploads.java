@@ -33,7 +33,6 @@ import dev.millrace.records.Kind;
 import dev.millrace.records.Records;
 import dev.millrace.records.Row;
 import dev.millrace.records.audit.Audit;
-import dev.millrace.wire.FeatureFormat;
 import dev.millrace.wire.crypto.MasterKeys;
 import java.io.InputStream;
 import java.time.Instant;
@@ -165,9 +164,6 @@ public final class ResumableUploads {
       BucketName bucket = request.bucket();
       requireRight(bucket, request.key());
       checkLimits(request);
-      // A cutoff keeps the upload from replacing a file that was stored after the user's preview.
-      // Older data formats can't store one.
-      request.cutoff().ifPresent(_ -> records.requireFormat(FeatureFormat.RELEASE_06));
       // Check that the bucket exists.
       withoutSuggestion(bucket, () -> catalog.query(new CatalogQuery.GetBucket(bucket)));
       QuotaCheck.requireWithinQuota(

@@ -6,7 +6,6 @@ import static dev.millrace.base.ErrorCode.INPUT_CHANGED;
 import static dev.millrace.base.ErrorCode.INVALID_ARGUMENT;
 import static dev.millrace.base.ErrorCode.NO_SUCH_RECORD;
 import static dev.millrace.base.ErrorCode.UNAVAILABLE;
-import static dev.millrace.base.ErrorCode.UNSUPPORTED;
 import static dev.millrace.client.operation.Operation.NONE;
 import static dev.millrace.testkit.engine.MemoryEngine.LAB;
 import static dev.millrace.testkit.engine.StoreAssertions.assertFails;
@@ -28,8 +27,6 @@ import dev.millrace.client.operation.MoveOperations.Progress;
 import dev.millrace.client.operation.MoveOperations.Renamed;
 import dev.millrace.client.operation.MoveOperations.Request;
 import dev.millrace.client.operation.PreviewOperations;
-import dev.millrace.client.operation.QuotaOperations;
-import dev.millrace.client.operation.QuotaOperations.SetBucketQuota;
 import dev.millrace.files.AbstractFilesStoreTest;
 import dev.millrace.model.BucketSettings;
 import dev.millrace.model.ObjectInfo;
@@ -43,7 +40,6 @@ import dev.millrace.records.move.Move;
 import dev.millrace.records.move.MoveParticipant;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -326,43 +322,5 @@ final class MoveStepsTest extends AbstractFilesStoreTest {
                 store.service.moves.moveNow(
                     Caller.HOME, List.of(rename("lab/a/report.json", "lab/b/report.json")))))
         .containsExactly(0L, 1L);
-  }
-
-  @Test
-  void aClusterBeforeItsUpgradeCopiesWithinItsQuotaAndKeepsAFileThatChanges() {
-    store.call(
-        QuotaOperations.SET_BUCKET,
-        new SetBucketQuota(
-            bucket("small", BucketSettings.VERSIONED), Optional.empty(), Optional.of(1L)));
-    List.of("lab/a/1", "lab/a/2").forEach(this::put);
-    trash("lab/a/3");
-    var changed = new AtomicBoolean();
-    store.catalog.beforeCommand(command -> {
-      if (command instanceof CatalogCommand.RequireFormat) {
-        throw new MillraceException(UNSUPPORTED, "catalog: its format is too old: upgrade");
-      }
-      if (command instanceof CatalogCommand.ChangeRecords
-          && !versions("lab/b/").isEmpty()
-          && !changed.getAndSet(true)) {
-        put("lab/a/2");
-      }
-    });
-    assertFails(
-        UNSUPPORTED,
-        () ->
-            store.move(
-                new Request(
-                    List.of(rename("lab/a/", "lab/b/")),
-                    false,
-                    Optional.empty(),
-                    false,
-                    false,
-                    Optional.of(1L)),
-                _ -> {}));
-    assertThat(move("lab/a/", "small/a/").problem().orElseThrow()).contains("quota");
-    assertThat(versions("small")).isEmpty();
-    move("lab/a/", "lab/b/");
-    assertThat(versions("lab"))
-        .containsExactly("a/1!", "a/1", "a/2", "a/2", "a/3!", "a/3", "b/1", "b/2");
   }
 }

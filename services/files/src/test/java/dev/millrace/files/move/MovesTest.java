@@ -388,25 +388,6 @@ final class MovesTest {
   }
 
   @Test
-  void aClusterBeforeFormat10CopiesOnlyCurrentVersions() {
-    store.catalog.beforeCommand(command -> {
-      if (command instanceof CatalogCommand.RequireFormat || movesKeys(command)) {
-        throw new MillraceException(ErrorCode.UNSUPPORTED, "catalog: format 9: upgrade");
-      }
-    });
-    put("a/x", "first");
-    Link link = link("a/x", Optional.of(put("a/x", "second").id()));
-    assertThat(texts(plan(store, request("a/", "b/")), Outcome.STAYS))
-        .singleElement()
-        .asString()
-        .contains("upgrade");
-    assertThat(move(store, request("a/", "b/")).files()).isOne();
-    assertThat(keys()).containsExactly("b/x");
-    assertThat(versions("a/")).hasSize(3);
-    assertThat(read(link, "")).isEqualTo("second");
-  }
-
-  @Test
   void retentionMovesWithAVersionAndAPlanListsTheTargetsRule() {
     var results = store.put(BucketName.RESULTS, "r", "text");
     store.call(

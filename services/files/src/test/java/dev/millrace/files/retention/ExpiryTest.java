@@ -9,7 +9,6 @@ import static dev.millrace.testkit.engine.MemoryEngine.LAB;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.millrace.base.ErrorCode;
 import dev.millrace.client.Millrace;
 import dev.millrace.client.access.Caller;
 import dev.millrace.client.access.Grant;
@@ -51,9 +50,9 @@ final class ExpiryTest {
     store.close();
   }
 
-  private boolean stepAfter(long millis) {
+  private void stepAfter(long millis) {
     store.clock.advanceMillis(millis);
-    return new Expiry(store.catalog, store.clock, store.ids, period, () -> inUse).step();
+    new Expiry(store.catalog, store.clock, store.ids, period, () -> inUse).step();
   }
 
   private static SetRule rule(long oldVersionsMillis, boolean byRequests) {
@@ -283,13 +282,6 @@ final class ExpiryTest {
     period = Duration.ofDays(1);
     stepAfter(0);
     assertThat(left(BucketName.RESULTS)).isEmpty();
-  }
-
-  @Test
-  void aStepReportsAClusterThatIsNotUpgraded() {
-    store.catalog.refuseNext(ErrorCode.UNSUPPORTED);
-    assertThat(stepAfter(0)).isFalse();
-    assertThat(stepAfter(0)).isTrue();
   }
 
   @Test

@@ -13,7 +13,6 @@ import dev.millrace.records.Kind;
 import dev.millrace.records.Records;
 import dev.millrace.records.Row;
 import dev.millrace.records.audit.Audit;
-import dev.millrace.wire.FeatureFormat;
 import dev.millrace.wire.crypto.MasterKeys;
 import java.net.URI;
 import java.util.ArrayList;
@@ -45,8 +44,7 @@ public record StoredAlertSettings(Records records, MasterKeys keys) {
   record Stored(Optional<Encrypted> saved, List<FileCopy> files) {}
 
   private static final Kind<Stored> KIND =
-      new Kind<>("alert-settings", Stored.class, Kind.Access.ACCOUNTS)
-          .sinceFormat(FeatureFormat.RELEASE_07);
+      new Kind<>("alert-settings", Stored.class, Kind.Access.ACCOUNTS);
 
   public static List<Kind<?>> kinds() {
     return List.of(KIND);

@@ -17,7 +17,6 @@ import dev.millrace.records.Kind;
 import dev.millrace.records.Records;
 import dev.millrace.records.Row;
 import dev.millrace.records.audit.Audit;
-import dev.millrace.wire.FeatureFormat;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -47,8 +46,7 @@ public record AttentionList(
   record SeenItems(List<String> ids) {}
 
   /// The key is the id of the account.
-  static final Kind<SeenItems> KIND =
-      new Kind<>("seen-items", SeenItems.class, Kind.Access.NONE).sinceFormat(FeatureFormat.MOVES);
+  static final Kind<SeenItems> KIND = new Kind<>("seen-items", SeenItems.class, Kind.Access.NONE);
 
   /// Beyond this limit the oldest marks are dropped, and their items may reappear.
   private static final int MAX_MARKS = 2000;

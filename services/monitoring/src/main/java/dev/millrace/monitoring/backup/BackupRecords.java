@@ -117,11 +117,6 @@ public final class BackupRecords {
           .orElseGet(() -> failure.filter(why -> why.startsWith(BY_READER)).isPresent());
     }
 
-    /// Returns this target without `errorInfo` if the store's data format can't hold it yet.
-    public StoredTarget storableIn(Records records) {
-      return withFailure(failure.map(text -> records.storable(new ErrorMessage(text, errorInfo))));
-    }
-
     public StoredTarget withFailure(Optional<ErrorMessage> why) {
       return new StoredTarget(
           sealed,
@@ -269,9 +264,7 @@ public final class BackupRecords {
     Records.retry(() ->
         records
             .get(TARGETS, address)
-            .ifPresent(row ->
-                records.change(
-                    TARGETS.replace(row, change.apply(row.value()).storableIn(records)))));
+            .ifPresent(row -> records.change(TARGETS.replace(row, change.apply(row.value())))));
   }
 
   public BackupSchedule schedule() {

@@ -8,7 +8,6 @@ import dev.millrace.base.Text;
 import dev.millrace.http.client.WebhookClient;
 import dev.millrace.records.EncryptedSecret;
 import dev.millrace.records.Kind;
-import dev.millrace.wire.FeatureFormat;
 import dev.millrace.wire.crypto.MasterKeys;
 import java.io.IOException;
 import java.net.URI;
@@ -33,8 +32,7 @@ record StoredTarget(
     Optional<EncryptedSecret> authorization,
     Optional<Boolean> formByArn) {
   static final Kind<StoredTarget> KIND =
-      new Kind<>("event-target", StoredTarget.class, Kind.Access.GRANTS)
-          .sinceFormat(FeatureFormat.INDEXES);
+      new Kind<>("event-target", StoredTarget.class, Kind.Access.GRANTS);
   static final String NAME_REGEX = "\\w[\\w.-]{0,63}";
 
   private static final Pattern ARN =

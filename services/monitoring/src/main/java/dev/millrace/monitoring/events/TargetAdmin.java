@@ -23,7 +23,6 @@ import dev.millrace.records.Records;
 import dev.millrace.records.Row;
 import dev.millrace.records.audit.Audit;
 import dev.millrace.records.feed.Feed;
-import dev.millrace.wire.FeatureFormat;
 import dev.millrace.wire.crypto.MasterKeys;
 import java.net.URI;
 import java.util.List;
@@ -91,7 +90,7 @@ public final class TargetAdmin {
     //
     // The last argument, `formByArn`, selects MinIO's event format instead of AWS's for buckets
     // that refer to this target by a MinIO-style ARN (resource name). An existing target keeps its
-    // setting. A new one has it enabled once the store uses data format 10 (`MOVES`).
+    // setting. A new one has it enabled.
     var target =
         new StoredTarget(
             url.getScheme() + "://" + url.getAuthority(),
@@ -100,10 +99,7 @@ public final class TargetAdmin {
             records
                 .get(StoredTarget.KIND, name)
                 .map(row -> row.value().formByArn())
-                .orElseGet(() ->
-                    records.isFormatEnabled(FeatureFormat.MOVES)
-                        ? Optional.of(true)
-                        : Optional.empty()));
+                .orElse(Optional.of(true)));
     records.change(
         StoredTarget.KIND.put(name, target),
         audit.entryAsChange(caller, "set-event-target", name + " " + target.server()));

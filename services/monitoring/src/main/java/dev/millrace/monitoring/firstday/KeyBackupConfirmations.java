@@ -9,7 +9,6 @@ import dev.millrace.records.Kind;
 import dev.millrace.records.Records;
 import dev.millrace.records.Row;
 import dev.millrace.records.audit.Audit;
-import dev.millrace.wire.FeatureFormat;
 import dev.millrace.wire.crypto.MasterKeys;
 import java.util.List;
 import java.util.Optional;
@@ -26,8 +25,7 @@ public record KeyBackupConfirmations(
   /// @param hidden whether the administrator chose to hide the list of setup steps
   record Confirmed(int keyNumber, boolean hidden) {}
 
-  static final Kind<Confirmed> KIND =
-      new Kind<>("first-day", Confirmed.class, Kind.Access.NONE).sinceFormat(FeatureFormat.INDEXES);
+  static final Kind<Confirmed> KIND = new Kind<>("first-day", Confirmed.class, Kind.Access.NONE);
   private static final String KEY = "master-key";
 
   public static List<Kind<?>> kinds() {

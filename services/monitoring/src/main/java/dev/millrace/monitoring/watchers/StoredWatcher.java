@@ -3,7 +3,6 @@ package dev.millrace.monitoring.watchers;
 import dev.millrace.model.BucketName;
 import dev.millrace.records.Kind;
 import dev.millrace.rights.accounts.CredentialStatus;
-import dev.millrace.wire.FeatureFormat;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -38,8 +37,7 @@ record StoredWatcher(
     Optional<Long> maxSilenceMillis,
     boolean exited) {
   static final Kind<StoredWatcher> KIND =
-      new Kind<>("watcher", StoredWatcher.class, Kind.Access.NONE)
-          .sinceFormat(FeatureFormat.RELEASE_07);
+      new Kind<>("watcher", StoredWatcher.class, Kind.Access.NONE);
 
   /// A watcher is stuck once its problems have lasted this long. It is slightly less than the five
   /// minutes between check-ins, so a problem counts when it is reported twice in a row.

@@ -24,7 +24,6 @@ import dev.millrace.records.Kind;
 import dev.millrace.records.Records;
 import dev.millrace.records.Row;
 import dev.millrace.rights.accounts.PermissionCheck;
-import dev.millrace.wire.FeatureFormat;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -36,8 +35,7 @@ public final class UploadEvidence {
   /// The key is a hash of the watcher's destination and history name. It doesn't contain the
   /// account, so a watcher keeps its checkpoint when it logs in as someone else.
   static final Kind<StoredCheckpoint> CHECKPOINTS =
-      new Kind<>("watcher-checkpoint", StoredCheckpoint.class, Kind.Access.NONE)
-          .sinceFormat(FeatureFormat.RELEASE_08);
+      new Kind<>("watcher-checkpoint", StoredCheckpoint.class, Kind.Access.NONE);
 
   /// An account that has this many checkpoints loses its least recently advanced one.
   private static final int MAX_ACCOUNT_CHECKPOINTS = 1000;
@@ -70,7 +68,6 @@ public final class UploadEvidence {
       var _ = new ObjectKey(request.prefix());
     }
     rights.require(caller, Right.WRITE, request.bucket(), request.prefix());
-    records.requireFormat(CHECKPOINTS.format());
     String identity =
         String.join("\0", request.bucket().value(), request.prefix(), request.history());
     String key = Sha256.of(identity.getBytes(UTF_8)).toString();

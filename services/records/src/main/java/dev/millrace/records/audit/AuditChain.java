@@ -7,7 +7,6 @@ import dev.millrace.model.catalog.RecordChange;
 import dev.millrace.records.Kind;
 import dev.millrace.records.Records;
 import dev.millrace.records.Row;
-import dev.millrace.wire.FeatureFormat;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -90,10 +89,6 @@ public final class AuditChain {
           Records.retrying(() -> {
             Page<Row<Audit.Batch>> page =
                 records.list(Audit.BATCHES, "", cursors.getFirst(), MAX_BATCHES_PER_COMMAND);
-            if (!page.entries().isEmpty()) {
-              // The chain may be written only after the cluster's upgrade to this data format.
-              records.requireFormat(FeatureFormat.INDEXES);
-            }
             if (!page.last()) {
               cursors.push(Optional.of(page.entries().getLast().key()));
               return 0;

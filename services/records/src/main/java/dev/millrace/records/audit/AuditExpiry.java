@@ -12,7 +12,6 @@ import dev.millrace.records.Handlers;
 import dev.millrace.records.Kind;
 import dev.millrace.records.Records;
 import dev.millrace.records.Row;
-import dev.millrace.wire.FeatureFormat;
 import dev.millrace.wire.catalog.AuditBatch;
 import java.time.Duration;
 import java.time.Instant;
@@ -24,9 +23,7 @@ import java.util.Optional;
 /// so they are deleted from both places. Thread-safe.
 public final class AuditExpiry {
   /// The kind of the retention rule, which is a single record stored under the empty key.
-  static final Kind<AuditRule> RULE =
-      new Kind<>("audit-rule", AuditRule.class, Kind.Access.NONE)
-          .sinceFormat(FeatureFormat.INDEXES);
+  static final Kind<AuditRule> RULE = new Kind<>("audit-rule", AuditRule.class, Kind.Access.NONE);
 
   /// The caller under which automatic deletions are logged. It doesn't count as signed in.
   private static final Caller BY_RULE = new Caller("", "(rule)", Role.USER, false, List.of(), "");

@@ -6,7 +6,6 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.client.operation.AuditOperations.Verification;
 import dev.millrace.records.Records;
 import dev.millrace.records.Row;
-import dev.millrace.wire.FeatureFormat;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,7 +54,6 @@ final class ChainCheck {
   }
 
   Verification run() {
-    records.requireFormat(FeatureFormat.INDEXES);
     extend();
     // The chain consists of the blocks numbered `ends.deleted() + 1` to `ends.last()`, and no other
     // block may exist. Block keys sort newest first, so a smaller key is a later block.

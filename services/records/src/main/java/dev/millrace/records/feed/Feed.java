@@ -9,7 +9,6 @@ import dev.millrace.net.Catalog;
 import dev.millrace.records.Kind;
 import dev.millrace.records.Records;
 import dev.millrace.records.Row;
-import dev.millrace.wire.FeatureFormat;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
@@ -63,10 +62,7 @@ public final class Feed {
 
   /// Returns the catalog changes that add a subscriber, for the caller to commit. A new subscriber
   /// receives the entries from now on, and an existing one keeps its cursor.
-  ///
-  /// @throws MillraceException UNSUPPORTED until the cluster's upgrade is finished
   public List<RecordChange> changesToSubscribe(String subscriber) {
-    records.requireFormat(FeatureFormat.INDEXES);
     return cursor(subscriber).isPresent()
         ? List.of(enabling())
         : List.of(
@@ -76,7 +72,6 @@ public final class Feed {
   /// Sets a temporary subscriber's cursor, which [#expire] removes unless this method is called
   /// again in time.
   public void subscribeUntil(String subscriber, long position, long expiresMillis) {
-    records.requireFormat(FeatureFormat.INDEXES);
     records.change(
         enabling(), CURSORS.put(key(subscriber), new Cursor(position, Optional.of(expiresMillis))));
   }

@@ -1,8 +1,6 @@
 package dev.millrace.records.feed;
 
 import dev.millrace.base.Clock;
-import dev.millrace.base.ErrorCode;
-import dev.millrace.base.Failures;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.FeedEntry;
@@ -36,10 +34,7 @@ public final class OriginCatalog implements Catalog {
   }
 
   private boolean hasFeed() {
-    // During an upgrade, the masters may still run a release that can't store the records that
-    // feeds use. No feed exists in that case.
-    return Failures.emptyOn(ErrorCode.UNSUPPORTED, () -> anyFeed.get(catalog, Feed::anyEnabled))
-        .orElse(false);
+    return anyFeed.get(catalog, Feed::anyEnabled);
   }
 
   @Override

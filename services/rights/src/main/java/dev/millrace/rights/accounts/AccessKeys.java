@@ -18,7 +18,6 @@ import dev.millrace.records.Handlers;
 import dev.millrace.records.Kind;
 import dev.millrace.records.Records;
 import dev.millrace.records.Row;
-import dev.millrace.wire.FeatureFormat;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -272,11 +271,6 @@ final class AccessKeys {
     return Records.retrying(() -> {
       Row<Account> row = requireOwnAccountOrAdmin(caller, terms.user());
       StoredKey key = StoredKey.of(parts, row.value(), terms, secret, parent);
-      // A chosen secret needs a newer data format, and so does a *limited* key: one with an expiry
-      // time, restricted permissions or a policy. Fail if the store hasn't been upgraded yet.
-      if (key.limited() || secret.isPresent()) {
-        records.requireFormat(FeatureFormat.INDEXES);
-      }
       Optional<Row<StoredKey>> before = findPermanentKey(id);
       // The id is free if no key has it, or if that key is no longer valid.
       if (before.filter(it -> valid(it.value())).isEmpty()) {

@@ -103,7 +103,7 @@ public final class Accounts {
     this.byToken = new ExpiringCache<>(parts.clock());
     this.byAccessKey = new ExpiringCache<>(parts.clock());
     this.accountLookup = new AccountLookup(parts.records(), parts.catalog());
-    var limits = new KeyLimits(parts.catalog(), parts.records());
+    var limits = new KeyLimits(parts.catalog());
     var settings = new StoredSettings(parts);
     var rules = new SessionRules(settings::get);
     this.credentials =
@@ -147,7 +147,7 @@ public final class Accounts {
     external.addTo(handlers, signIn);
     signInAdmin.addTo(handlers);
     new AccountLinks(parts, accountLookup, users, settings).addTo(handlers);
-    new Profiles(parts.records(), accountLookup, users).addTo(handlers);
+    new Profiles(accountLookup, users).addTo(handlers);
     new Invitations(parts, accountLookup, users, publicUrl).addTo(handlers);
     new SecondFactors(parts, accountLookup, users, signIn).addTo(handlers);
     new LoginApprovals(parts, credentials, signIn).addTo(handlers);

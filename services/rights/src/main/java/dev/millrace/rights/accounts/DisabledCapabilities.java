@@ -19,7 +19,6 @@ import dev.millrace.records.Kind;
 import dev.millrace.records.Records;
 import dev.millrace.records.Row;
 import dev.millrace.records.audit.Audit;
-import dev.millrace.wire.FeatureFormat;
 import dev.millrace.wire.catalog.QuotaRecords;
 import java.util.Collections;
 import java.util.List;
@@ -53,8 +52,7 @@ public final class DisabledCapabilities implements DestroyCheck {
     }
   }
 
-  static final Kind<Stored> KIND =
-      new Kind<>("withheld", Stored.class, Kind.Access.ACCOUNTS).sinceFormat(FeatureFormat.INDEXES);
+  static final Kind<Stored> KIND = new Kind<>("withheld", Stored.class, Kind.Access.ACCOUNTS);
 
   private static final String ALL = "all";
   private static final Set<Capability> NEED_GRANT = Set.of(Capability.PUBLIC, Capability.DESTROY);
@@ -204,9 +202,6 @@ public final class DisabledCapabilities implements DestroyCheck {
       granted.removeAll(next);
       if (request.ownBucketsOnly().orElse(false)) {
         granted.remove(Capability.DESTROY);
-      }
-      if (next.contains(Capability.DESTROY)) {
-        records.requireFormat(FeatureFormat.MOVES);
       }
       records.change(
           KIND.replace(row, new Stored(next, Optional.of(granted))),

@@ -13,7 +13,6 @@ import dev.millrace.signin.ExternalPerson;
 import dev.millrace.signin.GroupRules;
 import dev.millrace.signin.LdapDirectory;
 import dev.millrace.signin.OpenIdPerson;
-import dev.millrace.wire.FeatureFormat;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -131,11 +130,10 @@ record ExternalAccounts(
   /// subject in `presented.person()` is the preferred one. If the account is linked to another
   /// subject, it is relinked to the preferred one, unless a second account already uses that.
   ///
-  /// The first of `presented.subjects()` is the standard `sub` claim. Until the cluster has been
-  /// upgraded to the data format `MOVES`, only that one is used, because older nodes know no other.
+  /// The first of `presented.subjects()` is the standard `sub` claim.
   private ExternalPerson withLinkedSubject(OpenIdPerson presented) {
     ExternalPerson person = presented.person();
-    if (presented.subjects().size() == 1 || !parts.records().isFormatEnabled(FeatureFormat.MOVES)) {
+    if (presented.subjects().size() == 1) {
       return person.withSubject(presented.subjects().getFirst());
     }
     return Records.retrying(() -> {

@@ -15,7 +15,6 @@ import dev.millrace.records.Handlers;
 import dev.millrace.records.Kind;
 import dev.millrace.records.Records;
 import dev.millrace.records.Row;
-import dev.millrace.wire.FeatureFormat;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -36,9 +35,7 @@ record Invitations(
   /// An invitation, keyed by its account's id. Only the hash of its code is stored.
   record Stored(String sha256, long expiresMillis) {}
 
-  static final Kind<Stored> KIND =
-      new Kind<>("invitation-link", Stored.class, Kind.Access.GRANTS)
-          .sinceFormat(FeatureFormat.INDEXES);
+  static final Kind<Stored> KIND = new Kind<>("invitation-link", Stored.class, Kind.Access.GRANTS);
 
   void addTo(Handlers handlers) {
     handlers.add(

@@ -10,8 +10,6 @@ import dev.millrace.model.Bucket;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.net.Catalog;
-import dev.millrace.records.Records;
-import dev.millrace.wire.FeatureFormat;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -20,11 +18,10 @@ import java.util.stream.Stream;
 /// Validates the restrictions on new access keys and tokens, and applies them to callers. A *limit*
 /// (`KeyLimit`) confines a key to some of its account's permissions, and optionally to one bucket
 /// or folder. Thread-safe.
-record KeyLimits(Catalog catalog, Records records) {
+record KeyLimits(Catalog catalog) {
   private static final Duration LONGEST_LIFETIME = Duration.ofDays(36_500);
 
-  /// Rejects a lifetime or limit that is out of range, or that a node of an older release would
-  /// ignore.
+  /// Rejects a lifetime or limit that is out of range.
   void check(Optional<Long> lifetimeMillis, Optional<KeyLimit> limit) {
     if (lifetimeMillis
         .filter(life -> life <= 0 || life > LONGEST_LIFETIME.toMillis())
@@ -38,7 +35,6 @@ record KeyLimits(Catalog catalog, Records records) {
         throw MillraceException.invalid(
             "permissions of a restricted key: they must not be empty or include 'share': choose one or more of read, write and delete");
       }
-      records.requireFormat(FeatureFormat.INDEXES);
       // This query fails if the bucket doesn't exist.
       limit.get().bucket().ifPresent(name -> catalog.query(new CatalogQuery.GetBucket(name)));
     }

@@ -21,7 +21,6 @@ import dev.millrace.records.Handlers;
 import dev.millrace.records.Records;
 import dev.millrace.records.Row;
 import dev.millrace.rights.accounts.AttachedPolicies.Stored;
-import dev.millrace.wire.FeatureFormat;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -54,23 +53,18 @@ record MinioUsers(
   private static final int SECRET_BYTES = 20;
 
   void addTo(Handlers handlers) {
-    handlers.add(MinioUserOperations.GROUP, (caller, it) -> runImport(() -> group(caller, it)));
-    handlers.add(MinioUserOperations.USER, (caller, it) -> runImport(() -> user(caller, it)));
+    handlers.add(
+        MinioUserOperations.GROUP, (caller, it) -> Records.retrying(() -> group(caller, it)));
+    handlers.add(
+        MinioUserOperations.USER, (caller, it) -> Records.retrying(() -> user(caller, it)));
     handlers.add(
         MinioUserOperations.SERVICE_ACCOUNT,
-        (caller, it) -> runImport(() -> serviceAccount(caller, it)));
+        (caller, it) -> Records.retrying(() -> serviceAccount(caller, it)));
     handlers.add(MinioUserOperations.LIST_KEYS, (_, _) -> importedKeys());
     handlers.add(MinioUserOperations.NAMES, (_, _) -> names());
     handlers.addAction(
-        MinioUserOperations.ADD_USER, (caller, it) -> runImport(() -> addUser(caller, it)));
+        MinioUserOperations.ADD_USER, (caller, it) -> Records.retrying(() -> addUser(caller, it)));
     handlers.add(MinioUserOperations.ADD_KEY, this::addKey);
-  }
-
-  /// Runs one import step, and retries it if it conflicts with a concurrent change. Fails if the
-  /// store's data format is older than the version called `INDEXES`.
-  private Imported runImport(Supplier<Imported> step) {
-    parts.records().requireFormat(FeatureFormat.INDEXES);
-    return Records.retrying(step);
   }
 
   /// Imports a group with its policies, or updates the policies of a group from an earlier import.

@@ -19,7 +19,6 @@ import dev.millrace.records.Records;
 import dev.millrace.records.Row;
 import dev.millrace.records.audit.Audit;
 import dev.millrace.rights.accounts.AttachedPolicies.Stored;
-import dev.millrace.wire.FeatureFormat;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -45,8 +44,7 @@ record NamedPolicies(Records records, AccountLookup accountLookup, Audit audit, 
   record Definition(String document, String translated, boolean imported) {}
 
   static final Kind<Definition> KIND =
-      new Kind<>("named-policy", Definition.class, Kind.Access.ACCOUNTS)
-          .sinceFormat(FeatureFormat.MOVES);
+      new Kind<>("named-policy", Definition.class, Kind.Access.ACCOUNTS);
 
   /// The marker for a reference. Each holder stores a map from policy name to policy text. If the
   /// text is this empty string, the named policy's current definition applies.
@@ -200,11 +198,6 @@ record NamedPolicies(Records records, AccountLookup accountLookup, Audit audit, 
           List.of(
               "a policy with this name already exists and was kept; imported accounts and groups use the MinIO version"));
     }
-    if (!records.isFormatEnabled(KIND.format())) {
-      return new Imported(
-          Optional.empty(),
-          List.of("it can't be attached until you import again after 'millrace upgrade finish'"));
-    }
     records.change(KIND.put(name, incoming), audit.entryAsChange(caller, "import-policy", name));
     return new Imported(Optional.of(name), List.of());
   }
@@ -242,7 +235,6 @@ record NamedPolicies(Records records, AccountLookup accountLookup, Audit audit, 
   /// same transaction, so that a concurrent attempt to remove the policy fails with a conflict.
   private void attach(Caller caller, Attach request) {
     String name = request.policy();
-    records.requireFormat(KIND.format());
     Records.retry(() -> {
       List<RecordChange> changes = new ArrayList<>();
       records

@@ -7,15 +7,13 @@ import dev.millrace.client.operation.AccountOperations.User;
 import dev.millrace.client.operation.SignInOperations;
 import dev.millrace.client.operation.SignInOperations.SetProfile;
 import dev.millrace.records.Handlers;
-import dev.millrace.records.Records;
-import dev.millrace.wire.FeatureFormat;
 import java.text.Normalizer;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
 /// Reads, validates and updates the full names and e-mail addresses of accounts.
-record Profiles(Records records, AccountLookup accountLookup, Users users) {
+record Profiles(AccountLookup accountLookup, Users users) {
   private static final int MAX_TEXT_CHARS = 254;
 
   /// Control characters, and characters that change the text direction.
@@ -37,7 +35,6 @@ record Profiles(Records records, AccountLookup accountLookup, Users users) {
     if (request.email().isPresent()) {
       Permission.ADMINISTRATOR.check(caller, "e-mail address");
     }
-    records.requireFormat(FeatureFormat.INDEXES);
     return accountLookup.view(
         users.update(
             caller,

@@ -10,7 +10,6 @@ import dev.millrace.records.Records;
 import dev.millrace.records.Row;
 import dev.millrace.signin.OpenIdProvider;
 import dev.millrace.signin.SignInKey;
-import dev.millrace.wire.FeatureFormat;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -38,15 +37,11 @@ record RefreshTokens(Accounts.Parts parts, ExternalAccounts accounts, RedirectUr
   /// @param usedMillis when it was last claimed, or 0 if a refresh is due
   record Stored(String client, EncryptedSecret token, long usedMillis) {}
 
-  static final Kind<Stored> KIND =
-      new Kind<>("refresh-token", Stored.class, Kind.Access.GRANTS)
-          .sinceFormat(FeatureFormat.MOVES);
+  static final Kind<Stored> KIND = new Kind<>("refresh-token", Stored.class, Kind.Access.GRANTS);
 
-  /// Whether refresh tokens are turned on, and the cluster's data format is new enough to store
-  /// them. That requires at least the format version named `MOVES`.
+  /// Whether refresh tokens are turned on.
   boolean isEnabled(StoredSettings.Loaded loaded) {
-    return loaded.settings().text(SignInKey.OIDC_REFRESH_TOKENS).equals("on")
-        && parts.records().isFormatEnabled(FeatureFormat.MOVES);
+    return loaded.settings().text(SignInKey.OIDC_REFRESH_TOKENS).equals("on");
   }
 
   /// Stores the token from a sign-in, replacing the account's previous one.

@@ -10,7 +10,6 @@ import dev.millrace.client.operation.AccountOperations.User;
 import dev.millrace.model.catalog.RecordChange;
 import dev.millrace.records.Records;
 import dev.millrace.records.Row;
-import dev.millrace.wire.FeatureFormat;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -36,7 +35,6 @@ record RootAccount(
   /// @param useSecretAsPassword whether the secret also becomes the account's password. This is
   ///   skipped if the account has a password, or signs in through LDAP or OpenID
   User set(String id, String secret, boolean useSecretAsPassword) {
-    parts.records().requireFormat(FeatureFormat.INDEXES);
     return accountLookup.view(Records.retrying(() -> apply(id, secret, useSecretAsPassword)));
   }
 
@@ -106,12 +104,8 @@ record RootAccount(
   }
 
   /// Returns the root key, if it belongs to `account`. A new service account of that account
-  /// records it as its parent, so that the two are revoked together. Returns empty while the
-  /// store's data format is too old to record this.
+  /// records it as its parent, so that the two are revoked together.
   static Optional<StoredKey.Parent> parentFor(Records records, String account) {
-    if (!records.isFormatEnabled(FeatureFormat.RELEASE_05)) {
-      return Optional.empty();
-    }
     return rootKeys(records).stream()
         .filter(row -> row.value().account().equals(account))
         .findFirst()

@@ -11,7 +11,6 @@ import dev.millrace.client.operation.SignInOperations.SecondFactorSecret;
 import dev.millrace.records.EncryptedSecret;
 import dev.millrace.records.Handlers;
 import dev.millrace.signin.Totp;
-import dev.millrace.wire.FeatureFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -47,7 +46,6 @@ record SecondFactors(
 
   private SecondFactorSecret begin(Caller caller, BeginSecondFactor request) {
     Account account = authenticateWithoutFactor(request.name(), request.password(), caller);
-    parts.records().requireFormat(FeatureFormat.INDEXES);
     byte[] secret = parts.randomBytes(Totp.SECRET_BYTES);
     var factor = SecondFactor.unconfirmed(EncryptedSecret.of(secret, parts.keys()));
     var _ = change(account, caller, "begin-second-factor", factor);

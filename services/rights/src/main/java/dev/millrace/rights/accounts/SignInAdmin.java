@@ -69,7 +69,7 @@ record SignInAdmin(
   }
 
   /// Stores the sign-in settings from a node's configuration file in the catalog. Returns false if
-  /// the catalog can't accept them yet, for example before an upgrade is finished.
+  /// the catalog can't accept them yet.
   private boolean adopt(String node, Map<String, String> fileSettings) {
     try {
       if (settings.adoptFileSettings(node, fileSettings)) {

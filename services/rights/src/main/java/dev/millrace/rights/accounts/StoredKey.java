@@ -10,7 +10,6 @@ import dev.millrace.model.Sha256;
 import dev.millrace.model.WrappedKey;
 import dev.millrace.records.EncryptedSecret;
 import dev.millrace.records.Kind;
-import dev.millrace.wire.FeatureFormat;
 import dev.millrace.wire.crypto.DataKey;
 import dev.millrace.wire.crypto.MasterKeys;
 import java.util.HexFormat;
@@ -43,8 +42,7 @@ record StoredKey(
   static final Kind<StoredKey> PERMANENT =
       new Kind<>("access-key", StoredKey.class, Kind.Access.GRANTS);
   static final Kind<StoredKey> TEMPORARY =
-      new Kind<>("temporary-key", StoredKey.class, Kind.Access.GRANTS)
-          .sinceFormat(FeatureFormat.INDEXES);
+      new Kind<>("temporary-key", StoredKey.class, Kind.Access.GRANTS);
 
   private static final int SECRET_BYTES = 20;
   private static final int LABEL_CHARS = 200;

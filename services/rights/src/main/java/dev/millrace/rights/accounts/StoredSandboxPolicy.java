@@ -13,7 +13,6 @@ import dev.millrace.records.Kind;
 import dev.millrace.records.Records;
 import dev.millrace.records.Row;
 import dev.millrace.records.audit.Audit;
-import dev.millrace.wire.FeatureFormat;
 import java.util.List;
 import java.util.Optional;
 
@@ -23,8 +22,7 @@ public final class StoredSandboxPolicy implements SandboxSettings {
   /// The policy is a single record, stored under the empty key. The kind's name begins with `job`
   /// because that allows balancers (job schedulers) to read it.
   public static final Kind<SandboxPolicy> KIND =
-      new Kind<>("job-sandbox-policy", SandboxPolicy.class, Kind.Access.ACCOUNTS)
-          .sinceFormat(FeatureFormat.RELEASE_06);
+      new Kind<>("job-sandbox-policy", SandboxPolicy.class, Kind.Access.ACCOUNTS);
 
   private final Records records;
 

@@ -12,8 +12,6 @@ import dev.millrace.signin.LdapConnector;
 import dev.millrace.signin.OpenIdProvider;
 import dev.millrace.signin.SignInKey;
 import dev.millrace.signin.SignInSettings;
-import dev.millrace.wire.FeatureFormat;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -37,11 +35,6 @@ final class StoredSettings {
           SignInKey.OIDC_CLIENT_SECRET,
           SignInKey.OIDC_ISSUER);
 
-  /// Settings that older nodes can't read. They must keep their defaults until the cluster has been
-  /// upgraded to data format 10 (`FeatureFormat.MOVES`).
-  private static final List<SignInKey> NEWER_SETTINGS =
-      List.of(SignInKey.OIDC_SUBJECT_CLAIM, SignInKey.OIDC_REFRESH_TOKENS);
-
   /// The values that differ from their defaults, keyed by setting path.
   ///
   /// @param secrets the passwords and client secrets, which are encrypted and not in `values`
@@ -51,8 +44,7 @@ final class StoredSettings {
       Map<String, EncryptedSecret> secrets,
       Map<String, String> nodes) {}
 
-  static final Kind<Stored> KIND =
-      new Kind<>("sign-in", Stored.class, Kind.Access.ACCOUNTS).sinceFormat(FeatureFormat.INDEXES);
+  static final Kind<Stored> KIND = new Kind<>("sign-in", Stored.class, Kind.Access.ACCOUNTS);
 
   /// One revision of the settings, with the OpenID and LDAP clients created from it. The clients
   /// are reused because they cache the provider's keys and which LDAP server is responding.
@@ -157,9 +149,6 @@ final class StoredSettings {
             .toList();
     if (paths.isEmpty() && nodes.equals(before.nodes())) {
       return false;
-    }
-    if (!Collections.disjoint(after.nonDefaultValues().keySet(), NEWER_SETTINGS)) {
-      parts.records().requireFormat(FeatureFormat.MOVES);
     }
     var stored = new Stored(new TreeMap<>(), new TreeMap<>(), nodes);
     after

@@ -20,7 +20,6 @@ import dev.millrace.records.Handlers;
 import dev.millrace.records.Records;
 import dev.millrace.records.Row;
 import dev.millrace.rights.quotas.StoredQuotas;
-import dev.millrace.wire.FeatureFormat;
 import dev.millrace.wire.catalog.QuotaRecords;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -79,11 +78,6 @@ final class Users {
         Profiles.withProfile(newAccount(name), request.fullName(), request.email())
             .with(request.role(), /* newEnabled= */ true, request.mayRunCommands())
             .withPassword(request.password().map(parts.passwords()::hashAccountPassword));
-    // Older nodes would ignore these two fields, so the cluster must have been upgraded to data
-    // format 9 (`INDEXES`).
-    if (account.fullName().isPresent() || account.email().isPresent()) {
-      records.requireFormat(FeatureFormat.INDEXES);
-    }
     return create(caller, account, otherChanges);
   }
 

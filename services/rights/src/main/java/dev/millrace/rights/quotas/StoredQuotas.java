@@ -32,7 +32,7 @@ public final class StoredQuotas {
   }
 
   /// Computes the usage counts for a catalog from an earlier release, which had none, in short
-  /// steps. It fails with UNSUPPORTED in a cluster whose upgrade is not finished.
+  /// steps.
   public void finishCounting() {
     var _ = countWhile(() -> true);
   }

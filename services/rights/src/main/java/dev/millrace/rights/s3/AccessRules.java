@@ -24,7 +24,6 @@ import dev.millrace.records.Row;
 import dev.millrace.rights.accounts.AttachedPolicies;
 import dev.millrace.rights.accounts.PolicyRules;
 import dev.millrace.rights.review.ReviewTarget;
-import dev.millrace.wire.FeatureFormat;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -150,21 +149,14 @@ public final class AccessRules implements PolicyRules {
     store(bucket, it -> it.with(change.apply(it.access)), auditEntry);
   }
 
-  /// Whether the cluster has been upgraded far enough that all nodes respect a bucket's dialect.
-  /// Dialects need the same version of the data format as moves.
-  boolean supportsDialects() {
-    return records.isFormatEnabled(FeatureFormat.MOVES);
-  }
-
   /// Whether a bucket has a policy, or an ACL that grants access to anyone but its owner.
   public boolean mayAdmitOthers(BucketName bucket) {
     BucketAccess access = cachedRules(bucket).access();
     return access.policy().isPresent() || access.acl().grantsToOthers();
   }
 
-  /// Sets the dialect of a bucket. Fails with UNSUPPORTED unless [#supportsDialects] is true.
+  /// Sets the dialect of a bucket.
   void setDialect(BucketName bucket, Dialect dialect, RecordChange auditEntry) {
-    records.requireFormat(FeatureFormat.MOVES);
     store(bucket, it -> new Stored(it.bucketId, it.access, Optional.of(dialect)), auditEntry);
   }
 

@@ -27,7 +27,6 @@ import dev.millrace.records.Handlers;
 import dev.millrace.records.Kind;
 import dev.millrace.records.Records;
 import dev.millrace.records.Row;
-import dev.millrace.wire.FeatureFormat;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -149,7 +148,6 @@ public record ImportedSettings(Access access, S3Guard s3, AccessRules rules, Rec
     }
     var after = new ImportState(bucket.id(), sources, digests);
     if (!request.dryRun() && !after.equals(before)) {
-      records.requireFormat(FeatureFormat.INDEXES);
       records.change(KIND.put(bucket.name().value(), after));
     }
     return new SettingDifferences(
@@ -158,8 +156,7 @@ public record ImportedSettings(Access access, S3Guard s3, AccessRules rules, Rec
         bucket.settings().objectLock());
   }
 
-  /// Whether the import may switch the bucket to MinIO's dialect. It does so at most once, and only
-  /// after the cluster has been upgraded to support dialects.
+  /// Whether the import may switch the bucket to MinIO's dialect. It does so at most once.
   ///
   /// If the bucket has a policy, that policy must be the one that was imported. A policy set in
   /// Millrace would stop applying to signed-in callers in MinIO's dialect. If the bucket has no
@@ -171,8 +168,7 @@ public record ImportedSettings(Access access, S3Guard s3, AccessRules rules, Rec
     return !digests.containsKey(DIALECT)
         && (current.policy().isEmpty()
             ? !request.shared()
-            : digest(policy, current).equals(digests.get(policy.name())))
-        && rules.supportsDialects();
+            : digest(policy, current).equals(digests.get(policy.name())));
   }
 
   /// Whether copying a setting could remove, lock or publish files that were not imported.

@@ -21,9 +21,7 @@ import dev.millrace.model.catalog.ObjectCommand;
 import dev.millrace.model.catalog.Page;
 import dev.millrace.net.Catalog;
 import dev.millrace.records.Handlers;
-import dev.millrace.records.Records;
 import dev.millrace.records.audit.Audit;
-import dev.millrace.wire.FeatureFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -77,7 +75,6 @@ public record ImportedVersions(Catalog catalog, Function<Caller, Files> files, A
   /// Prepares the target bucket for an import: creates it if it doesn't exist, and turns on the
   /// features that the import needs.
   private void begin(Caller caller, ImportNeeds needs) {
-    new Records(catalog).requireFormat(FeatureFormat.INDEXES);
     ObjectStore objects = files.apply(caller).objects();
     var _ =
         Imports.prepare(

@@ -502,7 +502,7 @@ public final class S3Guard implements S3Access {
       accounts.grantAll(caller, bucket);
     }
     change(caller, bucket.name(), "set-bucket-acl", before -> before.withAcl(acl));
-    if (expectsMinio(caller) && rules.supportsDialects()) {
+    if (expectsMinio(caller)) {
       setDialect(caller, bucket.name(), Dialect.MINIO);
     }
   }

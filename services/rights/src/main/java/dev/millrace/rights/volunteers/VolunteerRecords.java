@@ -20,7 +20,6 @@ import dev.millrace.records.Kind;
 import dev.millrace.records.Records;
 import dev.millrace.records.Row;
 import dev.millrace.rights.volunteers.UncheckedJobs.History;
-import dev.millrace.wire.FeatureFormat;
 import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -280,16 +279,13 @@ public final class VolunteerRecords implements VolunteerLedger {
 
   /// Records a gateway's address, so that volunteers and logged-in clients can fail over to it.
   /// Returns the addresses of all gateways to pass on to volunteers, or an empty list if there are
-  /// no volunteers. Until the cluster has been upgraded to the format of release 0.7, the address
-  /// is recorded only if there are volunteers.
+  /// no volunteers.
   public List<GatewayAddress> advertise(NodeId gateway, Supplier<GatewayAddress> address) {
     boolean hasVolunteers =
         !records.list(TOKENS, "", Optional.empty(), /* limit= */ 1).entries().isEmpty();
-    if (hasVolunteers || records.isFormatEnabled(FeatureFormat.RELEASE_07)) {
-      GatewayAddress currentAddress = address.get();
-      if (!advertisedAddress(gateway).equals(Optional.of(currentAddress))) {
-        records.change(GATEWAYS.put(gateway.toString(), currentAddress));
-      }
+    GatewayAddress currentAddress = address.get();
+    if (!advertisedAddress(gateway).equals(Optional.of(currentAddress))) {
+      records.change(GATEWAYS.put(gateway.toString(), currentAddress));
     }
     return hasVolunteers
         ? records.all(GATEWAYS, "").stream()

@@ -147,7 +147,7 @@ abstract class AbstractSignInTest {
         new Credentials(
             records,
             lookup,
-            new KeyLimits(store.catalog, records),
+            new KeyLimits(store.catalog),
             parts.audit(),
             store.clock,
             parts.random(),

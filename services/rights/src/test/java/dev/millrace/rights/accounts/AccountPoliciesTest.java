@@ -5,7 +5,6 @@ import static dev.millrace.base.ErrorCode.INVALID_ARGUMENT;
 import static dev.millrace.base.ErrorCode.NO_SUCH_RECORD;
 import static dev.millrace.base.ErrorCode.RECORD_EXISTS;
 import static dev.millrace.base.ErrorCode.TOO_LARGE;
-import static dev.millrace.base.ErrorCode.UNSUPPORTED;
 import static dev.millrace.client.operation.Operation.NONE;
 import static dev.millrace.testkit.engine.MemoryEngine.DAY;
 import static dev.millrace.testkit.engine.PolicyText.policy;
@@ -46,7 +45,6 @@ import dev.millrace.client.operation.SandboxOperations.SetSandboxPolicy;
 import dev.millrace.model.SandboxPolicy;
 import dev.millrace.records.Records;
 import dev.millrace.rights.AbstractRightsTest;
-import dev.millrace.wire.FeatureFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -349,20 +347,6 @@ final class AccountPoliciesTest extends AbstractRightsTest {
                 Set.of(Capability.PUBLIC, Capability.OWNING),
                 Set.of(Capability.DESTROY),
                 Optional.of(true)));
-  }
-
-  @Test
-  void nothingThatAnOlderGatewayWouldIgnoreIsStoredBeforeTheUpgrade() {
-    store.limitFormat(FeatureFormat.INDEXES);
-    store.user("anna");
-    assertFails(UNSUPPORTED, () -> store.withhold("anna", Capability.DESTROY));
-    assertFails(UNSUPPORTED, () -> attach("anna", false, "readonly"));
-    assertThat(
-            store.call(MinioUserOperations.POLICY, new SetPolicy("p", writes("a"))).differences())
-        .singleElement()
-        .asString()
-        .contains("upgrade finish");
-    store.withhold("anna", Capability.PUBLIC);
   }
 
   @Test

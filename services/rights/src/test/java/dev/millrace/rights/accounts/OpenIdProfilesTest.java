@@ -3,8 +3,6 @@ package dev.millrace.rights.accounts;
 import static dev.millrace.testkit.FakeOpenIdProvider.CALLBACK;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.millrace.base.ErrorCode;
-import dev.millrace.base.MillraceException;
 import dev.millrace.client.access.Role;
 import dev.millrace.client.operation.SignInAdminOperations;
 import dev.millrace.client.operation.SignInAdminOperations.SignInFinding;
@@ -14,7 +12,6 @@ import dev.millrace.client.operation.SignInOperations.BeginOpenId;
 import dev.millrace.client.operation.SignInOperations.FinishOpenId;
 import dev.millrace.client.operation.SignInOperations.OpenIdRedirect;
 import dev.millrace.client.s3.S3Access;
-import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.rights.RightsStore;
 import dev.millrace.testkit.FakeOpenIdProvider;
 import dev.millrace.testkit.OpenIdProfile;
@@ -215,21 +212,6 @@ final class OpenIdProfilesTest extends AbstractSignInTest {
     assertThat(sts(provider.token(Map.of("staff-id", "7")))).isEqualTo("anna");
     assertThat(sts(provider.token(Map.of("sub", "3", "staff-id", "7")))).isEqualTo("anna");
     assertThat(caller(session).name()).isEqualTo("anna");
-  }
-
-  @Test
-  void nothingThatAnOlderGatewayWouldMisreadIsStoredBeforeFormat10() throws IOException {
-    store.catalog.beforeCommand(command -> {
-      if (command instanceof CatalogCommand.RequireFormat) {
-        throw new MillraceException(ErrorCode.UNSUPPORTED, "catalog: format 9: upgrade");
-      }
-    });
-    start(OpenIdProfile.ENTRA);
-    signIn(true);
-    assertThat(user("anna").external().orElseThrow().subject()).isEqualTo("1-millrace");
-    assertThat(stored("refresh-token")).isEmpty();
-    assertRefused(() -> set("oidc.subject-claim", "oid"), "upgrade");
-    assertRefused(() -> set("oidc.refresh-tokens", "off"), "upgrade");
   }
 
   @ParameterizedTest

@@ -1,7 +1,6 @@
 package dev.millrace.rights.s3;
 
 import static dev.millrace.base.ErrorCode.PRECONDITION_FAILED;
-import static dev.millrace.base.ErrorCode.UNSUPPORTED;
 import static dev.millrace.testkit.engine.MemoryEngine.LAB;
 import static dev.millrace.testkit.engine.PolicyText.policy;
 import static dev.millrace.testkit.engine.StoreAssertions.assertFails;
@@ -42,7 +41,6 @@ import dev.millrace.model.ObjectInfo;
 import dev.millrace.model.ObjectLock;
 import dev.millrace.model.VersionId;
 import dev.millrace.rights.AbstractRightsTest;
-import dev.millrace.wire.FeatureFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -223,16 +221,6 @@ final class ImportsTest extends AbstractRightsTest {
         .asString()
         .contains("policy dialect differs");
     assertThat(minio.get()).isFalse();
-  }
-
-  @Test
-  void aDialectNeedsAFinishedUpgrade() {
-    store.limitFormat(FeatureFormat.INDEXES);
-    assertFails(
-        UNSUPPORTED,
-        () -> store.call(PolicyOperations.SET_DIALECT, new BucketDialect(LAB, Dialect.MINIO)));
-    assertThat(importing(UNSET, "minio")).isEmpty();
-    assertThat(store.service.s3.hasMinioDialect(LAB)).isFalse();
   }
 
   @ParameterizedTest

@@ -19,7 +19,6 @@ import dev.millrace.net.ClusterView;
 import dev.millrace.net.LeadershipTerm;
 import dev.millrace.net.Registration;
 import dev.millrace.net.peer.Procedures;
-import dev.millrace.wire.FeatureFormat;
 import dev.millrace.wire.peer.BalancerCalls;
 import dev.millrace.wire.proto.BalancerMessages.LeaseRequest;
 import dev.millrace.wire.proto.BalancerMessages.LeaseResponse;
@@ -27,7 +26,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
 /// Decides which node is the primary balancer (the job scheduler), by granting and renewing a
@@ -53,11 +51,6 @@ public final class BalancerController implements Registration {
   /// seen.
   static final long EPOCHS_PER_LINEAGE = 100_000;
 
-  private static final Problem OLD_FORMAT =
-      new Problem(
-          "jobs wait until the upgrade is finished",
-          "upgrade all nodes, then run 'millrace upgrade finish'",
-          /* reminder= */ true);
   private static final Problem NO_BALANCER =
       new Problem(
           "no balancer (job scheduler) is responding, so jobs can't run",
@@ -88,7 +81,7 @@ public final class BalancerController implements Registration {
   }
 
   private final LeadershipTerm term;
-  private final IntSupplier format;
+
   private final ClusterView view;
   private final Clock clock;
 
@@ -112,17 +105,14 @@ public final class BalancerController implements Registration {
 
   /// Reads the lease from the catalog, and starts serving requests.
   ///
-  /// @param format supplies the version of the cluster's storage format
   /// @param partitions supplies what is known about which nodes can't reach each other
   public BalancerController(
       LeadershipTerm term,
-      IntSupplier format,
       ClusterView view,
       Supplier<Partitions> partitions,
       Procedures procedures,
       Clock clock) {
     this.term = term;
-    this.format = format;
     this.view = view;
     this.clock = clock;
     this.epochFloor = Math.max(0, term.lineage() - 1) * EPOCHS_PER_LINEAGE;
@@ -161,7 +151,7 @@ public final class BalancerController implements Registration {
       return LeaseResponse.newBuilder().setEpoch(leases.renew(Lease.BALANCER).epoch()).build();
     }
     boolean auxiliary = bestCandidate.isPresent() && bestCandidate.get().id().equals(caller);
-    if (auxiliary && primary().isEmpty() && canFence()) {
+if (auxiliary && primary().isEmpty()) {
       Holder holder =
           new Holder(caller, request.getNonce(), request.getPid(), clock.currentMillis());
       Lease granted =
@@ -169,12 +159,6 @@ public final class BalancerController implements Registration {
       return LeaseResponse.newBuilder().setEpoch(granted.epoch()).build();
     }
     return LeaseResponse.newBuilder().setAuxiliary(auxiliary).build();
-  }
-
-  /// Whether the cluster's storage format supports rejecting commands from an old epoch (fencing).
-  /// A master on an older release would execute commands from any epoch.
-  private boolean canFence() {
-    return format.getAsInt() >= FeatureFormat.JOBS;
   }
 
   private synchronized long epoch() {
@@ -229,11 +213,6 @@ public final class BalancerController implements Registration {
   }
 
   private Optional<NodeId> locate() {
-    if (!canFence()) {
-      throw new MillraceException(
-          ErrorCode.PRECONDITION_FAILED,
-          "cluster: " + OLD_FORMAT.what() + ": " + OLD_FORMAT.remedy());
-    }
     return primary().map(Holder::node);
   }
 
@@ -291,9 +270,7 @@ public final class BalancerController implements Registration {
   /// the reason as a *reminder*, which is advice that doesn't make the cluster unhealthy.
   public List<Problem> problems() {
     List<Problem> problems = new ArrayList<>(workerProblems());
-    if (!canFence()) {
-      problems.add(OLD_FORMAT);
-    } else if (primary().isEmpty() && auxiliary().isEmpty()) {
+    if (primary().isEmpty() && auxiliary().isEmpty()) {
       problems.add(NO_BALANCER);
     }
     if (view.map().with(Role.WORKER).stream()

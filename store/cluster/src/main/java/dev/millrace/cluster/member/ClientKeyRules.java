@@ -4,7 +4,6 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import dev.millrace.model.cluster.ClientKey;
-import dev.millrace.wire.FeatureFormat;
 import dev.millrace.wire.member.Registry;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,14 +20,8 @@ final class ClientKeyRules {
   private ClientKeyRules() {}
 
   /// Adds a key, after checking its name, its permissions and the limit on the number of keys.
-  ///
-  /// @param format the storage format version that the cluster uses
-  static Registry add(Registry registry, ClientKey key, int format) {
-    if (format < FeatureFormat.JOBS) {
-      throw new MillraceException(
-          ErrorCode.PRECONDITION_FAILED,
-          "client key: the cluster uses the formats of an older version: run 'millrace upgrade finish' first");
-    } else if (!NAME.matcher(key.name()).matches()) {
+  static Registry add(Registry registry, ClientKey key) {
+    if (!NAME.matcher(key.name()).matches()) {
       throw invalid(
           key.name(),
           "invalid name: use up to 32 lowercase letters, digits and hyphens, starting with a letter");

@@ -52,9 +52,7 @@ public final class ClockProblems {
   /// earliest, and new files the latest.
   ///
   /// @param peakMillis the latest date that the catalog has ever given to a change
-  /// @param datesGoBack whether the cluster's storage format allows new changes to be dated earlier
-  ///   than that
-  public static List<Problem> ofClockJumps(Clock clock, long peakMillis, boolean datesGoBack) {
+  public static List<Problem> ofClockJumps(Clock clock, long peakMillis) {
     long latest = clock.latestMillis();
     long now = clock.currentMillis();
     long earliest = clock.earliestMillis();
@@ -80,10 +78,8 @@ public final class ClockProblems {
           new Problem(
               "some changes are dated as late as %s, because a clock was ahead"
                   .formatted(toWholeSeconds(peakMillis)),
-              datesGoBack
-                  ? "those versions keep their dates, and new ones get the right date"
-                  : "run 'millrace upgrade finish': until then, new files get that date, and locks that expire before it have no effect",
-              datesGoBack));
+              "those versions keep their dates, and new ones get the right date",
+              true));
     }
     return problems;
   }

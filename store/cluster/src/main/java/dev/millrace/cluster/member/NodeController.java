@@ -347,7 +347,7 @@ public final class NodeController
     ByteBuffer random = ByteBuffer.wrap(Entropy.secret().toArray());
     NodeId id = new NodeId(new Id128(random.getLong(), random.getLong()));
     ClientKey key = new ClientKey(id, name, rights, pair.publicKey());
-    change(old -> ClientKeyRules.add(old, key, format.getAsInt()));
+    change(old -> ClientKeyRules.add(old, key));
     LOG.info("event=client-key-issued id={} name={}", id, name);
     return new IssuedKey(
         id,

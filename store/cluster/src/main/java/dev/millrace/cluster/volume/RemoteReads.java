@@ -9,31 +9,25 @@ import dev.millrace.model.cluster.NodeStatus;
 import dev.millrace.model.cluster.Role;
 import dev.millrace.net.ChunkReaders;
 import dev.millrace.net.peer.Peers;
-import dev.millrace.wire.FeatureFormat;
 import dev.millrace.wire.access.TransferCalls;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.IntSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Asks a cluster's gateways and workers which chunks they are reading, so that garbage collection
 /// doesn't free those. A node that is lost or has never started is assumed to read nothing. If any
 /// other node doesn't respond, all chunks are assumed to be in use. Thread-safe.
-///
-/// @param format supplies the cluster's storage format version. Under an old format the nodes can't
-///   be asked, and no chunk counts as being read
-record RemoteReads(MemberRegistry memberRegistry, Peers peers, IntSupplier format)
-    implements ChunkReaders {
+record RemoteReads(MemberRegistry memberRegistry, Peers peers) implements ChunkReaders {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
   private static final Logger LOG = LoggerFactory.getLogger(RemoteReads.class);
 
   @Override
   public Set<ChunkId> neededAmong(List<ChunkId> chunks) {
     Set<ChunkId> read = new HashSet<>();
-    if (chunks.isEmpty() || format.getAsInt() < FeatureFormat.INDEXES) {
+    if (chunks.isEmpty()) {
       return read;
     }
     for (NodeStatus node : memberRegistry.nodes()) {

@@ -164,7 +164,7 @@ public final class VolumeController implements VolumeLeases, RedundancyControl, 
             () -> voters.list().stream().map(voter -> voter.master().id().node()).toList(),
             new Nodes(
                 node -> new RemoteVolumes(node, fencingToken, peers),
-                new RemoteReads(memberRegistry, peers, voters::format)),
+                new RemoteReads(memberRegistry, peers)),
             settings,
             duties);
     // Let storage nodes look up a volume's catalog record, for example to repair a damaged chunk.

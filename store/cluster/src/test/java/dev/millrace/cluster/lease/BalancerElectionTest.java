@@ -20,7 +20,6 @@ import dev.millrace.testkit.MemoryCatalog;
 import dev.millrace.testkit.MemoryCluster;
 import dev.millrace.testkit.MemoryTerm;
 import dev.millrace.testkit.SettableClock;
-import dev.millrace.wire.FeatureFormat;
 import dev.millrace.wire.peer.BalancerCalls;
 import dev.millrace.wire.proto.BalancerMessages.LeaseRequest;
 import dev.millrace.wire.proto.BalancerMessages.LeaseResponse;
@@ -49,7 +48,7 @@ final class BalancerElectionTest {
   private final Bidder second = new Bidder(MemoryCluster.member(2, Role.BALANCER));
   private final Bidder third = new Bidder(MemoryCluster.member(3, Role.BALANCER));
   private MemoryTerm term = new MemoryTerm(catalog);
-  private int format = FeatureFormat.JOBS;
+
   private Partitions partitions = Partitions.NONE;
   private BalancerController controller = open();
 
@@ -270,10 +269,6 @@ final class BalancerElectionTest {
     Bidder worker = new Bidder(MemoryCluster.member(4, Role.WORKER));
     assertThat(worker.request()).isFalse();
 
-    format = FeatureFormat.CLUSTER;
-    assertThat(second.request()).isFalse();
-    assertThat(controller.problems()).singleElement().asString().contains("upgrade finish");
-    format = FeatureFormat.JOBS;
     assertThat(second.request()).isTrue();
     assertThat(controller.problems()).isEmpty();
   }
@@ -312,7 +307,7 @@ final class BalancerElectionTest {
 
   private BalancerController open() {
     return new BalancerController(
-        term, () -> format, leader.node, () -> partitions, leader.node.procedures(), clock);
+        term, leader.node, () -> partitions, leader.node.procedures(), clock);
   }
 
   private void elect() {

@@ -8,7 +8,6 @@ import dev.millrace.base.Id128;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.cluster.ClientKey;
 import dev.millrace.model.cluster.ClientRight;
-import dev.millrace.wire.FeatureFormat;
 import dev.millrace.wire.member.Registry;
 import java.util.List;
 import java.util.Set;
@@ -21,18 +20,15 @@ final class ClientKeyRulesTest {
     var key =
         new ClientKey(
             new NodeId(new Id128(1, registry.clients().size())), name, Set.of(rights), Bytes.EMPTY);
-    registry = ClientKeyRules.add(registry, key, FeatureFormat.JOBS);
+    registry = ClientKeyRules.add(registry, key);
     return key;
   }
 
   @Test
-  void aKeyNeedsANameARightAPlaceAndTheFormat() {
+  void aKeyNeedsANameARightAndAPlace() {
     assertThatThrownBy(() -> add("--exec", ClientRight.WORK)).hasMessageContaining("invalid name");
     assertThatThrownBy(() -> add("camera")).hasMessageContaining("no permissions");
-    ClientKey first = add("camera", ClientRight.READ);
-    assertThatThrownBy(() -> ClientKeyRules.add(registry, first, FeatureFormat.CLUSTER))
-        .hasMessageContaining("upgrade finish");
-    for (int i = 1; i < ClientKeyRules.MAX_KEYS; i++) {
+    for (int i = 0; i < ClientKeyRules.MAX_KEYS; i++) {
       add("camera", ClientRight.READ);
     }
     assertThatThrownBy(() -> add("camera", ClientRight.READ)).hasMessageContaining("revoke some");

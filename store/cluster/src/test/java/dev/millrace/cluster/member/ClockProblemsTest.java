@@ -49,20 +49,13 @@ final class ClockProblemsTest {
 
   @Test
   void aCatalogTimeInTheFutureIsAReminder() {
-    assertThat(ClockProblems.ofClockJumps(new SettableClock(NOW), NOW, true)).isEmpty();
-    assertThat(ClockProblems.ofClockJumps(new SettableClock(0), NOW, true))
+    assertThat(ClockProblems.ofClockJumps(new SettableClock(NOW), NOW)).isEmpty();
+    assertThat(ClockProblems.ofClockJumps(new SettableClock(0), NOW))
         .singleElement()
         .matches(Problem::reminder)
         .extracting(Problem::what)
         .asString()
         .contains("2027-01-15T08:00:00Z");
-  }
-
-  @Test
-  void aFutureTimeThatStillEndsLocksIsNotHealthy() {
-    assertThat(ClockProblems.ofClockJumps(new SettableClock(0), NOW, false))
-        .singleElement()
-        .matches(it -> !it.reminder() && it.remedy().contains("upgrade finish"));
   }
 
   private static Member member(int number) {

@@ -8,7 +8,6 @@ import dev.millrace.model.NodeId;
 import dev.millrace.model.cluster.Liveness;
 import dev.millrace.model.cluster.Role;
 import dev.millrace.net.peer.Peers;
-import dev.millrace.wire.FeatureFormat;
 import dev.millrace.wire.peer.Procedure;
 import java.time.Duration;
 import java.util.List;
@@ -23,8 +22,7 @@ final class RemoteReadsTest {
   private Set<ChunkId> keptForASilentWorker(Liveness liveness) {
     world.setRoles(World.id(2), Set.of(Role.WORKER));
     world.set(2, liveness);
-    return new RemoteReads(world, new SilentPeers(), () -> FeatureFormat.INDEXES)
-        .neededAmong(List.of(CHUNK));
+    return new RemoteReads(world, new SilentPeers()).neededAmong(List.of(CHUNK));
   }
 
   @Test
