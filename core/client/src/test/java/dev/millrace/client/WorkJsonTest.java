@@ -8,7 +8,6 @@ import dev.millrace.client.api.WorkJson;
 import dev.millrace.model.JobInfo;
 import dev.millrace.model.JobProgress;
 import dev.millrace.model.JobSpread;
-import dev.millrace.model.cluster.BalancerStatus;
 import dev.millrace.model.task.JobHistory;
 import dev.millrace.testkit.RandomJobs;
 import dev.millrace.testkit.RandomValues;
@@ -61,13 +60,5 @@ final class WorkJsonTest {
         new JobSpread(List.of(jobs.work()), 3, Optional.of("no worker"), Optional.of("only one"));
     assertThat(sent(JobJson.of(alone)).has("spread")).isFalse();
     assertThat(JobJson.progress(sent(JobJson.of(alone.with(spread)))).spread()).contains(spread);
-  }
-
-  @Test
-  void aPostOfABalancerCanBeVacant() {
-    BalancerStatus status =
-        new BalancerStatus(
-            Optional.of(new BalancerStatus.Post(values.nodeId(), 1, 2, 3)), Optional.empty(), 4, 5);
-    assertThat(WorkJson.balancers(sent(WorkJson.of(status)))).isEqualTo(status);
   }
 }

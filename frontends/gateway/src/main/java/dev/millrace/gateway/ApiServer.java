@@ -5,6 +5,7 @@ import static dev.millrace.client.access.Permission.ANYONE;
 import static dev.millrace.client.access.Permission.SIGNED_IN;
 
 import dev.millrace.client.Access;
+import dev.millrace.client.Millrace;
 import dev.millrace.client.access.Caller;
 import dev.millrace.client.api.JobJson;
 import dev.millrace.client.operation.Operations;
@@ -71,8 +72,8 @@ public final class ApiServer implements AutoCloseable {
                     access.idempotentJobs(authenticator.authenticate(exchange), key)));
     table.add(SIGNED_IN, JobLogRoutes.ROUTES, it -> new JobLogRoutes(it.jobs(), it.files()));
     table.add(SIGNED_IN, SqlRoutes.ROUTES, it -> new SqlRoutes(it.jobs()));
-    table.add(ADMINISTRATOR, AdminRoutes.ROUTES, it -> new AdminRoutes(it.admin()));
-    table.add(ADMINISTRATOR, ClusterRoutes.ROUTES, it -> new ClusterRoutes(it.admin().cluster()));
+    table.add(ADMINISTRATOR, AdminRoutes.ROUTES, Millrace::admin);
+    table.add(ADMINISTRATOR, ClusterRoutes.ROUTES, it -> it.admin().cluster());
     // The health routes report the server's connection count, but the server can be created only
     // after its routes. This future connects the two.
     CompletableFuture<HttpServer> started = new CompletableFuture<>();

@@ -1,33 +1,34 @@
 package dev.millrace.gateway;
 
+import static dev.millrace.gateway.OperationRoute.route;
+import static dev.millrace.gateway.OperationRoute.routeWithoutContent;
+
 import dev.millrace.client.ClusterAdmin;
-import dev.millrace.client.ClusterAdmin.Removal;
-import dev.millrace.client.api.ClientJson;
+import dev.millrace.client.api.AdminOperations;
+import dev.millrace.client.api.AdminOperations.ClientKeys;
+import dev.millrace.client.api.AdminOperations.IssuedToken;
+import dev.millrace.client.api.AdminOperations.ListedKey;
+import dev.millrace.client.api.AdminOperations.Tokens;
+import dev.millrace.client.api.AdminOperations.Upgraded;
 import dev.millrace.client.api.ClusterJson;
 import dev.millrace.client.api.JsonObject;
 import dev.millrace.client.api.ListJson;
 import dev.millrace.client.api.MonitorJson;
-import dev.millrace.client.api.WorkJson;
 import dev.millrace.client.operation.Operation;
 import dev.millrace.gateway.RouteSchema.Body;
 import dev.millrace.gateway.RouteSchema.ResponseSchema;
 import dev.millrace.gateway.schema.ClusterSchemas;
 import dev.millrace.gateway.schema.FileSchemas;
 import dev.millrace.http.Exchange;
-import dev.millrace.http.Response;
-import dev.millrace.model.NodeId;
 import dev.millrace.model.StoragePolicy;
-import dev.millrace.model.cluster.ClientRight;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// The HTTP routes for the administration of a cluster. `ROUTES` describes each route and names its
-/// handler, which calls [ClusterAdmin]. A handler's `path` holds the values of the placeholders in
-/// the route's path, such as `{node}`.
+/// The HTTP routes for the administration of a cluster.
 final class ClusterRoutes {
-  static final List<CustomRoute<ClusterRoutes>> ROUTES =
+  static final List<GroupRoute<ClusterAdmin>> ROUTES =
       List.of(
           RouteSchema.of(
                   "get-cluster", "GET /cluster", "Shows the nodes, the masters and the problems")
@@ -43,74 +44,49 @@ final class ClusterRoutes {
               .takes(ClusterSchemas.NewPolicy.class)
               .responds(FileSchemas.Bucket.class)
               .handledBy(ClusterRoutes::setPolicy),
-          RouteSchema.of("get-balancers", "GET /cluster/balancers", "Shows the balancers")
-              .responds(ClusterSchemas.Balancers.class)
-              .handledBy(ClusterRoutes::balancers),
+          route(AdminOperations.BALANCERS, (cluster, _) -> cluster.balancers()),
           RouteSchema.of("list-monitors", "GET /cluster/monitors", "Lists the monitors")
               .responds(ClusterSchemas.Monitors.class)
               .handledBy(ClusterRoutes::monitors),
-          RouteSchema.of(
-                  "finish-upgrade",
-                  "POST /cluster/upgrade",
-                  "Finishes an upgrade by enabling the newest data format")
-              .responds(ClusterSchemas.Upgraded.class)
-              .handledBy(ClusterRoutes::finishUpgrade),
-          RouteSchema.of("list-join-tokens", "GET /cluster/tokens", "Lists join tokens")
-              .responds(ClusterSchemas.Tokens.class)
-              .handledBy(ClusterRoutes::tokens),
-          RouteSchema.of("create-join-token", "POST /cluster/tokens", "Creates a join token")
-              .takes(ClusterSchemas.NewToken.class)
-              .responds(ClusterSchemas.IssuedToken.class)
-              .handledBy(ClusterRoutes::createToken),
-          RouteSchema.of("revoke-join-token", "DELETE /cluster/tokens", "Revokes a join token")
-              .requiredQuery("id", "The id of the token")
-              .respondsNoContent()
-              .handledBy(ClusterRoutes::revokeToken),
-          RouteSchema.of("list-client-keys", "GET /cluster/clients", "Lists ZeroMQ client keys")
-              .responds(ClusterSchemas.ClientKeys.class)
-              .handledBy(ClusterRoutes::clientKeys),
-          RouteSchema.of(
-                  "create-client-key", "POST /cluster/clients", "Creates a ZeroMQ client key")
-              .takes(ClusterSchemas.NewClientKey.class)
-              .responds(ClusterSchemas.KeyFile.class)
-              .handledBy(ClusterRoutes::issueClientKey),
-          RouteSchema.of(
-                  "revoke-client-key", "DELETE /cluster/clients", "Revokes a ZeroMQ client key")
-              .requiredQuery("id", "The id of the key")
-              .respondsNoContent()
-              .handledBy(ClusterRoutes::revokeClientKey),
-          RouteSchema.of("add-masters", "POST /cluster/masters", "Promotes nodes to masters")
-              .takes(ClusterSchemas.NewMasters.class)
-              .respondsNoContent()
-              .handledBy(ClusterRoutes::addMasters),
-          RouteSchema.of("remove-master", "DELETE /cluster/masters/{node}", "Removes a master")
-              .respondsNoContent()
-              .handledBy(ClusterRoutes::removeMaster),
-          RouteSchema.of("drain-node", "POST /cluster/nodes/{node}/drain", "Starts draining a node")
-              .respondsNoContent()
-              .handledBy(ClusterRoutes::drain),
-          RouteSchema.of(
-                  "remove-node", "DELETE /cluster/nodes/{node}", "Permanently removes a node")
-              .query("lost", boolean.class, "Confirms that the node is permanently lost")
-              .query(
-                  "force",
-                  boolean.class,
-                  "Removes the node even if it is running or holds the only copy of a file")
-              .respondsNoContent()
-              .handledBy(ClusterRoutes::remove));
+          route(
+              AdminOperations.FINISH_UPGRADE,
+              (cluster, _) -> new Upgraded(cluster.finishUpgrade())),
+          route(AdminOperations.LIST_TOKENS, (cluster, _) -> new Tokens(cluster.tokens())),
+          route(
+              AdminOperations.CREATE_TOKEN,
+              (cluster, it) ->
+                  new IssuedToken(
+                      cluster.createToken(
+                          it.roles(), it.uses(), Duration.ofMillis(it.lifeMillis())))),
+          routeWithoutContent(
+              AdminOperations.REVOKE_TOKEN, (cluster, it) -> cluster.revokeToken(it.id())),
+          route(
+              AdminOperations.LIST_CLIENT_KEYS,
+              (cluster, _) ->
+                  new ClientKeys(cluster.clientKeys().stream().map(ListedKey::of).toList())),
+          route(
+              AdminOperations.CREATE_CLIENT_KEY,
+              (cluster, it) -> cluster.issueClientKey(it.name(), it.rights())),
+          routeWithoutContent(
+              AdminOperations.REVOKE_CLIENT_KEY, (cluster, it) -> cluster.revokeClientKey(it.id())),
+          routeWithoutContent(
+              AdminOperations.ADD_MASTERS, (cluster, it) -> cluster.addMasters(it.nodes())),
+          routeWithoutContent(
+              AdminOperations.REMOVE_MASTER, (cluster, it) -> cluster.removeMaster(it.node())),
+          routeWithoutContent(
+              AdminOperations.DRAIN_NODE, (cluster, it) -> cluster.drain(it.node())),
+          routeWithoutContent(
+              AdminOperations.REMOVE_NODE,
+              (cluster, it) -> cluster.remove(it.node(), it.toRemoval())));
 
-  private final ClusterAdmin cluster;
+  private ClusterRoutes() {}
 
-  ClusterRoutes(ClusterAdmin cluster) {
-    this.cluster = cluster;
-  }
-
-  private void status(Exchange exchange, Map<String, String> path) {
+  private static void status(ClusterAdmin cluster, Exchange exchange, Map<String, String> path) {
     Json.respond(exchange, cluster.status().map(ClusterJson::of).orElseGet(JsonObject::new));
   }
 
-  private void setPolicy(Exchange exchange, Map<String, String> path) {
-    JsonObject body = readBodyWithFields(exchange, "policy", "fullWrites");
+  private static void setPolicy(ClusterAdmin cluster, Exchange exchange, Map<String, String> path) {
+    JsonObject body = Json.read(exchange, Json.REQUEST_BYTES).allow(Set.of("policy", "fullWrites"));
     Json.respond(
         exchange,
         ListJson.of(
@@ -120,87 +96,8 @@ final class ClusterRoutes {
                 body.flag("fullWrites"))));
   }
 
-  private void balancers(Exchange exchange, Map<String, String> path) {
-    Json.respond(exchange, WorkJson.of(cluster.balancers()));
-  }
-
-  private void monitors(Exchange exchange, Map<String, String> path) {
+  private static void monitors(ClusterAdmin cluster, Exchange exchange, Map<String, String> path) {
     Json.respond(
         exchange, new JsonObject().withObjects("monitors", cluster.monitors(), MonitorJson::of));
-  }
-
-  private void finishUpgrade(Exchange exchange, Map<String, String> path) {
-    var _ = readBodyWithFields(exchange);
-    Json.respond(exchange, new JsonObject().with("format", cluster.finishUpgrade()));
-  }
-
-  private void tokens(Exchange exchange, Map<String, String> path) {
-    Json.respond(
-        exchange, new JsonObject().withObjects("tokens", cluster.tokens(), ClusterJson::of));
-  }
-
-  private void createToken(Exchange exchange, Map<String, String> path) {
-    JsonObject body = readBodyWithFields(exchange, "roles", "uses", "lifeMillis");
-    String token =
-        cluster.createToken(
-            ClusterJson.roles(body),
-            body.integer("uses"),
-            Duration.ofMillis(body.number("lifeMillis")));
-    Json.respond(exchange, new JsonObject().with("token", token));
-  }
-
-  private void revokeToken(Exchange exchange, Map<String, String> path) {
-    cluster.revokeToken(exchange.query().required("id"));
-    exchange.respond(Response.empty());
-  }
-
-  private void clientKeys(Exchange exchange, Map<String, String> path) {
-    Json.respond(
-        exchange, new JsonObject().withObjects("clients", cluster.clientKeys(), ClientJson::of));
-  }
-
-  private void issueClientKey(Exchange exchange, Map<String, String> path) {
-    JsonObject body = readBodyWithFields(exchange, "name", "rights");
-    Set<ClientRight> rights = ClientRight.parseAll(body.texts("rights"));
-    Json.respond(exchange, ClientJson.of(cluster.issueClientKey(body.text("name"), rights)));
-  }
-
-  private void revokeClientKey(Exchange exchange, Map<String, String> path) {
-    cluster.revokeClientKey(exchange.query().required("id"));
-    exchange.respond(Response.empty());
-  }
-
-  private void addMasters(Exchange exchange, Map<String, String> path) {
-    cluster.addMasters(
-        readBodyWithFields(exchange, "nodes").texts("nodes").stream().map(NodeId::parse).toList());
-    exchange.respond(Response.empty());
-  }
-
-  private void removeMaster(Exchange exchange, Map<String, String> path) {
-    cluster.removeMaster(node(path));
-    exchange.respond(Response.empty());
-  }
-
-  private void drain(Exchange exchange, Map<String, String> path) {
-    var _ = readBodyWithFields(exchange);
-    cluster.drain(node(path));
-    exchange.respond(Response.empty());
-  }
-
-  private void remove(Exchange exchange, Map<String, String> path) {
-    // By default, the node must have been drained: its data has moved to other nodes.
-    Removal unforced = exchange.query().flag("lost") ? Removal.LOST : Removal.DRAINED;
-    cluster.remove(node(path), exchange.query().flag("force") ? Removal.FORCED : unforced);
-    exchange.respond(Response.empty());
-  }
-
-  private static NodeId node(Map<String, String> path) {
-    return NodeId.parse(path.getOrDefault("node", ""));
-  }
-
-  /// Reads the JSON body, and rejects any field that isn't listed. Calling it without fields
-  /// therefore checks that the body has none.
-  private static JsonObject readBodyWithFields(Exchange exchange, String... fields) {
-    return Json.read(exchange, Json.REQUEST_BYTES).allow(Set.of(fields));
   }
 }

@@ -20,6 +20,7 @@ import dev.millrace.http.Exchange;
 import dev.millrace.http.Query;
 import dev.millrace.http.Route;
 import dev.millrace.model.InstructionInfo;
+import dev.millrace.model.JobCounts;
 import dev.millrace.model.JobFilter;
 import dev.millrace.model.JobId;
 import dev.millrace.model.JobProgress;
@@ -65,7 +66,7 @@ final class JobRoutes {
               .handledBy(JobRoutes::list),
           RouteSchema.of("count-jobs", "GET /jobs/counts", "Counts the jobs in each state")
               .query("owner", String.class, OWNER_DESCRIPTION)
-              .responds(JobSchemas.JobCounts.class)
+              .responds(JobCounts.class)
               .handledBy(JobRoutes::count),
           RouteSchema.of("get-job", "GET /jobs/{job}", "Shows the progress of a job")
               .query("revision", long.class, "The last revision that the caller has seen")
@@ -151,7 +152,7 @@ final class JobRoutes {
   static List<Route> ofPrimary(PrimaryJobs primary) {
     JobRoutes sharedRoutes =
         new JobRoutes(primary, JobJson::request, new LargeRequests(), (_, _) -> primary);
-    List<Route> routes = new ArrayList<>(CustomRoute.boundTo(sharedRoutes, ROUTES));
+    List<Route> routes = new ArrayList<>(GroupRoute.boundTo(sharedRoutes, ROUTES));
     // Submits a job under the id in the path. `ReadScope` lets the request's catalog queries share
     // one check that the local replica is up to date.
     routes.add(

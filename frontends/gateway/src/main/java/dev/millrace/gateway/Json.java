@@ -6,8 +6,8 @@ import dev.millrace.base.ByteUnits;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Limits;
 import dev.millrace.base.MillraceException;
-import dev.millrace.client.api.AdminJson;
 import dev.millrace.client.api.ApiNames;
+import dev.millrace.client.api.ErrorJson;
 import dev.millrace.client.api.JsonObject;
 import dev.millrace.http.ErrorStatus;
 import dev.millrace.http.Exchange;
@@ -83,11 +83,11 @@ final class Json {
   /// client could take INTERRUPTED for its own interrupt, and give up.
   static Response error(int status, ErrorCode code, String message) {
     ErrorCode sent = code == ErrorCode.INTERRUPTED ? ErrorCode.UNAVAILABLE : code;
-    return error(status, AdminJson.error(sent, message));
+    return error(status, ErrorJson.error(sent, message));
   }
 
   static Response error(MillraceException failure) {
-    return error(ErrorStatus.of(failure.code()), AdminJson.error(failure));
+    return error(ErrorStatus.of(failure.code()), ErrorJson.error(failure));
   }
 
   private static Response error(int status, JsonObject body) {

@@ -89,9 +89,14 @@ final class OpenApi {
     if (operation.hasBody()) {
       addJson(item.putObject("requestBody"), request);
     }
-    addJson(
-        item.putObject("responses").putObject("200").put("description", "Done"),
-        operationSchemas.of(operation.answer()));
+    ObjectNode responses = item.putObject("responses");
+    if (operation.answer() == Operation.NoContent.class) {
+      responses.putObject("204").put("description", "Done");
+    } else {
+      addJson(
+          responses.putObject("200").put("description", "Done"),
+          operationSchemas.of(operation.answer()));
+    }
     return item;
   }
 

@@ -34,14 +34,13 @@ public final class PeerApi implements HttpHandler {
   /// @param localAdmin administers only this node
   public PeerApi(Admin localAdmin) {
     this.localAdmin = localAdmin;
-    this.ownRoutes = router(CustomRoute.boundTo(new AdminRoutes(localAdmin), AdminRoutes.ROUTES));
+    this.ownRoutes = router(GroupRoute.boundTo(localAdmin, AdminRoutes.ROUTES));
   }
 
   /// Starts serving the leader's routes, until [#stopLeaderRoutes] is called.
   public void startLeaderRoutes(ClusterAdmin cluster) {
-    List<Route> routes =
-        new ArrayList<>(CustomRoute.boundTo(new ClusterRoutes(cluster), ClusterRoutes.ROUTES));
-    routes.addAll(CustomRoute.boundTo(new AdminRoutes(localAdmin), AdminRoutes.ROUTES));
+    List<Route> routes = new ArrayList<>(GroupRoute.boundTo(cluster, ClusterRoutes.ROUTES));
+    routes.addAll(GroupRoute.boundTo(localAdmin, AdminRoutes.ROUTES));
     leaderRoutes = router(routes);
   }
 

@@ -123,7 +123,7 @@ final class DescribedApi implements AutoCloseable {
       return;
     }
     JsonNode schema = content.get(ApiNames.JSON).get("schema");
-    JsonNode value = JSON.readTree(body);
+    JsonNode value = JSON.readTree(body.isEmpty() ? "{}" : body);
     assertThat(check.problems(schema, value)).as("request to %s", target).isEmpty();
     for (JsonNode field : schema.path("required")) {
       ObjectNode without = value.deepCopy();

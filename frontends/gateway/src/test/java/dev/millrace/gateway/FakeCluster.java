@@ -39,6 +39,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 
 /// A cluster of one node whose answers have every optional part. It accepts all changes, and makes
 /// none.
@@ -47,6 +48,9 @@ final class FakeCluster implements ClusterAdmin {
   static final Endpoint ADDRESS = new Endpoint("127.0.0.1", 1);
 
   volatile Runnable beforeStatus = () -> {};
+
+  /// The changes that were requested, with their arguments.
+  final List<String> changes = new CopyOnWriteArrayList<>();
 
   private final List<DiskInfo> disks;
 
@@ -89,6 +93,7 @@ final class FakeCluster implements ClusterAdmin {
 
   @Override
   public String createToken(Set<Role> roles, int uses, Duration lifetime) {
+    changes.add("createToken " + roles + " " + uses + " " + lifetime);
     return "token";
   }
 
@@ -98,7 +103,9 @@ final class FakeCluster implements ClusterAdmin {
   }
 
   @Override
-  public void revokeToken(String id) {}
+  public void revokeToken(String id) {
+    changes.add("revokeToken " + id);
+  }
 
   @Override
   public IssuedKey issueClientKey(String name, Set<ClientRight> rights) {
@@ -113,19 +120,29 @@ final class FakeCluster implements ClusterAdmin {
   }
 
   @Override
-  public void revokeClientKey(String id) {}
+  public void revokeClientKey(String id) {
+    changes.add("revokeClientKey " + id);
+  }
 
   @Override
-  public void addMasters(List<NodeId> nodes) {}
+  public void addMasters(List<NodeId> nodes) {
+    changes.add("addMasters " + nodes);
+  }
 
   @Override
-  public void removeMaster(NodeId node) {}
+  public void removeMaster(NodeId node) {
+    changes.add("removeMaster " + node);
+  }
 
   @Override
-  public void drain(NodeId node) {}
+  public void drain(NodeId node) {
+    changes.add("drain " + node);
+  }
 
   @Override
-  public void remove(NodeId node, Removal removal) {}
+  public void remove(NodeId node, Removal removal) {
+    changes.add("remove " + node + " " + removal);
+  }
 
   @Override
   public Bucket setPolicy(BucketName bucket, StoragePolicy policy, boolean fullWrites) {

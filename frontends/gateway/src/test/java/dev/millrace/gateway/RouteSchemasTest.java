@@ -51,7 +51,7 @@ import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/// Holds the schemas of the routes that are not operations to what these routes do.
+/// Holds the schemas of the routes that bypass `Millrace.call` to what these routes do.
 ///
 /// A new route or status fails here until a call gets it. A new field of a codec fails until its
 /// record in `gateway.schema` has it, and a field of a record fails until some body has it.

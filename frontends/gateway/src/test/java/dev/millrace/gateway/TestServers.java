@@ -6,6 +6,7 @@ import dev.millrace.client.Access;
 import dev.millrace.client.Millrace;
 import dev.millrace.client.access.Caller;
 import dev.millrace.client.api.BearerToken;
+import dev.millrace.client.operation.Operations;
 import dev.millrace.http.HttpLimits;
 import dev.millrace.http.Route;
 import java.nio.file.Path;
@@ -27,10 +28,10 @@ final class TestServers {
         "127.0.0.1", 0, socket, () -> token, hosts, limits, Site.STANDARD, Optional.empty());
   }
 
-  /// Returns the routes that are not operations.
+  /// Returns the routes that the gateway handles without `Millrace.call`.
   static List<Route> customRoutes(ApiServer server) {
     return server.table().stream()
-        .filter(it -> it.operation().isEmpty())
+        .filter(it -> it.operation().filter(Operations.all()::contains).isEmpty())
         .map(ApiRoute::route)
         .toList();
   }

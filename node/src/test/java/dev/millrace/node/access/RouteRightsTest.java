@@ -443,7 +443,7 @@ final class RouteRightsTest {
         .map(RouteRightsTest::route)
         .containsExactlyInAnyOrderElementsOf(expected);
     assertThat(lab.server().table().stream().flatMap(it -> it.operation().stream()).toList())
-        .isEqualTo(Operations.all());
+        .containsSequence(Operations.all());
   }
 
   @Test

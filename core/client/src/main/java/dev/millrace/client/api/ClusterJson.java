@@ -2,6 +2,8 @@ package dev.millrace.client.api;
 
 import dev.millrace.base.Bytes;
 import dev.millrace.base.Text;
+import dev.millrace.model.DiskId;
+import dev.millrace.model.DiskInfo;
 import dev.millrace.model.Endpoint;
 import dev.millrace.model.Master;
 import dev.millrace.model.MasterId;
@@ -20,16 +22,15 @@ import dev.millrace.model.cluster.Problem;
 import dev.millrace.model.cluster.Redundancy;
 import dev.millrace.model.cluster.Role;
 import dev.millrace.model.cluster.Standing;
-import dev.millrace.model.cluster.TokenInfo;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// Converts a cluster's status, its redundancy report (the ledger) and its join tokens to and from
-/// the JSON of the HTTP API. Each `of` method writes JSON, and the method after it reads the same
-/// fields back. A field that is tested with `has` is optional.
+/// Converts a cluster's status and its redundancy report (the ledger) to and from the JSON of the
+/// HTTP API. Each `of` method writes JSON, and the method after it reads the same fields back. File
+/// commands and monitors ask for the status, so it is converted without `RecordJson`.
 public final class ClusterJson {
   private ClusterJson() {}
 
@@ -65,13 +66,13 @@ public final class ClusterJson {
         .with("roundTripNanos", node.contact().roundTrip().toNanos())
         .with("busy", node.contact().busy())
         .with("badLine", node.contact().badLine())
-        .withObjects("disks", usage.disks(), AdminJson::of)
+        .withObjects("disks", usage.disks(), ClusterJson::of)
         .with("slots", usage.slots())
         .with("volumes", usage.volumes())
         .with("chunks", usage.chunks())
         .with("storedBytes", usage.storedBytes())
         .with("damagedChunks", usage.damagedChunks())
-        .with("clients", ClientJson.of(usage.clients()))
+        .with("clients", of(usage.clients()))
         .with("equipment", of(node.equipment()));
   }
 
@@ -113,15 +114,15 @@ public final class ClusterJson {
             json.flag("byPulse"),
             Duration.ofNanos(json.number("roundTripNanos")),
             json.integer("busy"),
-            json.has("badLine") && json.flag("badLine")),
+            json.flag("badLine")),
         new NodeUsage(
-            json.objects("disks", AdminJson::disk),
+            json.objects("disks", ClusterJson::disk),
             json.integer("slots"),
             json.number("volumes"),
             json.number("chunks"),
             json.number("storedBytes"),
             json.number("damagedChunks"),
-            json.has("clients") ? ClientJson.usage(json.object("clients")) : ClientUsage.NONE),
+            usage(json.object("clients"))),
         equipment(json.object("equipment")));
   }
 
@@ -149,7 +150,7 @@ public final class ClusterJson {
     return new Member(
         json.parsed("id", NodeId::parse),
         Bytes.copyOf(json.parsed("publicKey", HexFormat.of()::parseHex)),
-        roles(json),
+        Set.copyOf(json.texts("roles").stream().map(Role::parse).toList()),
         json.textMap("labels"),
         new Addresses(
             json.text("host"),
@@ -163,9 +164,51 @@ public final class ClusterJson {
         /* tlsKey= */ Bytes.EMPTY);
   }
 
-  /// Reads the field `roles`.
-  public static Set<Role> roles(JsonObject json) {
-    return Set.copyOf(json.texts("roles").stream().map(Role::parse).toList());
+  private static JsonObject of(DiskInfo disk) {
+    return new JsonObject()
+        .with("id", disk.id().toString())
+        .with("path", disk.path())
+        .with("capacityBytes", disk.capacityBytes())
+        .with("freeBytes", disk.freeBytes())
+        .with("headRoomBytes", disk.headRoomBytes())
+        .with("writable", disk.writable());
+  }
+
+  private static DiskInfo disk(JsonObject json) {
+    return new DiskInfo(
+        json.parsed("id", DiskId::parse),
+        json.text("path"),
+        json.number("capacityBytes"),
+        json.number("freeBytes"),
+        json.number("headRoomBytes"),
+        json.flag("writable"));
+  }
+
+  private static JsonObject of(ClientUsage usage) {
+    return new JsonObject()
+        .withObjects(
+            "workers",
+            usage.workers(),
+            worker ->
+                new JsonObject()
+                    .with("id", worker.id().toString())
+                    .with("program", worker.program())
+                    .with("version", worker.version())
+                    .with("busy", worker.busy()))
+        .with("refusals", usage.refusals());
+  }
+
+  private static ClientUsage usage(JsonObject json) {
+    return new ClientUsage(
+        json.objects(
+            "workers",
+            worker ->
+                new ClientUsage.Foreign(
+                    worker.parsed("id", NodeId::parse),
+                    worker.text("program"),
+                    worker.integer("version"),
+                    worker.flag("busy"))),
+        json.number("refusals"));
   }
 
   /// Writes a master's status. `raft` and `data` are its addresses, `answers` says whether it
@@ -246,18 +289,5 @@ public final class ClusterJson {
 
   private static Problem problem(JsonObject json) {
     return new Problem(json.text("what"), json.text("remedy"), json.flag("reminder"));
-  }
-
-  public static JsonObject of(TokenInfo token) {
-    return new JsonObject()
-        .with("id", token.id())
-        .withTexts("roles", Role.names(token.roles()))
-        .with("usesLeft", token.usesLeft())
-        .with("expiresMillis", token.expiresMillis());
-  }
-
-  public static TokenInfo token(JsonObject json) {
-    return new TokenInfo(
-        json.text("id"), roles(json), json.integer("usesLeft"), json.number("expiresMillis"));
   }
 }

@@ -43,7 +43,7 @@ public sealed interface TransferLine {
     }
     return json.has("done")
         ? new Done(VersionJson.object(json.object("done")))
-        : new Failed(AdminJson.error(json.object("failed")));
+        : new Failed(ErrorJson.error(json.object("failed")));
   }
 
   /// Encodes the line, with its line feed.
@@ -54,7 +54,7 @@ public sealed interface TransferLine {
           case Read read -> new JsonObject().with("read", read.bytes());
           case Unwritable unwritable -> new JsonObject().with("unwritable", unwritable.why());
           case Done done -> new JsonObject().with("done", VersionJson.of(done.version()));
-          case Failed failed -> new JsonObject().with("failed", AdminJson.error(failed.why()));
+          case Failed failed -> new JsonObject().with("failed", ErrorJson.error(failed.why()));
         };
     byte[] bytes = json.bytes();
     byte[] line = Arrays.copyOf(bytes, bytes.length + 1);

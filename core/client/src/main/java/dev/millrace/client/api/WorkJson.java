@@ -4,15 +4,13 @@ import dev.millrace.model.JobSpread;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.NodeWork;
 import dev.millrace.model.TaskId;
-import dev.millrace.model.cluster.BalancerStatus;
 import dev.millrace.model.task.AttemptId;
 import dev.millrace.model.task.JobHistory;
 import dev.millrace.model.task.ResourceUsage;
 import dev.millrace.model.task.TaskAttempt;
-import java.util.Optional;
 
-/// Converts task attempts, per-node job statistics and the status of the balancers (job schedulers)
-/// to and from JSON. Each `of` method writes one type, and the method after it reads that type.
+/// Converts task attempts and per-node job statistics to and from JSON. Each `of` method writes one
+/// type, and the method after it reads that type.
 public final class WorkJson {
   private WorkJson() {}
 
@@ -118,45 +116,5 @@ public final class WorkJson {
         json.number("inputBytes"),
         json.number("localBytes"),
         json.number("busyMillis"));
-  }
-
-  /// Writes the primary balancer, which runs the jobs, and the auxiliary, which is its standby.
-  public static JsonObject of(BalancerStatus status) {
-    JsonObject json = new JsonObject();
-    status.primary().ifPresent(post -> json.with("primary", of(post)));
-    status.auxiliary().ifPresent(post -> json.with("auxiliary", of(post)));
-    return json.with("refusedCommands", status.refusedCommands())
-        .with("refusedReports", status.refusedReports());
-  }
-
-  public static BalancerStatus balancers(JsonObject json) {
-    return new BalancerStatus(
-        post(json, "primary"),
-        post(json, "auxiliary"),
-        json.number("refusedCommands"),
-        json.number("refusedReports"));
-  }
-
-  /// Writes a `Post`: the node and process that act as the primary or the auxiliary. The `epoch`
-  /// increases whenever another balancer becomes the primary.
-  private static JsonObject of(BalancerStatus.Post post) {
-    return new JsonObject()
-        .with("node", post.node().toString())
-        .with("pid", post.pid())
-        .with("epoch", post.epoch())
-        .with("sinceMillis", post.sinceMillis());
-  }
-
-  private static Optional<BalancerStatus.Post> post(JsonObject status, String name) {
-    if (!status.has(name)) {
-      return Optional.empty();
-    }
-    JsonObject json = status.object(name);
-    return Optional.of(
-        new BalancerStatus.Post(
-            json.parsed("node", NodeId::parse),
-            json.number("pid"),
-            json.number("epoch"),
-            json.number("sinceMillis")));
   }
 }

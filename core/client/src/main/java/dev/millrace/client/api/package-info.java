@@ -4,7 +4,8 @@
 /// Start with `JsonObject`, the small JSON model on which the encodings are built. Each `…Json`
 /// class converts a group of model types: its `of` methods encode, and methods named after a type
 /// decode. `ApiNames` has the paths and header names. These conversions avoid reflection so that
-/// the command line starts quickly.
+/// the file commands and `run` start quickly. Other calls are declared operations, such as those in
+/// `AdminOperations`.
 @NullMarked
 package dev.millrace.client.api;
 

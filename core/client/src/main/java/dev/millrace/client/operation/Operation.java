@@ -28,6 +28,13 @@ public record Operation<Q extends Record, A extends Record>(
 
   public static final None NONE = new None();
 
+  /// A response that is sent as status 204, without a body.
+  public record NoContent() {}
+
+  /// Marks a request whose body must contain every field, each with its own JSON type. Nothing gets
+  /// a default, and a number is not accepted in place of a string.
+  public interface Exact {}
+
   /// Declares an operation.
   ///
   /// @param route the method, a space and the path: `DELETE /users/{name}`

@@ -28,7 +28,9 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import dev.millrace.model.BucketName;
+import dev.millrace.model.DiskId;
 import dev.millrace.model.JobId;
+import dev.millrace.model.NodeId;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.VersionId;
 import java.io.IOException;
@@ -41,12 +43,18 @@ import java.util.function.Function;
 /// Maps plain records to JSON and back, for the API, for `--json` and for the catalog. An empty
 /// `Optional` is left out. Enums are in lower case. Bucket names, keys and ids are strings.
 ///
-/// Loading this class takes a fifth of a second. The command line's file commands must start
-/// quickly, so they must not use it.
+/// Loading this class delays a command noticeably, even with the AOT cache. The file commands and
+/// `run` must start quickly, so their routes use the codecs of `client.api` instead.
 public final class RecordJson {
   /// The types that are written as strings.
   public static final List<Class<?>> STRING_TYPES =
-      List.of(BucketName.class, ObjectKey.class, VersionId.class, JobId.class);
+      List.of(
+          BucketName.class,
+          ObjectKey.class,
+          VersionId.class,
+          JobId.class,
+          NodeId.class,
+          DiskId.class);
 
   private static final ObjectMapper MAPPER = mapper();
 
@@ -59,6 +67,8 @@ public final class RecordJson {
     parseWith(names, ObjectKey.class, ObjectKey::new);
     parseWith(names, VersionId.class, VersionId::parse);
     parseWith(names, JobId.class, JobId::parse);
+    parseWith(names, NodeId.class, NodeId::parse);
+    parseWith(names, DiskId.class, DiskId::parse);
     // Don't treat a method such as `isEmpty()` as a field. Leave out null and empty `Optional`
     // fields (`NON_ABSENT`), but keep all the entries of a map (`ALWAYS`).
     var builder =
@@ -162,12 +172,25 @@ public final class RecordJson {
         throw new IOException("not an object");
       }
       values.forEach(fields::put);
-      return MAPPER
-          .readerFor(type)
-          .with(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-          .readValue(fields);
+      T request =
+          MAPPER
+              .readerFor(type)
+              .with(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+              .readValue(fields);
+      if (request instanceof Operation.Exact) {
+        requireSameTypes(fields, MAPPER.valueToTree(request));
+      }
+      return request;
     } catch (IOException e) {
       throw invalid(e);
+    }
+  }
+
+  private static void requireSameTypes(JsonNode sent, JsonNode bound) {
+    for (Map.Entry<String, JsonNode> field : bound.properties()) {
+      if (sent.path(field.getKey()).getNodeType() != field.getValue().getNodeType()) {
+        throw invalid("field '" + field.getKey() + "': missing or not valid");
+      }
     }
   }
 
@@ -186,6 +209,10 @@ public final class RecordJson {
                   ? "': unknown"
                   : "': missing or not valid");
     }
+    return invalid(what);
+  }
+
+  private static MillraceException invalid(String what) {
     return MillraceException.of(
         ErrorCode.INVALID_ARGUMENT, what, "/api/v1/openapi.json describes the request");
   }

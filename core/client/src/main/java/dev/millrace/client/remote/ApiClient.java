@@ -6,9 +6,9 @@ import dev.millrace.base.ByteUnits;
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
-import dev.millrace.client.api.AdminJson;
 import dev.millrace.client.api.ApiNames;
 import dev.millrace.client.api.BearerToken;
+import dev.millrace.client.api.ErrorJson;
 import dev.millrace.client.api.JsonObject;
 import dev.millrace.client.api.SharedFile;
 import dev.millrace.http.client.Call;
@@ -375,7 +375,7 @@ final class ApiClient implements NodeDispatcher {
     byte[] body = response.body().readNBytes(ERROR_BYTES);
     MillraceException failure;
     try {
-      failure = AdminJson.error(JsonObject.parse(body));
+      failure = ErrorJson.error(JsonObject.parse(body));
     } catch (MillraceException e) {
       // This is not a Millrace error, so another server is listening at the address or is in
       // between.

@@ -1,11 +1,18 @@
 package dev.millrace.client.remote;
 
+import static dev.millrace.client.operation.Operation.NONE;
+import static dev.millrace.client.remote.RemoteOperations.call;
+import static dev.millrace.client.remote.RemoteOperations.idempotent;
+
 import dev.millrace.base.SandboxLevel;
 import dev.millrace.client.Admin;
 import dev.millrace.client.ClusterAdmin;
-import dev.millrace.client.api.AdminJson;
+import dev.millrace.client.api.AdminOperations;
+import dev.millrace.client.api.AdminOperations.AcceptedLevel;
+import dev.millrace.client.api.AdminOperations.NewDisk;
+import dev.millrace.client.api.AdminOperations.OfDisk;
+import dev.millrace.client.api.AdminOperations.ScrubOfNode;
 import dev.millrace.client.api.ClusterJson;
-import dev.millrace.client.api.JsonObject;
 import dev.millrace.http.client.Call;
 import dev.millrace.model.DiskInfo;
 import dev.millrace.model.NodeInfo;
@@ -23,19 +30,17 @@ final class RemoteAdmin implements Admin {
 
   @Override
   public List<NodeInfo> nodes() {
-    return api.json(Call.of("GET", ApiClient.path("nodes"))).objects("nodes", AdminJson::node);
+    return call(api, AdminOperations.LIST_NODES, NONE).nodes();
   }
 
   @Override
   public DiskInfo addDisk(String path) {
-    return AdminJson.disk(
-        api.ownNode()
-            .json(Call.of("POST", ApiClient.path("disks")), new JsonObject().with("path", path)));
+    return call(api.ownNode(), AdminOperations.ADD_DISK, new NewDisk(path));
   }
 
   @Override
   public void removeDisk(String path) {
-    api.ownNode().json(Call.of("DELETE", ApiClient.path("disks").with("path", path)));
+    call(api.ownNode(), AdminOperations.REMOVE_DISK, new OfDisk(path));
   }
 
   @Override
@@ -47,20 +52,19 @@ final class RemoteAdmin implements Admin {
 
   @Override
   public KeyRotation rotateKey() {
-    return AdminJson.rotation(
-        api.json(Call.of("POST", ApiClient.path("keys").segment("rotate")), new JsonObject()));
+    return call(api, AdminOperations.ROTATE_KEY, NONE);
   }
 
   @Override
   public ScrubSummary scrub() {
-    return AdminJson.scrub(
-        api.idempotent(Call.of("POST", ApiClient.path("scrub")), new JsonObject()));
+    return idempotent(api, AdminOperations.SCRUB, NONE);
   }
 
   @Override
   public List<NodeScrub> scrubAll() {
-    return api.idempotent(Call.of("POST", ApiClient.path("scrub").segment("all")), new JsonObject())
-        .objects("nodes", AdminJson::nodeScrub);
+    return idempotent(api, AdminOperations.SCRUB_ALL, NONE).nodes().stream()
+        .map(ScrubOfNode::toScrub)
+        .toList();
   }
 
   @Override
@@ -70,15 +74,11 @@ final class RemoteAdmin implements Admin {
 
   @Override
   public Checkup doctor() {
-    return AdminJson.checkup(api.json(Call.of("GET", ApiClient.path("doctor"))));
+    return call(api, AdminOperations.DOCTOR, NONE);
   }
 
   @Override
   public void acceptSandboxLevel(SandboxLevel level) {
-    var _ =
-        api.ownNode()
-            .json(
-                Call.of("POST", ApiClient.path("sandbox").segment("accept")),
-                new JsonObject().with("level", level.label()));
+    call(api.ownNode(), AdminOperations.ACCEPT_LEVEL, new AcceptedLevel(level));
   }
 }

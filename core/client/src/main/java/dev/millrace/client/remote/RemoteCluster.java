@@ -1,13 +1,22 @@
 package dev.millrace.client.remote;
 
+import static dev.millrace.client.operation.Operation.NONE;
+import static dev.millrace.client.remote.RemoteOperations.call;
+import static dev.millrace.client.remote.RemoteOperations.idempotent;
+
 import dev.millrace.client.ClusterAdmin;
+import dev.millrace.client.api.AdminOperations;
+import dev.millrace.client.api.AdminOperations.ListedKey;
+import dev.millrace.client.api.AdminOperations.NewClientKey;
+import dev.millrace.client.api.AdminOperations.NewMasters;
+import dev.millrace.client.api.AdminOperations.OfId;
+import dev.millrace.client.api.AdminOperations.OfNode;
+import dev.millrace.client.api.AdminOperations.RemoveNode;
 import dev.millrace.client.api.ApiNames;
-import dev.millrace.client.api.ClientJson;
 import dev.millrace.client.api.ClusterJson;
 import dev.millrace.client.api.JsonObject;
 import dev.millrace.client.api.ListJson;
 import dev.millrace.client.api.MonitorJson;
-import dev.millrace.client.api.WorkJson;
 import dev.millrace.http.client.Call;
 import dev.millrace.http.client.Target;
 import dev.millrace.model.Bucket;
@@ -44,6 +53,8 @@ final class RemoteCluster implements ClusterAdmin {
 
   @Override
   public String createToken(Set<Role> roles, int uses, Duration lifetime) {
+    // Monitors call this, and loading `RecordJson` would add to their memory for as long as they
+    // run.
     JsonObject body =
         new JsonObject()
             .withTexts("roles", Role.names(roles))
@@ -54,56 +65,49 @@ final class RemoteCluster implements ClusterAdmin {
 
   @Override
   public List<TokenInfo> tokens() {
-    return api.json(Call.of("GET", path("tokens"))).objects("tokens", ClusterJson::token);
+    return call(api, AdminOperations.LIST_TOKENS, NONE).tokens();
   }
 
   @Override
   public void revokeToken(String id) {
-    api.json(Call.of("DELETE", path("tokens").with("id", id)));
+    call(api, AdminOperations.REVOKE_TOKEN, new OfId(id));
   }
 
   @Override
   public IssuedKey issueClientKey(String name, Set<ClientRight> rights) {
-    JsonObject body =
-        new JsonObject().with("name", name).withTexts("rights", ClientRight.names(rights));
-    return ClientJson.issued(api.json(Call.of("POST", path("clients")), body));
+    return call(api, AdminOperations.CREATE_CLIENT_KEY, new NewClientKey(name, rights));
   }
 
   @Override
   public List<ClientKey> clientKeys() {
-    return api.json(Call.of("GET", path("clients"))).objects("clients", ClientJson::key);
+    return call(api, AdminOperations.LIST_CLIENT_KEYS, NONE).clients().stream()
+        .map(ListedKey::toKey)
+        .toList();
   }
 
   @Override
   public void revokeClientKey(String id) {
-    api.json(Call.of("DELETE", path("clients").with("id", id)));
+    call(api, AdminOperations.REVOKE_CLIENT_KEY, new OfId(id));
   }
 
   @Override
   public void addMasters(List<NodeId> nodes) {
-    api.idempotent(
-        Call.of("POST", path("masters")),
-        new JsonObject().withTexts("nodes", nodes.stream().map(NodeId::toString).toList()));
+    idempotent(api, AdminOperations.ADD_MASTERS, new NewMasters(nodes));
   }
 
   @Override
   public void removeMaster(NodeId node) {
-    api.json(Call.of("DELETE", path("masters").segment(node.toString())));
+    call(api, AdminOperations.REMOVE_MASTER, new OfNode(node));
   }
 
   @Override
   public void drain(NodeId node) {
-    api.idempotent(
-        Call.of("POST", path("nodes").segment(node.toString()).segment("drain")), new JsonObject());
+    idempotent(api, AdminOperations.DRAIN_NODE, new OfNode(node));
   }
 
   @Override
   public void remove(NodeId node, Removal removal) {
-    var target =
-        path("nodes")
-            .segment(node.toString())
-            .with("lost", Boolean.toString(removal != Removal.DRAINED));
-    api.json(Call.of("DELETE", removal == Removal.FORCED ? target.with("force", "true") : target));
+    call(api, AdminOperations.REMOVE_NODE, RemoveNode.of(node, removal));
   }
 
   @Override
@@ -116,7 +120,7 @@ final class RemoteCluster implements ClusterAdmin {
 
   @Override
   public BalancerStatus balancers() {
-    return WorkJson.balancers(api.json(Call.of("GET", path("balancers"))));
+    return call(api, AdminOperations.BALANCERS, NONE);
   }
 
   @Override
@@ -126,7 +130,7 @@ final class RemoteCluster implements ClusterAdmin {
 
   @Override
   public int finishUpgrade() {
-    return api.idempotent(Call.of("POST", path("upgrade")), new JsonObject()).integer("format");
+    return idempotent(api, AdminOperations.FINISH_UPGRADE, NONE).format();
   }
 
   private static Target path(String segment) {

@@ -17,6 +17,18 @@ final class RemoteOperations {
 
   static <Q extends Record, A extends Record> A call(
       NodeDispatcher dispatcher, Operation<Q, A> operation, Q request) {
+    return call(dispatcher, operation, request, /* idempotent= */ false);
+  }
+
+  /// Calls an operation that has the same effect when it is executed twice, so that it can be
+  /// retried on another node if its response is lost.
+  static <Q extends Record, A extends Record> A idempotent(
+      NodeDispatcher dispatcher, Operation<Q, A> operation, Q request) {
+    return call(dispatcher, operation, request, /* idempotent= */ true);
+  }
+
+  private static <Q extends Record, A extends Record> A call(
+      NodeDispatcher dispatcher, Operation<Q, A> operation, Q request, boolean idempotent) {
     Map<String, Object> fields = RecordJson.fields(request);
     Target target = Target.of(ApiNames.ROOT);
     // Replace each `{name}` in the path with that field's value. The field is removed from
@@ -34,7 +46,7 @@ final class RemoteOperations {
     Call call = Call.of(operation.method(), target);
     JsonObject response =
         dispatcher.attempt(
-            call::repeatable,
+            () -> idempotent || call.repeatable(),
             api ->
                 operation.hasBody() ? post(api, call, RecordJson.bytes(fields)) : api.json(call));
     return RecordJson.read(response.bytes(), operation.answer());

@@ -5,8 +5,8 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import dev.millrace.client.Files;
 import dev.millrace.client.OpenObject;
-import dev.millrace.client.api.AdminJson;
 import dev.millrace.client.api.ApiNames;
+import dev.millrace.client.api.ErrorJson;
 import dev.millrace.http.ContentSandbox;
 import dev.millrace.http.Exchange;
 import dev.millrace.http.Response;
@@ -146,7 +146,7 @@ public final class VersionResponse {
             RANGE_NOT_SATISFIABLE,
             Map.of(
                 "Content-Type", ApiNames.JSON, "Content-Range", "bytes */" + version.sizeBytes()),
-            AdminJson.error(ErrorCode.INVALID_RANGE, message).bytes()));
+            ErrorJson.error(ErrorCode.INVALID_RANGE, message).bytes()));
   }
 
   private void sendBytes(OpenObject object) {

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.sun.net.httpserver.HttpServer;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
-import dev.millrace.client.api.AdminJson;
 import dev.millrace.client.api.BearerToken;
+import dev.millrace.client.api.ErrorJson;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 final class MissingRouteTest {
   private static List<ObjectRef> lost(int status, ErrorCode code) throws IOException {
     var server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-    byte[] body = AdminJson.error(code, "any words").bytes();
+    byte[] body = ErrorJson.error(code, "any words").bytes();
     server.createContext(
         "/",
         exchange -> {

@@ -9,7 +9,7 @@ import dev.millrace.cli.command.Syntax;
 import dev.millrace.cli.show.ClusterJsonViews;
 import dev.millrace.cli.show.Printable;
 import dev.millrace.cli.show.Table;
-import dev.millrace.client.api.ClientJson;
+import dev.millrace.client.operation.RecordJson;
 import dev.millrace.model.cluster.ClientRight;
 import dev.millrace.model.cluster.IssuedKey;
 import java.util.List;
@@ -36,7 +36,7 @@ public final class ClientsCommand implements Command {
         List<String> rights = List.of(arguments.value("--rights").orElse("read").split(",", -1));
         IssuedKey key =
             session.cluster().issueClientKey(arguments.word(1), ClientRight.parseAll(rights));
-        session.line(new String(ClientJson.of(key).bytes(), UTF_8));
+        session.line(new String(RecordJson.bytes(key), UTF_8));
         session.hint("the key is shown only once: keep it in a file that others can't read");
       }
       case "revoke" -> {

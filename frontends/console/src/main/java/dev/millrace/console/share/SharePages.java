@@ -9,8 +9,8 @@ import dev.millrace.client.Access;
 import dev.millrace.client.LinkPlan;
 import dev.millrace.client.PublicLinks;
 import dev.millrace.client.PublicLinks.OpenLink;
-import dev.millrace.client.api.AdminJson;
 import dev.millrace.client.api.ApiNames;
+import dev.millrace.client.api.ErrorJson;
 import dev.millrace.client.api.PlanJson;
 import dev.millrace.client.serve.ContentDisposition;
 import dev.millrace.client.serve.VersionResponse;
@@ -347,7 +347,7 @@ public final class SharePages {
     if (failure.code() == ErrorCode.UNAUTHENTICATED) {
       headers.put("WWW-Authenticate", "Basic realm=\"share link\", charset=\"UTF-8\"");
     }
-    byte[] body = AdminJson.error(failure.code(), String.valueOf(failure.getMessage())).bytes();
+    byte[] body = ErrorJson.error(failure.code(), String.valueOf(failure.getMessage())).bytes();
     exchange.respond(new Response(ErrorStatus.of(failure.code()), headers, body));
   }
 }

@@ -1,19 +1,20 @@
 package dev.millrace.gateway.schema;
 
-import dev.millrace.model.cluster.ClientRight;
+import dev.millrace.model.DiskInfo;
+import dev.millrace.model.cluster.ClientUsage;
 import dev.millrace.model.cluster.Liveness;
 import dev.millrace.model.cluster.MonitorStatus;
+import dev.millrace.model.cluster.Problem;
 import dev.millrace.model.cluster.ProcessTable;
 import dev.millrace.model.cluster.Role;
 import dev.millrace.model.cluster.Standing;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 
-/// Describes the JSON of a cluster's status, join tokens and client keys for the OpenAPI document.
-/// These records are never instantiated: `JsonSchemas` derives a schema from each, in which every
-/// component is a JSON field. The fields are explained in the model classes that the JSON is
-/// written from, such as `Member` and `NodeStatus` for a node.
+/// Describes the JSON of a cluster's status and monitors for the OpenAPI document. These records
+/// are never instantiated: `JsonSchemas` derives a schema from each, in which every component is a
+/// JSON field. The fields are explained in the model classes that the JSON is written from, such as
+/// `Member` and `NodeStatus` for a node.
 public final class ClusterSchemas {
   public record Status(
       List<Node> nodes, List<Master> masters, Redundancy redundancy, List<Problem> problems) {}
@@ -39,7 +40,7 @@ public final class ClusterSchemas {
       long roundTripNanos,
       int busy,
       boolean badLine,
-      List<AdminSchemas.Disk> disks,
+      List<DiskInfo> disks,
       int slots,
       long volumes,
       long chunks,
@@ -47,11 +48,6 @@ public final class ClusterSchemas {
       long damagedChunks,
       ClientUsage clients,
       Equipment equipment) {}
-
-  record ClientUsage(List<ForeignWorker> workers, long refusals) {}
-
-  /// An external worker program that is connected through a gateway.
-  record ForeignWorker(String id, String program, int version, boolean busy) {}
 
   record Equipment(
       int cores, long memoryBytes, Map<String, String> programs, List<SandboxProperty> sandbox) {}
@@ -74,17 +70,7 @@ public final class ClusterSchemas {
 
   record Repairing(int active, int volumes, long bytes, long etaMillis) {}
 
-  record Problem(String what, String remedy, boolean reminder) {}
-
   public record NewPolicy(String policy, boolean fullWrites) {}
-
-  public record Balancers(
-      Optional<Balancer> primary,
-      Optional<Balancer> auxiliary,
-      long refusedCommands,
-      long refusedReports) {}
-
-  record Balancer(String node, long pid, long epoch, long sinceMillis) {}
 
   public record Monitors(List<Monitor> monitors) {}
 
@@ -97,28 +83,6 @@ public final class ClusterSchemas {
 
   record MonitoredNode(
       String home, ProcessTable.State state, long pid, int restarts, String note) {}
-
-  public record Upgraded(int format) {}
-
-  public record Tokens(List<Token> tokens) {}
-
-  record Token(String id, List<Role> roles, int usesLeft, long expiresMillis) {}
-
-  public record NewToken(List<Role> roles, int uses, long lifeMillis) {}
-
-  public record IssuedToken(String token) {}
-
-  public record ClientKeys(List<ClientKey> clients) {}
-
-  record ClientKey(String id, String name, List<ClientRight> rights, String publicKey) {}
-
-  public record NewClientKey(String name, List<ClientRight> rights) {}
-
-  public record KeyFile(String id, String publicKey, String secretKey, List<Gateway> gateways) {}
-
-  record Gateway(String address, String publicKey) {}
-
-  public record NewMasters(List<String> nodes) {}
 
   private ClusterSchemas() {}
 }

@@ -2,6 +2,7 @@ package dev.millrace.gateway.schema;
 
 import dev.millrace.model.BucketSettings.Versioning;
 import dev.millrace.model.FileAttributes;
+import dev.millrace.model.ObjectRef;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -108,10 +109,8 @@ public final class FileSchemas {
   /// @param last whether this is the last page. Present only if the request asked for a page
   public record Versions(List<Either<Version, DeleteMarker>> versions, Optional<Boolean> last) {}
 
-  record Reference(String bucket, String key, Optional<String> version) {}
-
   /// A request to copy the version `source` to `bucket` and `key`.
-  public record Copy(Reference source, String bucket, String key, Optional<Attributes> file) {}
+  public record Copy(ObjectRef source, String bucket, String key, Optional<Attributes> file) {}
 
   /// One line of the progress that a node reports while it directly reads or writes a client's
   /// local file. Exactly one field is set.

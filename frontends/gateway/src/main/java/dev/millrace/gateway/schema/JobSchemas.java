@@ -4,13 +4,18 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.millrace.base.ErrorInfo;
 import dev.millrace.base.SandboxLevel;
 import dev.millrace.client.Jobs.JobRequest.Reuse;
-import dev.millrace.gateway.schema.FileSchemas.Reference;
 import dev.millrace.model.FailureKind;
+import dev.millrace.model.JobOwner;
 import dev.millrace.model.JobState;
+import dev.millrace.model.NodeWork;
+import dev.millrace.model.ObjectRef;
 import dev.millrace.model.Overwrite;
 import dev.millrace.model.Priority;
 import dev.millrace.model.Program;
+import dev.millrace.model.StepResult;
 import dev.millrace.model.VolunteerUse;
+import dev.millrace.model.task.ResourceUsage;
+import dev.millrace.model.task.Resources;
 import dev.millrace.model.task.TaskAttempt;
 import java.util.List;
 import java.util.Map;
@@ -29,7 +34,7 @@ public final class JobSchemas {
   /// @param prune whether to delete earlier outputs whose input files no longer exist
   public record NewJob(
       Either<Instruction, Either<Command, NewStep>> program,
-      Optional<List<Reference>> inputs,
+      Optional<List<ObjectRef>> inputs,
       Optional<List<String>> labels,
       Optional<List<Map<String, String>>> rows,
       Optional<List<Prefix>> prefixes,
@@ -38,7 +43,7 @@ public final class JobSchemas {
       Optional<NewOptions> options,
       Optional<Reuse> reuse,
       Optional<Boolean> prune,
-      Optional<Owner> owner,
+      Optional<JobOwner> owner,
       @JsonProperty("needsRelease0.2") Optional<Boolean> needsRelease,
       @JsonProperty("needsRelease0.3") Optional<Boolean> needsRelease03,
       @JsonProperty("needsRelease0.4") Optional<Boolean> needsRelease04,
@@ -83,12 +88,12 @@ public final class JobSchemas {
       Optional<List<WithFiles>> with,
       Optional<List<String>> companions,
       Optional<Map<String, String>> environment,
-      Optional<Reference> environmentArchive,
+      Optional<ObjectRef> environmentArchive,
       Optional<Boolean> rows,
       Optional<List<Integer>> okStatuses,
       Optional<Step> step) {}
 
-  record NewStep(Step step, Optional<Reference> environmentArchive) {}
+  record NewStep(Step step, Optional<ObjectRef> environmentArchive) {}
 
   record Step(
       Optional<String> name,
@@ -97,19 +102,17 @@ public final class JobSchemas {
       Optional<List<String>> arguments,
       Optional<Map<String, String>> variables,
       Optional<String> workingDirectory,
-      Optional<Reference> stdin,
+      Optional<ObjectRef> stdin,
       Optional<List<Bind>> binds,
       Optional<List<String>> temporaryDirectories,
       Optional<Integer> leaseSeconds,
       Optional<List<StepEnvironment>> environments) {}
 
   /// A stored environment that is mounted read-only at `path` in a step's container.
-  record StepEnvironment(String path, Reference archive) {}
+  record StepEnvironment(String path, ObjectRef archive) {}
 
   /// A stored file or folder that is mounted at `path` in a step's container.
   record Bind(String path, String bucket, String key, Optional<Boolean> writable) {}
-
-  record StepResult(int exitStatus, long stdoutBytes, long stderrBytes, List<String> changed) {}
 
   /// Describes how input is split into pieces. It has `unit`, `format` or both.
   record Cut(
@@ -122,9 +125,9 @@ public final class JobSchemas {
       Optional<String> recordEnd,
       Optional<Integer> recordLines) {}
 
-  record Shipped(String name, Reference content) {}
+  record Shipped(String name, ObjectRef content) {}
 
-  record WithFiles(String bucket, String path, Optional<List<Reference>> versions) {}
+  record WithFiles(String bucket, String path, Optional<List<ObjectRef>> versions) {}
 
   /// The input files under a key prefix.
   ///
@@ -171,8 +174,6 @@ public final class JobSchemas {
       Optional<Long> outputBytes,
       Optional<Long> timeMillis) {}
 
-  record Owner(String id, String name) {}
-
   /// A job and its progress. The counts of input bytes and pieces refer to the running `stage`.
   ///
   /// @param revision increases with every change
@@ -201,12 +202,9 @@ public final class JobSchemas {
   /// @param last whether this is the last page
   public record JobList(List<Progress> jobs, Optional<Boolean> last) {}
 
-  public record JobCounts(
-      long accepted, long running, long succeeded, long failed, long cancelled) {}
-
   record Job(
       String id,
-      Optional<Owner> owner,
+      Optional<JobOwner> owner,
       JobState state,
       Either<Instruction, Command> program,
       String outputBucket,
@@ -256,22 +254,11 @@ public final class JobSchemas {
   record Spread(
       List<NodeWork> nodes, int slots, Optional<String> waiting, Optional<String> restriction) {}
 
-  record NodeWork(
-      String node,
-      int attempts,
-      int running,
-      int finished,
-      long inputBytes,
-      long localBytes,
-      long busyMillis) {}
-
   public record Attempts(
       List<Attempt> attempts,
       List<NodeWork> nodes,
       Optional<Integer> next,
-      Optional<JobUsage> usage) {}
-
-  record JobUsage(long cpuMicros, long peakMemoryBytes) {}
+      Optional<ResourceUsage> usage) {}
 
   public record RunningTasks(List<RunningTask> tasks) {}
 
@@ -333,9 +320,7 @@ public final class JobSchemas {
   /// @param whole whether that job's entire result was reused, rather than only parts of it
   record Ancestor(String job, boolean whole) {}
 
-  public record Capacity(List<WorkerCapacity> workers) {}
-
-  record WorkerCapacity(long memoryBytes, int milliCores) {}
+  public record Capacity(List<Resources> workers) {}
 
   public record Instructions(List<InstructionInfo> instructions) {}
 

@@ -15,6 +15,7 @@ import com.github.victools.jsonschema.generator.SchemaGeneratorConfigBuilder;
 import com.github.victools.jsonschema.generator.SchemaVersion;
 import com.github.victools.jsonschema.generator.impl.module.EnumModule;
 import dev.millrace.client.Jobs;
+import dev.millrace.client.operation.Operation;
 import dev.millrace.client.operation.RecordJson;
 import dev.millrace.model.JobState;
 import dev.millrace.model.cluster.Liveness;
@@ -62,7 +63,9 @@ public final class JsonSchemas {
                         : value.name().toLowerCase(Locale.ROOT)));
     config
         .forFields()
-        .withRequiredCheck(field -> !isOptionalType.test(field.getDeclaredType().getErasedType()))
+        .withRequiredCheck(field ->
+            field.getDeclaringType().isInstanceOf(Operation.Exact.class)
+                || !isOptionalType.test(field.getDeclaredType().getErasedType()))
         .withPropertyNameOverrideResolver(JsonSchemas::declaredName);
     config.forTypesInGeneral().withCustomDefinitionProvider(JsonSchemas::definition);
     this.generator = new SchemaGenerator(config.build());
