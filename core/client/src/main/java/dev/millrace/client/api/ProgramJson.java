@@ -17,6 +17,7 @@ import dev.millrace.model.Priority;
 import dev.millrace.model.Program;
 import dev.millrace.model.Program.Cut;
 import dev.millrace.model.Program.Shipped;
+import dev.millrace.model.ProgramSetting;
 import dev.millrace.model.ProgramSettings;
 import dev.millrace.model.TaskFailure;
 import dev.millrace.model.TaskId;
@@ -52,26 +53,18 @@ final class ProgramJson {
   static JsonObject of(Program program) {
     JsonObject json = withoutSettings(program);
     ProgramSettings settings = program.settings();
-    if (settings.each()) {
-      json.with("each", true);
+    for (ProgramSetting<Boolean> flag : ProgramSetting.flags()) {
+      if (settings.has(flag)) {
+        json.with(flag.name(), true);
+      }
+    }
+    for (ProgramSetting<String> text : ProgramSetting.texts()) {
+      if (settings.has(text)) {
+        json.with(text.name(), settings.get(text));
+      }
     }
     if (!settings.companions().isEmpty()) {
       json.withTexts("companions", settings.companions().texts());
-    }
-    if (settings.unpack()) {
-      json.with("unpack", true);
-    }
-    if (settings.keepHeader()) {
-      json.with("keepHeader", true);
-    }
-    if (!settings.headerPrefix().isEmpty()) {
-      json.with("headerPrefix", settings.headerPrefix());
-    }
-    if (settings.keepBraces()) {
-      json.with("keepBraces", true);
-    }
-    if (settings.asFile()) {
-      json.with("asFile", true);
     }
     if (!settings.with().isEmpty()) {
       json.withObjects("with", settings.with(), ProgramJson::of);
@@ -85,46 +78,31 @@ final class ProgramJson {
     settings
         .environmentArchive()
         .ifPresent(archive -> json.with("environmentArchive", VersionJson.ref(archive)));
-    if (settings.byKey()) {
-      json.with("byKey", true);
-    }
-    if (!settings.keySeparator().isEmpty()) {
-      json.with("keySeparator", settings.keySeparator());
-    }
-    if (!settings.outputExtension().isEmpty()) {
-      json.with("outputExtension", settings.outputExtension());
-    }
-    if (!settings.callGroup().isEmpty()) {
-      json.with("callGroup", settings.callGroup());
-    }
     settings.step().ifPresent(step -> json.with("step", StepJson.of(step)));
-    if (settings.rows()) {
-      json.with("rows", true);
-    }
     return json;
   }
 
   private static ProgramSettings settings(JsonObject json) {
-    return ProgramSettings.NONE
-        .withEach(json.has("each") && json.flag("each"))
+    ProgramSettings settings = ProgramSettings.NONE;
+    for (ProgramSetting<Boolean> flag : ProgramSetting.flags()) {
+      if (json.has(flag.name())) {
+        settings = settings.with(flag, json.flag(flag.name()));
+      }
+    }
+    for (ProgramSetting<String> text : ProgramSetting.texts()) {
+      if (json.has(text.name())) {
+        settings = settings.with(text, json.text(text.name()));
+      }
+    }
+    return settings
         .withCompanions(
             CompanionRule.parse(json.has("companions") ? json.texts("companions") : List.of()))
         .withEnvironmentArchive(
             json.has("environmentArchive")
                 ? Optional.of(VersionJson.ref(json.object("environmentArchive")))
                 : Optional.empty())
-        .withByKey(json.has("byKey") && json.flag("byKey"))
-        .withKeySeparator(json.optionalText("keySeparator").orElse(""))
-        .withOutputExtension(json.optionalText("outputExtension").orElse(""))
-        .withCallGroup(json.optionalText("callGroup").orElse(""))
         .withStep(
             json.has("step") ? Optional.of(StepJson.step(json.object("step"))) : Optional.empty())
-        .withRows(json.has("rows") && json.flag("rows"))
-        .withUnpack(json.has("unpack") && json.flag("unpack"))
-        .withKeepHeader(json.has("keepHeader") && json.flag("keepHeader"))
-        .withHeaderPrefix(json.optionalText("headerPrefix").orElse(""))
-        .withKeepBraces(json.has("keepBraces") && json.flag("keepBraces"))
-        .withAsFile(json.has("asFile") && json.flag("asFile"))
         .withFiles(json.has("with") ? json.objects("with", ProgramJson::withFiles) : List.of())
         .withEnvironment(json.has("environment") ? json.textMap("environment") : Map.of())
         .withOkStatuses(json.has("okStatuses") ? json.integers("okStatuses") : List.of());

@@ -62,7 +62,8 @@ public final class JobSchemas {
       Optional<Boolean> each,
       Optional<Boolean> unpack) {}
 
-  /// A shell command. `Program` and `ProgramSettings` in the model describe all of its fields.
+  /// A shell command. [JsonSchemas] adds a field for each flag and text that `ProgramSetting`
+  /// declares.
   ///
   /// @param reduce a second command, which reads the first command's output
   /// @param files whether the result consists of files rather than the standard output
@@ -73,23 +74,12 @@ public final class JobSchemas {
       String command,
       Optional<Cut> cut,
       Optional<String> reduce,
-      Optional<Boolean> byKey,
-      Optional<String> keySeparator,
-      Optional<String> outputExtension,
-      Optional<String> callGroup,
       Optional<Boolean> files,
       Optional<List<Shipped>> shipped,
-      Optional<Boolean> each,
-      Optional<Boolean> unpack,
-      Optional<Boolean> keepHeader,
-      Optional<String> headerPrefix,
-      Optional<Boolean> keepBraces,
-      Optional<Boolean> asFile,
       Optional<List<WithFiles>> with,
       Optional<List<String>> companions,
       Optional<Map<String, String>> environment,
       Optional<ObjectRef> environmentArchive,
-      Optional<Boolean> rows,
       Optional<List<Integer>> okStatuses,
       Optional<Step> step) {}
 

@@ -18,6 +18,7 @@ import dev.millrace.client.Jobs;
 import dev.millrace.client.operation.Operation;
 import dev.millrace.client.operation.RecordJson;
 import dev.millrace.model.JobState;
+import dev.millrace.model.ProgramSetting;
 import dev.millrace.model.cluster.Liveness;
 import dev.millrace.model.cluster.Standing;
 import dev.millrace.model.task.TaskAttempt;
@@ -67,7 +68,10 @@ public final class JsonSchemas {
             field.getDeclaringType().isInstanceOf(Operation.Exact.class)
                 || !isOptionalType.test(field.getDeclaredType().getErasedType()))
         .withPropertyNameOverrideResolver(JsonSchemas::declaredName);
-    config.forTypesInGeneral().withCustomDefinitionProvider(JsonSchemas::definition);
+    config
+        .forTypesInGeneral()
+        .withCustomDefinitionProvider(JsonSchemas::definition)
+        .withTypeAttributeOverride((schema, scope, _) -> addSettings(schema, scope.getType()));
     this.generator = new SchemaGenerator(config.build());
   }
 
@@ -86,6 +90,17 @@ public final class JsonSchemas {
   /// Returns a new, self-contained schema for a type.
   public ObjectNode of(Class<?> type) {
     return generator.generateSchema(type);
+  }
+
+  private static void addSettings(ObjectNode schema, ResolvedType type) {
+    if (type.getErasedType() == JobSchemas.Command.class) {
+      ProgramSetting.flags().forEach(flag -> addOptional(schema, flag.name(), "boolean"));
+      ProgramSetting.texts().forEach(text -> addOptional(schema, text.name(), "string"));
+    }
+  }
+
+  private static void addOptional(ObjectNode schema, String name, String type) {
+    schema.withObjectProperty("properties").putObject(name).putArray("type").add(type).add("null");
   }
 
   private static @Nullable String declaredName(FieldScope field) {
