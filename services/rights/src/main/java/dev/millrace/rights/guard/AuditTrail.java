@@ -6,13 +6,16 @@ import dev.millrace.client.access.Right;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.ByteRange;
 import dev.millrace.model.ObjectInfo;
+import dev.millrace.model.ObjectRef;
 import dev.millrace.model.ReadStats;
+import dev.millrace.model.catalog.FeedEntry;
 import dev.millrace.model.catalog.FeedOrigin;
 import dev.millrace.records.audit.Audit;
 import dev.millrace.rights.quotas.StoredQuotas;
 import dev.millrace.wire.catalog.AuditEvent;
 import java.io.OutputStream;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /// Writes audit log entries for one caller's actions. Recording the creation of a bucket also
 /// charges that bucket to the quota of the caller's account.
@@ -45,12 +48,27 @@ record AuditTrail(Caller caller, Audit audit, StoredQuotas quotas) {
     audit.record(caller, event);
   }
 
-  /// Records an upload. Uploads made with the data directory's own administrator token are omitted,
-  /// because they disclose nothing to anyone, and a large upload would flood the log.
-  void recordUpload(ObjectInfo version) {
+  /// Stores a version on the caller's behalf, and records the upload. Uploads made with the data
+  /// directory's own administrator token are omitted, because they disclose nothing to anyone, and
+  /// a large upload would flood the log.
+  ObjectInfo upload(Supplier<ObjectInfo> store) {
+    ObjectInfo version = origin().call(store);
     if (!caller.home()) {
       recordAction("put", version.ref());
     }
+    return version;
+  }
+
+  /// Stores a version with the content of `source` on the caller's behalf, and records the copy.
+  ObjectInfo copy(ObjectRef source, Supplier<ObjectInfo> store) {
+    ObjectInfo copy = asCopy(store);
+    recordAction(AuditEvent.copy(source, copy.ref()));
+    return copy;
+  }
+
+  /// Makes a change whose new versions the change feed lists as the caller's copies.
+  <T> T asCopy(Supplier<T> change) {
+    return origin().as(FeedEntry.Type.COPIED).call(change);
   }
 
   /// Records a read that the caller repeats every second or so. It is logged at most once an hour.

@@ -17,7 +17,6 @@ import dev.millrace.model.ObjectRef;
 import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.VersionId;
 import dev.millrace.model.VersionInfo;
-import dev.millrace.model.catalog.FeedEntry;
 import dev.millrace.model.catalog.MoveRecord;
 import dev.millrace.model.catalog.Page;
 import dev.millrace.wire.catalog.AuditEvent;
@@ -32,8 +31,7 @@ import java.util.function.Function;
 /// permissions. Thread-safe.
 ///
 /// File changes also appear in the bucket's *change feed*, a list of changes that clients can
-/// follow. Running a change inside `trail.origin()` tells the feed who made it, and `as(COPIED)`
-/// lists the new version there as a copy.
+/// follow. The [AuditTrail] tells the feed who made a change, and whether it is a copy.
 final class AuditedFiles implements Files {
   /// A large folder's entries are written in portions, because the log's buffer is bounded.
   private static final int MOVES_PER_FLUSH = 5000;
@@ -73,9 +71,7 @@ final class AuditedFiles implements Files {
 
   @Override
   public ObjectInfo put(PutRequest request, InputStream body) {
-    ObjectInfo version = trail.origin().call(() -> files.put(request, body));
-    trail.recordUpload(version);
-    return version;
+    return trail.upload(() -> files.put(request, body));
   }
 
   @Override
@@ -142,17 +138,14 @@ final class AuditedFiles implements Files {
   @Override
   public ObjectInfo move(ObjectRef current, BucketName bucket, ObjectKey key) {
     // A move copies the current version and deletes the old key, so both steps are logged.
-    ObjectInfo copy =
-        trail.origin().as(FeedEntry.Type.COPIED).call(() -> files.move(current, bucket, key));
-    trail.recordAction(AuditEvent.copy(current, copy.ref()));
+    ObjectInfo copy = trail.copy(current, () -> files.move(current, bucket, key));
     trail.recordAction("delete", current);
     return copy;
   }
 
   @Override
   public List<VersionId> moveFolder(BucketName bucket, String from, String to) {
-    List<VersionId> copies =
-        trail.origin().as(FeedEntry.Type.COPIED).call(() -> files.moveFolder(bucket, from, to));
+    List<VersionId> copies = trail.asCopy(() -> files.moveFolder(bucket, from, to));
     int recorded = 0;
     // Each file gets the same two entries as in `move`.
     for (MoveRecord move : detailsLookup.movesInto(new KeyScope(bucket, to), Set.copyOf(copies))) {
@@ -172,16 +165,12 @@ final class AuditedFiles implements Files {
   @Override
   public ObjectInfo setAttributes(ObjectRef current, FileAttributes file) {
     // Changing attributes creates a new version with the same content, so it is logged as a copy.
-    ObjectInfo copy =
-        trail.origin().as(FeedEntry.Type.COPIED).call(() -> files.setAttributes(current, file));
-    trail.recordAction(AuditEvent.copy(current, copy.ref()));
-    return copy;
+    return trail.copy(current, () -> files.setAttributes(current, file));
   }
 
   @Override
   public ObjectInfo restore(ObjectRef earlier, VersionId current) {
-    ObjectInfo version =
-        trail.origin().as(FeedEntry.Type.COPIED).call(() -> files.restore(earlier, current));
+    ObjectInfo version = trail.asCopy(() -> files.restore(earlier, current));
     trail.recordAction(AuditEvent.restore(earlier, version.ref()));
     return version;
   }
@@ -189,9 +178,6 @@ final class AuditedFiles implements Files {
   @Override
   public ObjectInfo copy(
       ObjectRef source, BucketName bucket, ObjectKey key, Optional<FileAttributes> file) {
-    ObjectInfo copy =
-        trail.origin().as(FeedEntry.Type.COPIED).call(() -> files.copy(source, bucket, key, file));
-    trail.recordAction(AuditEvent.copy(source, copy.ref()));
-    return copy;
+    return trail.copy(source, () -> files.copy(source, bucket, key, file));
   }
 }

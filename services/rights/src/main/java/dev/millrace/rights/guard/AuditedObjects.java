@@ -16,22 +16,20 @@ import dev.millrace.model.ObjectRef;
 import dev.millrace.model.VersionId;
 import dev.millrace.model.VersionInfo;
 import dev.millrace.model.catalog.Amendment;
-import dev.millrace.model.catalog.FeedEntry;
-import dev.millrace.model.catalog.FeedOrigin;
 import dev.millrace.model.catalog.ObjectCondition;
 import dev.millrace.model.catalog.Page;
-import dev.millrace.wire.catalog.AuditEvent;
 import java.io.InputStream;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /// An `ObjectStore` decorator that records the S3 endpoint's changes and downloads in the audit
 /// log. Thread-safe.
 ///
 /// Separately, a bucket can have a *change feed*, which lists the files that were added or deleted.
-/// Such changes run inside `trail.origin().call(…)`, which tells the feed who made them.
+/// The [AuditTrail] tells the feed who made such a change.
 ///
 /// @param trail writes the audit log entries for the current caller
 /// @param detailsLookup looks up the facts about a file that an entry needs
@@ -59,21 +57,13 @@ record AuditedObjects(ObjectStore objects, AuditTrail trail, AuditDetailsLookup 
   @Override
   public ObjectInfo put(NewObject object, Body body, ObjectCondition condition) {
     // A body with a `source` is read from another version, so the feed reports it as a copy.
-    FeedOrigin origin =
-        body.source().isPresent() ? trail.origin().as(FeedEntry.Type.COPIED) : trail.origin();
-    return auditStored(origin.call(() -> objects.put(object, body, condition)));
-  }
-
-  private ObjectInfo auditStored(ObjectInfo version) {
-    trail.recordUpload(version);
-    return version;
+    Supplier<ObjectInfo> upload = () -> trail.upload(() -> objects.put(object, body, condition));
+    return body.source().isPresent() ? trail.asCopy(upload) : upload.get();
   }
 
   @Override
   public ObjectInfo copy(ObjectRef source, NewObject object, ObjectCondition condition) {
-    ObjectInfo copy = trail.origin().call(() -> objects.copy(source, object, condition));
-    trail.recordAction(AuditEvent.copy(source, copy.ref()));
-    return copy;
+    return trail.copy(source, () -> objects.copy(source, object, condition));
   }
 
   @Override
@@ -134,12 +124,12 @@ record AuditedObjects(ObjectStore objects, AuditTrail trail, AuditDetailsLookup 
 
   @Override
   public MultipartUpload begin(NewObject object) {
-    return new AuditedUpload(objects.begin(object), this);
+    return new AuditedUpload(objects.begin(object), trail);
   }
 
   @Override
   public MultipartUpload upload(BucketName bucket, ObjectKey key, VersionId id) {
-    return new AuditedUpload(objects.upload(bucket, key, id), this);
+    return new AuditedUpload(objects.upload(bucket, key, id), trail);
   }
 
   @Override
@@ -149,7 +139,7 @@ record AuditedObjects(ObjectStore objects, AuditTrail trail, AuditDetailsLookup 
   }
 
   /// A multipart upload whose completion is audited. Individual parts and aborts are not.
-  private record AuditedUpload(MultipartUpload upload, AuditedObjects audited)
+  private record AuditedUpload(MultipartUpload upload, AuditTrail trail)
       implements MultipartUpload {
     @Override
     public VersionId id() {
@@ -174,8 +164,7 @@ record AuditedObjects(ObjectStore objects, AuditTrail trail, AuditDetailsLookup 
     @Override
     public ObjectInfo complete(
         List<Integer> numbers, Function<List<Part>, Whole> check, ObjectCondition condition) {
-      return audited.auditStored(
-          audited.trail.origin().call(() -> upload.complete(numbers, check, condition)));
+      return trail.upload(() -> upload.complete(numbers, check, condition));
     }
 
     @Override

@@ -61,10 +61,7 @@ final class AuditedPlans implements Plans {
 
   @Override
   public ObjectInfo commit(Id128 plan, String md5) {
-    // Committing inside `origin()` makes the bucket's change feed name the caller as the uploader.
-    ObjectInfo version = trail.origin().call(() -> plans.commit(plan, md5));
-    trail.recordUpload(version);
-    return version;
+    return trail.upload(() -> plans.commit(plan, md5));
   }
 
   @Override
