@@ -1,6 +1,5 @@
 package dev.millrace.mount;
 
-import static dev.millrace.mount.Errno.EILSEQ;
 import static dev.millrace.mount.Errno.EISDIR;
 import static dev.millrace.mount.Errno.ENAMETOOLONG;
 import static dev.millrace.mount.Errno.ENOENT;
@@ -37,8 +36,7 @@ import java.util.function.UnaryOperator;
 /// as a *marker*: an empty object whose key ends with `/`. Paths are relative to the mount point,
 /// so the root's path is the empty string.
 ///
-/// Thread-safe. It relies on libfuse running no other call on a path while that path, or one of its
-/// parents, is being renamed or removed. See decision 52.
+/// Thread-safe. It relies on the [PathLocks] that its caller holds. See decision 52.
 public final class BucketTree implements FileTree, AutoCloseable {
   /// The size of the cache for blocks of file contents. A single request to the store fills at most
   /// a quarter of it, so a larger cache allows larger requests, which are cheaper for the node.
@@ -252,7 +250,7 @@ public final class BucketTree implements FileTree, AutoCloseable {
     return !name.isEmpty()
         && !name.equals(".")
         && !name.equals("..")
-        && name.getBytes(UTF_8).length <= FuseAdapter.NAME_BYTES;
+        && name.getBytes(UTF_8).length <= TreePaths.NAME_BYTES;
   }
 
   @Override
@@ -303,7 +301,9 @@ public final class BucketTree implements FileTree, AutoCloseable {
 
   @Override
   public Handle openToWrite(String path, boolean truncate) {
-    store.requireWritable(path);
+    if (!TreePaths.isHidden(path)) {
+      store.requireWritable(path);
+    }
     return open(
         path,
         (file, wasOpen) -> new FileHandles.Writing(file, local, file.addWriter(truncate, wasOpen)));
@@ -401,10 +401,7 @@ public final class BucketTree implements FileTree, AutoCloseable {
 
   @Override
   public void makeLink(String path, String target) {
-    // The replacement character is a sign that the target wasn't valid UTF-8.
-    if (target.indexOf(StoredFolder.REPLACEMENT_CHARACTER) >= 0) {
-      throw EILSEQ.errnoException();
-    }
+
     byte[] bytes = target.getBytes(UTF_8);
     Instant now = Instant.ofEpochMilli(parts.clock().currentMillis());
     FileAttributes link =

@@ -10,7 +10,8 @@ import java.util.Map;
 
 /// The file system that a FUSE [Mount] exposes. Paths have no leading or trailing `/`, and the
 /// root's path is empty. Before each call, the kernel has already checked that the path's parent
-/// folders exist, and that a name to be created is unused.
+/// folders exist, and that a name to be created is unused. While a path is being renamed or
+/// removed, no other call runs on it or below it, not even one on a handle.
 ///
 /// Thread-safe. Every call returns within a deadline, and reports failures with an
 /// [Errno.ErrnoException] or a `MillraceException`. The default methods implement a read-only tree.
@@ -56,15 +57,6 @@ public interface FileTree {
   /// Emulates a hard link by creating a second file with the same contents and attributes.
   default void duplicate(String from, String to) {
     throw EROFS.errnoException();
-  }
-
-  /// Creates a folder, a named pipe or a socket. The default implementation supports only folders,
-  /// and ignores the mode.
-  default void make(String path, Entry.Kind kind, int mode) {
-    if (kind != Entry.Kind.FOLDER) {
-      throw Errno.EPERM.errnoException();
-    }
-    makeFolder(path);
   }
 
   default void makeFolder(String path) {
@@ -115,7 +107,7 @@ public interface FileTree {
     }
 
     /// Whether a write should wait briefly for an earlier part of the file, because the file is
-    /// cheaper to store if its parts arrive in order. Only an [InodeMount] asks.
+    /// cheaper to store if its parts arrive in order. Only a mount that caches writes asks.
     default boolean isEarly(long offset, int length) {
       return false;
     }
@@ -153,7 +145,7 @@ public interface FileTree {
     /// [Mount]. The program waits for the result.
     default void flush() {}
 
-    /// Makes the file durable. An [InodeMount] never calls this.
+    /// Makes the file durable. Only a writable [Mount] calls this.
     default void sync() {}
 
     /// Called after the last descriptor has been closed. Failures can't be reported to any program.

@@ -51,7 +51,7 @@ final class FuseMessages {
   static String fileName(ByteBuffer in) {
     int start = in.position();
     String name = text(in);
-    if (in.position() - start - 1 > FuseAdapter.NAME_BYTES) {
+    if (in.position() - start - 1 > TreePaths.NAME_BYTES) {
       throw Errno.ENAMETOOLONG.errnoException();
     }
     return name;
@@ -115,7 +115,7 @@ final class FuseMessages {
     long blocks = freeBytes / STATFS_BLOCK_BYTES;
     // The total, free and available blocks, and then the total and free inodes.
     out.putLong(blocks).putLong(blocks).putLong(blocks).putLong(0).putLong(0);
-    out.putInt(STATFS_BLOCK_BYTES).putInt(FuseAdapter.NAME_BYTES).putInt(STATFS_BLOCK_BYTES);
+    out.putInt(STATFS_BLOCK_BYTES).putInt(TreePaths.NAME_BYTES).putInt(STATFS_BLOCK_BYTES);
     out.put(new byte[STATFS_PADDING_BYTES]);
   }
 }

@@ -18,15 +18,15 @@ import org.jspecify.annotations.Nullable;
 
 /// Serves the requests of the FUSE kernel protocol from the trees of an [InodeMount]. Thread-safe.
 ///
-/// Each tree appears as one folder in the mount's root. The kernel refers to a file or folder by a
-/// 64-bit *node id*. Its upper 32 bits are the number of a tree, and its lower 32 bits are an inode
-/// in that tree. Tree number 0 stands for the mount's root folder. The node id of one of the
+/// The kernel refers to a file or folder by a 64-bit *node id*. Its upper 32 bits are the number of
+/// a tree, and its lower 32 bits are an inode in that tree. Tree number 0 stands for the mount's
+/// root, which is either a tree itself or holds the others. The node id of one of the
 /// [SharedInodes] belongs to no tree, so a request for it goes to the tree of the calling process.
 ///
 /// Locks, named pipes and sockets need no code, because the kernel implements them itself. A
 /// request that isn't implemented here gets ENOSYS, and the kernel then stops sending requests of
-/// that type. As a result, `fsync` and `close` only flush cached writes, and extended attributes
-/// are unsupported.
+/// that type. Extended attributes are therefore unsupported, and in most mounts, `fsync` and
+/// `close` only flush cached writes.
 ///
 /// A request is a header, followed by a structure that depends on the opcode, and then any file
 /// names. The numeric offsets and most constants in this class come from `linux/fuse.h`.
@@ -55,6 +55,8 @@ final class FuseProtocol {
   private static final int WRITE = 16;
   private static final int STATFS = 17;
   private static final int RELEASE = 18;
+  private static final int FSYNC = 20;
+  private static final int FLUSH = 25;
   private static final int INIT = 26;
   private static final int OPENDIR = 27;
   private static final int READDIR = 28;
@@ -65,6 +67,7 @@ final class FuseProtocol {
   private static final int BATCH_FORGET = 42;
   private static final int FALLOCATE = 43;
   private static final int RENAME2 = 45;
+  private static final int COPY_FILE_RANGE = 47;
 
   private static final int IN_HEADER_BYTES = 40;
   private static final int OUT_HEADER_BYTES = 16;
@@ -74,16 +77,18 @@ final class FuseProtocol {
   private static final int MAJOR_VERSION = 7;
   private static final int MINOR_VERSION = 31;
 
+  /// Before this version of the protocol (Linux 3.15), the response to INIT ends after `max_write`.
+  private static final int LONG_INIT = 23;
+
   /// From this version of the protocol (Linux 6.6) on, a direct write invalidates the page cache.
   private static final int COHERENT_DIRECT_WRITES = 39;
 
   /// The features that INIT enables if the kernel offers them: ASYNC_READ, ATOMIC_O_TRUNC,
-  /// BIG_WRITES, PARALLEL_DIROPS, MAX_PAGES and CACHE_SYMLINKS.
-  private static final int WANTED_FEATURES = 1 | 1 << 3 | 1 << 5 | 1 << 18 | 1 << 22 | 1 << 23;
+  /// BIG_WRITES, PARALLEL_DIROPS and MAX_PAGES.
+  private static final int WANTED_FEATURES = 1 | 1 << 3 | 1 << 5 | 1 << 18 | 1 << 22;
 
   private static final int WRITEBACK_CACHE = 1 << 16;
-
-  private static final short MAX_BACKGROUND = 32;
+  private static final int CACHE_SYMLINKS = 1 << 23;
 
   /// Beyond `max_background`, the kernel queues the requests of all trees behind each other. With a
   /// high limit, one file's slow flush waits in [WriteQueues] instead.
@@ -105,20 +110,17 @@ final class FuseProtocol {
   private static final int O_WRONLY = 1;
   private static final int O_EXCL = 0200;
   private static final int O_TRUNC = 01000;
+  private static final int O_APPEND = 02000;
   private static final int FMODE_EXEC = 040;
   private static final int RENAME_NOREPLACE = 1;
 
   /// The permission bits and the sticky bit. Set-user-id and set-group-id bits are dropped.
   private static final int MODE_BITS = 01777;
 
-  /// How long the kernel may cache names and attributes. A tree changes only through the kernel, so
-  /// that cache never becomes stale.
-  private static final long CACHE_SECONDS = 86_400;
-
   private static final Entry MOUNT_ROOT = new Entry(Entry.Kind.FOLDER, 0, Instant.EPOCH, 0555, 1);
 
   private final Owner owner;
-  private final boolean cachesWrites;
+  private final MountOptions options;
   private final SlowRequests slowRequests;
   private final Consumer<Throwable> onBug;
   private final MountedTrees trees;
@@ -136,11 +138,11 @@ final class FuseProtocol {
   FuseProtocol(
       MountedTrees trees,
       Owner owner,
-      boolean cachesWrites,
+      MountOptions options,
       Consumer<Throwable> onBug,
       SlowRequests slowRequests) {
     this.trees = trees;
-    this.cachesWrites = cachesWrites;
+    this.options = options;
     this.shared = trees.shared();
     this.slowRequests = slowRequests;
     this.owner = owner;
@@ -153,7 +155,7 @@ final class FuseProtocol {
 
   /// Whether a request is a write that belongs in the [WriteQueues].
   boolean isQueued(ByteBuffer request) {
-    return cachesWrites && request.getInt(4) == WRITE;
+    return options.cachesWrites() && request.getInt(4) == WRITE;
   }
 
   /// Describes a WRITE request, which `run` performs.
@@ -207,6 +209,9 @@ final class FuseProtocol {
       case WRITE -> "write";
       case STATFS -> "statfs";
       case RELEASE -> "release";
+      case FSYNC -> "fsync";
+      case FLUSH -> "flush";
+      case COPY_FILE_RANGE -> "copy_file_range";
       case OPENDIR -> "opendir";
       case READDIR -> "readdir";
       case ACCESS -> "access";
@@ -229,7 +234,9 @@ final class FuseProtocol {
   }
 
   private static long serialNumber(int tree, Node node) {
-    return node.key().map(SharingKey::serialNumber).orElse(nodeId(tree, node.number()));
+    return node.key()
+        .map(SharingKey::serialNumber)
+        .orElse(node.serialNumber().orElse(nodeId(tree, node.number())));
   }
 
   /// Describes a tree's file or folder, which the kernel knows as `nodeId`.
@@ -237,7 +244,7 @@ final class FuseProtocol {
     if (isShared(nodeId) && shared.owner(nodeId).filter(it -> it.tree() == tree).isEmpty()) {
       return describeShared(nodeId);
     }
-    return new Description(nodeId, serialNumber(tree, node), node.entry(), CACHE_SECONDS);
+    return new Description(nodeId, serialNumber(tree, node), node.entry(), options.cacheSeconds());
   }
 
   /// Describes a shared inode that hasn't been taken over. If that can still happen, the kernel
@@ -245,11 +252,11 @@ final class FuseProtocol {
   private Description describeShared(long nodeId) {
     SharingKey key = shared.key(nodeId);
     return new Description(
-        nodeId, key.serialNumber(), key.entry(), key.readOnly() ? CACHE_SECONDS : 0);
+        nodeId, key.serialNumber(), key.entry(), key.readOnly() ? options.cacheSeconds() : 0);
   }
 
-  private static Description describeMountRoot(long nodeId) {
-    return new Description(nodeId, nodeId, MOUNT_ROOT, CACHE_SECONDS);
+  private Description describeMountRoot(long nodeId) {
+    return new Description(nodeId, nodeId, MOUNT_ROOT, options.cacheSeconds());
   }
 
   /// One request. The response overwrites it, so all arguments must be read first.
@@ -277,7 +284,10 @@ final class FuseProtocol {
         case BATCH_FORGET -> forgetMany();
         case GETATTR -> attributes();
         case SETATTR -> setAttributes();
-        case ACCESS -> access(in.getInt());
+        case ACCESS -> {
+          supportIf(options.isPrivate());
+          access(in.getInt());
+        }
         case STATFS -> FuseMessages.statfsOut(out, freeBytes());
         case READLINK -> out.put(tree().readLink(inode()));
         case SYMLINK ->
@@ -287,7 +297,8 @@ final class FuseProtocol {
             replyWithEntry(make(Entry.Kind.FOLDER, /* mode= */ intAt(0), /* nameOffset= */ 8));
         case CREATE -> create();
         case LINK -> link(in.getLong());
-        case UNLINK, RMDIR -> tree().remove(inode(), fileName(in));
+        case UNLINK -> tree().remove(inode(), fileName(in));
+        case RMDIR -> tree().removeFolder(inode(), fileName(in));
         case RENAME -> rename(/* flags= */ 0, /* nameOffset= */ 8);
         case RENAME2 -> rename(/* flags= */ intAt(8), /* nameOffset= */ 16);
         case OPEN -> open(in.getInt());
@@ -300,11 +311,21 @@ final class FuseProtocol {
                 /* offset= */ longAt(8),
                 /* length= */ longAt(16),
                 this::freeBytes);
+        case FLUSH -> publishedFile().flush();
+        case FSYNC -> publishedFile().sync();
+        case COPY_FILE_RANGE -> copyRange();
         case RELEASE -> trees.close(longAt(0));
         case OPENDIR -> openFolder();
         case READDIR -> list();
         case RELEASEDIR -> listings.remove(longAt(0));
         default -> throw Errno.ENOSYS.errnoException();
+      }
+    }
+
+    /// Tells the kernel to stop sending a type of request that this mount has no use for.
+    private static void supportIf(boolean needed) {
+      if (!needed) {
+        throw Errno.ENOSYS.errnoException();
       }
     }
 
@@ -324,8 +345,9 @@ final class FuseProtocol {
           : trees.find(treeNumber(nodeId)).map(tree -> tree.describe((int) nodeId)).orElse("");
     }
 
+    /// Whether the request is for a root that only holds other trees.
     private boolean inMountRoot() {
-      return treeNumber(nodeId) == 0;
+      return treeNumber(nodeId) == 0 && trees.find(0).isEmpty();
     }
 
     private Location target() {
@@ -352,7 +374,7 @@ final class FuseProtocol {
 
     private long freeBytes() {
       int tree = isShared(nodeId) ? trees.treeOf(thread).orElse(0) : treeNumber(nodeId);
-      return tree == 0 ? 0 : trees.get(tree).freeBytes();
+      return tree == 0 && trees.find(0).isEmpty() ? 0 : trees.get(tree).freeBytes();
     }
 
     /// Returns the inode of a second node id in the request, which must be in the same tree.
@@ -368,15 +390,32 @@ final class FuseProtocol {
       return trees.file(longAt(0));
     }
 
+    private Handle publishedFile() {
+      supportIf(options.publishesWrites());
+      return file();
+    }
+
     private void init() {
+      int minorVersion = intAt(4);
       int readAheadBytes = intAt(8);
-      int features = intAt(12) & (WANTED_FEATURES | (cachesWrites ? WRITEBACK_CACHE : 0));
+      int wanted =
+          WANTED_FEATURES
+              | (options.isPrivate() ? CACHE_SYMLINKS : 0)
+              | (options.cachesWrites() ? WRITEBACK_CACHE : 0);
+      int features = intAt(12) & wanted;
       // With the write-back cache, a direct write wouldn't advance the file's modification time.
-      directWrites = intAt(4) >= COHERENT_DIRECT_WRITES && !cachesWrites;
-      short background = cachesWrites ? MAX_BACKGROUND_WITH_CACHE : MAX_BACKGROUND;
+      directWrites =
+          minorVersion >= COHERENT_DIRECT_WRITES && options.cache() == MountOptions.Cache.ALL;
+      // Background requests, such as read-ahead, may occupy at most half of the threads.
+      short background =
+          options.cachesWrites() ? MAX_BACKGROUND_WITH_CACHE : (short) (options.maxThreads() / 2);
       out.putInt(MAJOR_VERSION).putInt(MINOR_VERSION).putInt(readAheadBytes).putInt(features);
-      // max_background, congestion_threshold, max_write, and a time granularity of 1 nanosecond.
-      out.putShort(background).putShort(background).putInt(MAX_WRITE_BYTES).putInt(1);
+      // max_background, congestion_threshold and max_write.
+      out.putShort(background).putShort(background).putInt(MAX_WRITE_BYTES);
+      if (minorVersion < LONG_INIT) {
+        return;
+      }
+      out.putInt(1); // The granularity of times is 1 nanosecond.
       // max_pages. The kernel counts in its own pages, which may be larger than 4 KiB.
       out.putShort((short) (MAX_WRITE_BYTES / FuseDevice.pageBytes()));
       out.put(new byte[INIT_OUT_UNUSED_BYTES]);
@@ -442,8 +481,8 @@ final class FuseProtocol {
       FuseMessages.attrOut(out, description, owner);
     }
 
-    /// Handles SETATTR. The numeric offsets are those of `struct fuse_setattr_in`: size at 16,
-    /// mtime at 40 with its nanoseconds at 60, mode at 68, uid at 76 and gid at 80.
+    /// Handles SETATTR. The numeric offsets are those of `struct fuse_setattr_in`: the handle at 8,
+    /// size at 16, mtime at 40 with its nanoseconds at 60, mode at 68, uid at 76 and gid at 80.
     private void setAttributes() {
       int validFields = intAt(0);
       if (isShared(nodeId) && keepsSharedTime(validFields)) {
@@ -463,7 +502,11 @@ final class FuseProtocol {
         if ((validFields & FATTR_FH) == 0) {
           tree.requireAccess(inode(), InodeTree.WRITE);
         }
-        tree.resize(inode(), longAt(16));
+        if ((validFields & FATTR_FH) != 0 && options.publishesWrites()) {
+          trees.file(longAt(8)).resize(longAt(16));
+        } else {
+          tree.resize(inode(), longAt(16));
+        }
       }
       if ((validFields & FATTR_MODE) != 0) {
         tree.setMode(inode(), intAt(68) & MODE_BITS);
@@ -518,15 +561,13 @@ final class FuseProtocol {
 
     private void create() {
       int flags = intAt(0);
-      Node node = make(Entry.Kind.FILE, /* mode= */ intAt(4), /* nameOffset= */ 16);
-      if ((flags & (O_TRUNC | O_EXCL)) == 0) {
-        tree().noteCreatedIfMissing(node.number());
-      }
-      int tree = treeNumber(nodeId);
-      var file = new Location(tree, node.number());
+      int mode = intAt(4) & MODE_BITS;
+      in.position(IN_HEADER_BYTES + 16);
+      InodeTree.Created file =
+          tree().createFile(inode(), fileName(in), mode, (flags & (O_TRUNC | O_EXCL)) == 0);
       long handle =
-          trees.open(nodeId(tree, file.inode()), file, /* writes= */ true, /* truncate= */ false);
-      replyWithEntry(node);
+          trees.addCreated(nodeId(treeNumber(nodeId), file.node().number()), file.handle());
+      replyWithEntry(file.node());
       opened(handle, flags);
     }
 
@@ -564,9 +605,11 @@ final class FuseProtocol {
     /// Writes the handle of an open file to the response. A file that is open only for writing
     /// can't be memory-mapped, so its writes can bypass the page cache.
     private void opened(long number, int flags) {
-      boolean direct = directWrites && (flags & O_ACCMODE) == O_WRONLY;
+      boolean direct =
+          (directWrites && (flags & O_ACCMODE) == O_WRONLY)
+              || trees.file(number).bypassesPageCache();
       // The kernel may keep its cached pages, unless the file has just been truncated.
-      int caching = (flags & O_TRUNC) == 0 ? FOPEN_KEEP_CACHE : 0;
+      int caching = options.cacheSeconds() > 0 && (flags & O_TRUNC) == 0 ? FOPEN_KEEP_CACHE : 0;
       out.putLong(number).putInt(caching | (direct ? FOPEN_DIRECT_IO : 0)).putInt(0);
     }
 
@@ -577,15 +620,30 @@ final class FuseProtocol {
       out.position(OUT_HEADER_BYTES + target.position());
     }
 
+    /// Handles WRITE, which has its own flags at 20, and those of the open file at 32.
     private void write() {
       int length = intAt(16);
       ByteBuffer source = in.slice(IN_HEADER_BYTES + WRITE_IN_BYTES, length);
       if ((intAt(20) & FUSE_WRITE_CACHE) != 0) {
         file().writeBack(source, longAt(8));
+      } else if (options.publishesWrites() && (intAt(32) & O_APPEND) != 0) {
+        file().append(source);
       } else {
         file().write(source, longAt(8));
       }
       out.putInt(length).putInt(0);
+    }
+
+    /// Handles COPY_FILE_RANGE, which has the source's handle and offset at 0 and 8, the target's
+    /// at 24 and 32, the length at 40 and flags at 48. After ENOTSUP, the kernel copies the bytes
+    /// itself.
+    private void copyRange() {
+      Handle source = publishedFile();
+      if (longAt(8) != longAt(32) || longAt(48) != 0) {
+        throw Errno.ENOTSUP.errnoException();
+      }
+      long length = Math.min(longAt(40), Integer.MAX_VALUE);
+      out.putInt((int) trees.file(longAt(24)).copyFrom(source, longAt(32), length)).putInt(0);
     }
 
     private void openFolder() {
@@ -601,7 +659,7 @@ final class FuseProtocol {
       out.limit(OUT_HEADER_BYTES + intAt(16));
       List<Map.Entry<String, Node>> names = listings.get(handle);
       if (names == null || offset == 0) {
-        names = inMountRoot() ? List.of() : List.copyOf(tree().list(inode()).entrySet());
+        names = inMountRoot() ? List.of() : tree().list(inode());
         listings.put(handle, names);
       }
       for (int i = Math.clamp(offset, 0, names.size()); i < names.size(); i++) {

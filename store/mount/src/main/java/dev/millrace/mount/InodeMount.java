@@ -3,12 +3,16 @@ package dev.millrace.mount;
 import dev.millrace.base.Clock;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.NativeCall;
-import dev.millrace.base.ProcessUser;
+import dev.millrace.base.Waits;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.mount.RequestBuffers.Buffer;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -17,20 +21,25 @@ import java.util.function.Supplier;
 /// A FUSE mount that exposes any number of [InodeTree]s, each as one folder. Its root lists
 /// nothing, so a sandbox that is given one folder can't discover the others. Thread-safe.
 ///
-/// Unlike [Mount], which uses libfuse, it implements the kernel's protocol itself, so that the
-/// kernel can cache names and attributes. See decision 256.
+/// It reads the kernel's requests from `/dev/fuse` itself. See decision 256. A [Mount] uses it to
+/// serve a single tree as the root.
 ///
 /// This process must not access its own mount. If it were killed during such an access, the
 /// accessing thread would wait forever for the dead FUSE threads.
 public final class InodeMount implements AutoCloseable {
-  /// The number of threads is limited because each has a buffer of a little over 1 MiB outside the
-  /// heap.
-  private static final int MAX_THREADS = 64;
 
   private static final int MAX_IDLE_THREADS = 8;
 
+  /// How long to wait until INIT has been answered, which would undo [MountPoint#widenReadAhead].
+  private static final Duration START_WAIT = Duration.ofSeconds(10);
+
   private final MountPoint point;
+  private final MountOptions options;
   private final FuseDevice device;
+
+  /// Tells this mount from a later one on the same folder.
+  private final Optional<String> deviceNumber;
+
   private final MountedTrees trees;
   private final FuseProtocol protocol;
 
@@ -42,14 +51,22 @@ public final class InodeMount implements AutoCloseable {
   private final AtomicInteger threads = new AtomicInteger();
   private final AtomicInteger idleThreads = new AtomicInteger();
 
+  /// Opens when the kernel's first request, INIT, has been answered.
+  private final CountDownLatch started = new CountDownLatch(1);
+
+  private final CountDownLatch ended = new CountDownLatch(1);
+
   private InodeMount(
       MountPoint point,
+      MountOptions options,
       FuseDevice device,
       MountedTrees trees,
       FuseProtocol protocol,
       Process guard) {
     this.trees = trees;
     this.point = point;
+    this.options = options;
+    this.deviceNumber = point.device();
     this.device = device;
     this.protocol = protocol;
     this.guard = guard;
@@ -57,38 +74,45 @@ public final class InodeMount implements AutoCloseable {
 
   /// Mounts the file system, creating the folder if it is missing.
   ///
-  /// When the node runs as root, programs run as another user, so the mount is open to all users
-  /// (`allow_other`). Its parent folder must then keep out those who shouldn't have access.
-  ///
   /// @param owner supplies the owner of all files; called only if FUSE is available
-  /// @param cachesWrites whether the kernel collects writes in its page cache, and sends them later
   /// @param onBug receives unexpected exceptions from the trees, on any thread
   /// @throws MillraceException UNSUPPORTED if FUSE does not work here; PRECONDITION_FAILED or
   ///   IO_ERROR if the folder is unusable
   public static InodeMount start(
       MountPoint point,
       Supplier<Owner> owner,
-      boolean cachesWrites,
+      MountOptions options,
+      Clock clock,
+      Consumer<Throwable> onBug,
+      Consumer<SlowRequests.Report> onSlow) {
+    return start(point, owner, options, Optional.empty(), clock, onBug, onSlow);
+  }
+
+  /// Mounts the file system, with `root` as its only tree if that is present.
+  static InodeMount start(
+      MountPoint point,
+      Supplier<Owner> owner,
+      MountOptions options,
+      Optional<InodeTree> root,
       Clock clock,
       Consumer<Throwable> onBug,
       Consumer<SlowRequests.Report> onSlow) {
     Path library = FuseLibrary.usableLibrary();
     point.prepare();
     Owner fileOwner = owner.get();
-    String options =
-        "rw,nosuid,nodev,fsname=millrace,subtype="
-            + MountPoint.SUBTYPE
-            + (ProcessUser.isRoot() ? ",allow_other" : "");
+
     Process guard = point.startGuard();
     try {
-      FuseDevice device = FuseDevice.mount(library, point, options);
+      FuseDevice device = FuseDevice.mount(library, point, options.text());
       var trees = new MountedTrees(clock, device::dropPages);
+      root.ifPresent(trees::setRoot);
       var protocol =
           new FuseProtocol(
-              trees, fileOwner, cachesWrites, onBug, new SlowRequests(Clock.system(), onSlow));
-      var mount = new InodeMount(point, device, trees, protocol, guard);
+              trees, fileOwner, options, onBug, new SlowRequests(Clock.system(), onSlow));
+      var mount = new InodeMount(point, options, device, trees, protocol, guard);
       protocol.slowRequests().startWatching();
       mount.addThread();
+      await(mount.started, START_WAIT);
       return mount;
     } catch (MillraceException e) {
       guard.destroyForcibly();
@@ -119,7 +143,22 @@ public final class InodeMount implements AutoCloseable {
 
   /// Whether the folder is still mounted. Someone else may unmount it.
   public boolean mounted() {
-    return point.mounted();
+    return deviceNumber.isPresent() && point.device().equals(deviceNumber);
+  }
+
+  /// Whether the kernel has let go of the file system, and its last request has been served.
+  boolean hasEnded() {
+    return ended.getCount() == 0;
+  }
+
+  void awaitEnd(Duration atMost) {
+    await(ended, atMost);
+  }
+
+  private static void await(CountDownLatch event, Duration atMost) {
+    Waits.uninterrupted(() -> {
+      var _ = event.await(atMost.toNanos(), TimeUnit.NANOSECONDS);
+    });
   }
 
   private void addThread() {
@@ -140,7 +179,7 @@ public final class InodeMount implements AutoCloseable {
       MemorySegment callState = NativeCall.Errno.allocate(arena);
       // `receive` waits for the next request, and returns -1 when the mount has ended.
       for (int length; (length = device.receive(buffer.memory(), callState)) >= 0; ) {
-        if (idleThreads.decrementAndGet() == 0 && threads.get() < MAX_THREADS) {
+        if (idleThreads.decrementAndGet() == 0 && threads.get() < options.maxThreads()) {
           addThread();
         }
         int responseLength = 0;
@@ -158,6 +197,7 @@ public final class InodeMount implements AutoCloseable {
         if (responseLength > 0) {
           device.send(buffer.memory(), responseLength);
         }
+        started.countDown();
         if (tooManyIdleThreads) {
           return;
         }
@@ -165,6 +205,7 @@ public final class InodeMount implements AutoCloseable {
     } finally {
       buffers.release(buffer);
       if (threads.decrementAndGet() == 0) {
+        ended.countDown();
         device.close();
         buffers.trim();
       }

@@ -4,8 +4,9 @@ import dev.millrace.base.LruMap;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Assigns inode numbers in a writable mount. libfuse's own numbers can't be used, because they
-/// differ between the two names of a hard link, which `git clone` rejects. Thread-safe.
+/// Assigns the `st_ino` of the files in a writable [Mount]. The numbers of [KnownPaths] can't be
+/// used, because they differ between the two names of a hard link, which `git clone` rejects.
+/// Thread-safe.
 ///
 /// By default, a path's number is a hash of its file name and its parent folder's inode number.
 /// This hash is called the path's *slot*. Only the exceptions are stored, keyed by slot: after a

@@ -4,13 +4,14 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 
-/// A writable folder tree that an [InodeMount] shows. Files are identified by inode numbers instead
-/// of paths, so hard links and open files that have been removed need no special handling.
+/// A folder tree that an [InodeMount] shows. Files are identified by inode numbers instead of
+/// paths, so hard links and open files that have been removed need no special handling.
 ///
-/// The tree must change only through these methods while it is mounted, because the kernel caches
-/// its names, attributes and contents. The kernel has already checked the kinds of the inodes, and
-/// that a new name is free. Checking permissions is left to the tree.
+/// The [MountOptions] say whether the tree may also change by other means than these methods. The
+/// kernel has already checked the kinds of the inodes, and that a new name is free. Checking
+/// permissions is left to the tree.
 ///
 /// Thread-safe. Every call ends by a deadline, and fails with an [Errno.ErrnoException].
 public interface InodeTree {
@@ -27,7 +28,11 @@ public interface InodeTree {
   ///
   /// @param key present if the file began as a stored file that other trees may share. It stays the
   ///   same when the file changes, and no other inode of the tree has it
-  record Node(int number, Entry entry, Optional<SharingKey> key) {}
+  /// @param serialNumber the `st_ino` that programs see, if the tree chooses it
+  record Node(int number, Entry entry, Optional<SharingKey> key, OptionalLong serialNumber) {}
+
+  /// A new file, and a handle that writes to it.
+  record Created(Node node, FileTree.Handle handle) {}
 
   /// Finds a name in a folder. Like [#make] and [#link], this gives the kernel one reference to the
   /// inode, which stays valid until the kernel returns all of them with [#forget].
@@ -38,19 +43,21 @@ public interface InodeTree {
   Node stat(int inode);
 
   /// The files and links that the kernel has references to, and whose bytes it may have cached.
-  List<Integer> cachedInodes();
+  default List<Integer> cachedInodes() {
+    return List.of();
+  }
 
   /// Returns one of an inode's paths for a message. It doesn't wait for other calls, and never
   /// fails.
   String describe(int inode);
 
-  /// The names in a folder, including `.` and `..`.
-  Map<String, Node> list(int folder);
+  /// The names in a folder, including `.` and `..`. Only their kinds and serial numbers are used.
+  List<Map.Entry<String, Node>> list(int folder);
 
   byte[] readLink(int inode);
 
   /// Fails unless the owner has these permissions, which combine [#READ], [#WRITE] and [#EXECUTE].
-  void requireAccess(int inode, int permissions);
+  default void requireAccess(int inode, int permissions) {}
 
   /// Opens a file. If `truncate` is true, the file is truncated, as with `O_TRUNC`.
   ///
@@ -61,16 +68,22 @@ public interface InodeTree {
   /// Creates a file, folder, named pipe or socket.
   Node make(int folder, String name, Entry.Kind kind, int mode);
 
-  /// Notes that a file was created without `O_TRUNC` or `O_EXCL`.
-  void noteCreatedIfMissing(int file);
+  /// Creates a file and opens it.
+  ///
+  /// @param ifMissing whether the program passed neither `O_TRUNC` nor `O_EXCL`
+  Created createFile(int folder, String name, int mode, boolean ifMissing);
 
   Node makeSymlink(int folder, String name, String target);
 
   /// Creates a hard link.
   Node link(int inode, int folder, String name);
 
-  /// Removes a file or an empty folder.
   void remove(int folder, String name);
+
+  /// Removes an empty folder.
+  default void removeFolder(int folder, String name) {
+    remove(folder, name);
+  }
 
   void rename(int folder, String name, int toFolder, String toName);
 
@@ -83,7 +96,9 @@ public interface InodeTree {
 
   /// Records that a change to a file was refused because a handle on its shared inode would have
   /// missed it, and returns the exception for the program.
-  Errno.ErrnoException refuseChange(int file);
+  default Errno.ErrnoException refuseChange(int file) {
+    return Errno.ETXTBSY.errnoException();
+  }
 
   long freeBytes();
 }

@@ -79,10 +79,6 @@ public final class MountPoint {
         });
   }
 
-  static boolean isInUse(String device) {
-    return Files.exists(DEVICES.resolve(device));
-  }
-
   /// The device number of the mount, as `major:minor`.
   Optional<String> device() {
     // The mount table writes these characters as octal escapes.

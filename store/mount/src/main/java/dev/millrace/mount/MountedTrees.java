@@ -50,6 +50,11 @@ final class MountedTrees {
     numbers.put(name, number);
   }
 
+  /// Makes a tree the mount's root, which has the tree number 0.
+  void setRoot(InodeTree tree) {
+    trees.put(0, tree);
+  }
+
   void remove(String name) {
     Integer number = numbers.remove(name);
     if (number == null) {
@@ -132,6 +137,13 @@ final class MountedTrees {
       release.run();
       throw e;
     }
+  }
+
+  /// Returns the number for the handle of a file that has just been created.
+  long addCreated(long nodeId, Handle handle) {
+    long number = newHandleNumber();
+    files.put(number, new Open(nodeId, handle, () -> {}));
+    return number;
   }
 
   Handle file(long number) {

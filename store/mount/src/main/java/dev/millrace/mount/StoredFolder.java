@@ -1,6 +1,5 @@
 package dev.millrace.mount;
 
-import static dev.millrace.mount.Errno.EILSEQ;
 import static dev.millrace.mount.Errno.ENAMETOOLONG;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -59,9 +58,6 @@ final class StoredFolder {
 
   /// A deliberately wrong MD5, with which `requireWritable` makes a put fail.
   private static final Bytes WRONG_MD5 = Bytes.copyOf(new byte[16]);
-
-  /// The replacement character that jFUSE substitutes for bytes that aren't valid UTF-8.
-  static final char REPLACEMENT_CHARACTER = 0xFFFD;
 
   /// The result of looking up a path. If a path is both a key and a folder, the folder wins.
   sealed interface Found {
@@ -427,9 +423,7 @@ final class StoredFolder {
 
   /// Returns the key for a new name, after checking that the name is valid.
   ObjectKey key(String path) {
-    if (path.indexOf(REPLACEMENT_CHARACTER) >= 0) {
-      throw EILSEQ.errnoException();
-    }
+
     if (isTooLong(path)) {
       throw ENAMETOOLONG.errnoException();
     }
@@ -437,7 +431,7 @@ final class StoredFolder {
   }
 
   private boolean isTooLong(String path) {
-    return TreePaths.fileName(path).getBytes(UTF_8).length > FuseAdapter.NAME_BYTES
+    return TreePaths.fileName(path).getBytes(UTF_8).length > TreePaths.NAME_BYTES
         || (prefix + path).getBytes(UTF_8).length > Limits.KEY_BYTES;
   }
 

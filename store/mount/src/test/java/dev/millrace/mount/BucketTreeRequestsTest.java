@@ -129,7 +129,8 @@ final class BucketTreeRequestsTest {
       assertThatThrownBy(() -> tree.create(path, 0644), path).hasMessage("denied");
     }
     write("a/b/last");
-    assertThatThrownBy(() -> tree.create("a/b/\uFFFD", 0644)).hasMessage("EILSEQ");
+    assertThatThrownBy(() -> tree.create("a/b/" + "x".repeat(256), 0644))
+        .hasMessage("ENAMETOOLONG");
   }
 
   @Test

@@ -44,7 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Makes random calls as the kernel and libfuse would, and compares the tree with a model of a
+/// Makes random calls as the kernel and [PathInodes] would, and compares the tree with a model of a
 /// POSIX file system after each. The clock stands still, so a stale look-up never expires.
 final class BucketTreeTest {
   private static final BucketName LAB = new BucketName("lab");
@@ -429,7 +429,7 @@ final class BucketTreeTest {
     }
     steps.add("remove " + path);
     if (isOpen(file)) {
-      tree.removeOpen(path, inside(TreePaths.parent(path), ".fuse_hidden" + steps.size()));
+      tree.removeOpen(path, TreePaths.hidden(steps.size()));
     } else {
       tree.remove(path);
     }

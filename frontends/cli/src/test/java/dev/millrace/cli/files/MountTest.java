@@ -244,6 +244,83 @@ final class MountTest {
   }
 
   @Test
+  void aDeletedFileStaysUsableWhileItIsOpen() throws Exception {
+    mount("--write", "lab");
+    assertThat(
+            sh(
+                """
+                python3 -c '
+                import os
+                file = os.open("d/a.txt", os.O_RDWR)
+                os.remove("d/a.txt"); os.rmdir("d"); os.fchmod(file, 0o600); os.utime(file, (5, 5))
+                status = os.fstat(file)
+                print(status.st_nlink, oct(status.st_mode), status.st_mtime, os.listdir())
+                with open(f"/dev/fd/{file}", "a") as again: again.write("more")
+                print(os.pread(file, 99, 0))'
+                """))
+        .isEqualTo("0 0o100600 5.0 []\nb'first\\nmore'\n");
+    assertThat(unmount()).extracting("status", "err").containsExactly(0, "");
+    assertThat(shell.keys("lab")).isEmpty();
+  }
+
+  /// The writers work through a descriptor of their folder, which another thread keeps renaming.
+  @Test
+  void renamingAFolderLosesNoWritesInIt() throws Exception {
+    mount("--write", "lab");
+    assertThat(
+            sh(
+                """
+                python3 -c '
+                import os, threading
+                folder = os.open("d", os.O_RDONLY)
+                def write(name):
+                    for i in range(20):
+                        file = os.open(name, os.O_WRONLY | os.O_CREAT | os.O_APPEND, dir_fd=folder)
+                        os.write(file, b"%d " % i); os.close(file)
+                writers = [threading.Thread(target=write, args=name) for name in "xyz"]
+                for writer in writers: writer.start()
+                while any(writer.is_alive() for writer in writers):
+                    os.rename("d", "e"); os.rename("e", "d")'
+                """))
+        .isEmpty();
+    assertThat(unmount()).extracting("status", "err").containsExactly(0, "");
+    assertThat(shell.keys("lab")).containsExactly("d/a.txt", "d/x", "d/y", "d/z");
+    for (String key : List.of("d/x", "d/y", "d/z")) {
+      assertThat(shell.stored("lab", key))
+          .isEqualTo("0 1 2 3 4 5 6 7 8 9 10 11 12 13 14 15 16 17 18 19 ");
+    }
+  }
+
+  @Test
+  void mappedWritesAndCopiedRangesAreStored() throws Exception {
+    String large = "0123456789".repeat(40_000);
+    shell.store("lab", "large", large);
+    mount("--write", "lab");
+    assertThat(
+            sh(
+                """
+                python3 -c '
+                import mmap, os
+                with open("d/a.txt", "a+b") as file, mmap.mmap(file.fileno(), 0) as pages: pages[:1] = b"F"
+                for name, skipped in ("whole", 0), ("rest", 399_997):
+                    with open("large") as source, open(name, "w") as target:
+                        print(os.copy_file_range(source.fileno(), target.fileno(), 1 << 20, skipped, 0))'
+                """))
+        .isEqualTo("400000\n3\n");
+    assertThat(unmount()).extracting("status", "err").containsExactly(0, "");
+    assertThat(shell.stored("lab", "d/a.txt")).isEqualTo("First\n");
+    assertThat(shell.stored("lab", "whole")).isEqualTo(large);
+    assertThat(shell.stored("lab", "rest")).isEqualTo("789");
+  }
+
+  @Test
+  void aMissingNameIsNotRemembered() throws Exception {
+    mount("--write", "lab");
+    Runnable colleague = () -> shell.store("lab", "new/inner", "theirs\n");
+    assertThat(sh("test -e new", colleague, "cat new/inner")).isEqualTo("theirs\n");
+  }
+
+  @Test
   void whatTheStoreCannotDoHasItsErrorNumber() throws Exception {
     mount("--write", "lab");
     assertThat(

@@ -6,6 +6,7 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.base.ProcessUser;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.mount.InodeMount;
+import dev.millrace.mount.MountOptions;
 import dev.millrace.mount.MountPoint;
 import dev.millrace.mount.Owner;
 import dev.millrace.mount.SlowRequests;
@@ -57,7 +58,11 @@ final class OnDemandMount {
             InodeMount.start(
                 new MountPoint(folder(mountPoint)),
                 OnDemandMount::owner,
-                cachesWrites,
+                // When the node runs as root, programs run as another user.
+                new MountOptions(
+                    true,
+                    ProcessUser.isRoot(),
+                    cachesWrites ? MountOptions.Cache.WRITE_BACK : MountOptions.Cache.ALL),
                 clock,
                 OnDemandMount::logBug,
                 OnDemandMount::logSlow);

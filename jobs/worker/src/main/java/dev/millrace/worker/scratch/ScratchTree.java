@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
@@ -294,7 +295,7 @@ public final class ScratchTree implements InodeTree, AutoCloseable {
   }
 
   private static Node node(Inode inode) {
-    return new Node(inode.number, inode.entry(), inode.sharingKey);
+    return new Node(inode.number, inode.entry(), inode.sharingKey, OptionalLong.empty());
   }
 
   @Override
@@ -341,7 +342,7 @@ public final class ScratchTree implements InodeTree, AutoCloseable {
   }
 
   @Override
-  public synchronized Map<String, Node> list(int number) {
+  public synchronized List<Map.Entry<String, Node>> list(int number) {
     Inode folder = inode(number);
     if (missed != null && folder.placeholder) {
       missed.add(folder.path() + "/");
@@ -350,7 +351,7 @@ public final class ScratchTree implements InodeTree, AutoCloseable {
     names.put(".", node(folder));
     names.put("..", node(folder.parent));
     children(folder).forEach((name, inode) -> names.put(name, node(inode)));
-    return names;
+    return List.copyOf(names.entrySet());
   }
 
   @Override
@@ -517,7 +518,15 @@ public final class ScratchTree implements InodeTree, AutoCloseable {
   }
 
   @Override
-  public synchronized void noteCreatedIfMissing(int file) {
+  public Created createFile(int folder, String name, int mode, boolean ifMissing) {
+    Node node = make(folder, name, Entry.Kind.FILE, mode);
+    if (ifMissing) {
+      noteCreatedIfMissing(node.number());
+    }
+    return new Created(node, open(node.number(), /* writes= */ true, /* truncate= */ false));
+  }
+
+  private synchronized void noteCreatedIfMissing(int file) {
     inode(file).createdIfMissingAt = inode(file).path();
   }
 

@@ -64,6 +64,13 @@ final class LazyMount implements AutoCloseable {
     return generation;
   }
 
+  /// See [Mount#forget].
+  synchronized void forget(String folder) {
+    if (mount != null) {
+      mount.forget(folder);
+    }
+  }
+
   /// Tests whether FUSE works, and returns the error if it doesn't. A mount that was made only for
   /// this test is removed again.
   synchronized Optional<MillraceException> test() {

@@ -97,7 +97,7 @@ final class MountedView implements AutoCloseable {
 
   @Override
   public void close() {
-    mount.hide(name);
+    mount.discard(name);
     view.close();
     Folders.remove(copy);
   }

@@ -41,7 +41,11 @@ final class ViewMount implements FileTree, AutoCloseable {
     views.put(name, view);
     // The path includes the mount's generation, which changes with each remount. Sandboxes are
     // reused by path, and a sandbox that still refers to an earlier mount can't read anything.
-    return Optional.of(point.path().resolve(name + "." + mount.generation()));
+    return Optional.of(point.path().resolve(folderName(name)));
+  }
+
+  private String folderName(String name) {
+    return name + "." + mount.generation();
   }
 
   /// Tests whether FUSE works, and returns the error if it doesn't.
@@ -52,6 +56,12 @@ final class ViewMount implements FileTree, AutoCloseable {
   /// Removes a view from the mount, and returns whether it was there.
   boolean hide(String name) {
     return views.remove(name) != null;
+  }
+
+  /// Like [#hide], for a name that will never be used again.
+  void discard(String name) {
+    views.remove(name);
+    mount.forget(folderName(name));
   }
 
   @Override
