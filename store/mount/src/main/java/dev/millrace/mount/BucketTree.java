@@ -10,6 +10,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.millrace.base.ByteUnits;
 import dev.millrace.base.Clock;
+import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Limits;
 import dev.millrace.base.MillraceException;
 import dev.millrace.client.Files;
@@ -459,7 +460,9 @@ public final class BucketTree implements FileTree, AutoCloseable {
   /// would otherwise disappear.
   private void preserveParentFolder(String path) {
     String folder = TreePaths.parent(path);
-    if (store.isLastInFolder(path)) {
+    long stamp = lookupCache.stamp();
+    if (!lookupCache.hasOtherFilesBeside(path)
+        && store.isLastInFolder(path, file -> lookupCache.addSeenFile(file, stamp))) {
       try {
         var _ = store.storeFolder(folder, FileAttributes.NONE);
       } catch (MillraceException _) {
@@ -497,15 +500,34 @@ public final class BucketTree implements FileTree, AutoCloseable {
   @Override
   public void remove(String path) {
     Optional<OpenFile> open = local.file(path);
-    if (open.isEmpty()) {
-      Found.File stored = file(path);
-      preserveParentFolder(path);
-      entryChanged(path, store.delete(stored));
-    } else {
-      preserveParentFolder(path);
-      open.get().remove();
+    try {
+      if (open.isEmpty()) {
+        times.entryChanged(path, removeStored(path));
+      } else {
+        preserveParentFolder(path);
+        open.get().remove();
+      }
+    } finally {
       lookupCache.forget(path);
     }
+  }
+
+  /// Deletes the current version of a file that isn't open, and returns the time of that. The store
+  /// deletes only the version that it is given, so the cached one can be tried first.
+  private long removeStored(String path) {
+    if (lookupCache.get(path).orElse(null) instanceof Found.File known) {
+      preserveParentFolder(path);
+      try {
+        return store.delete(known);
+      } catch (MillraceException e) {
+        if (e.code() != ErrorCode.INPUT_CHANGED && e.code() != ErrorCode.NO_SUCH_KEY) {
+          throw e;
+        }
+      }
+    }
+    Found.File current = file(path);
+    preserveParentFolder(path);
+    return store.delete(current);
   }
 
   /// Removes a file that is still open. Until it is closed, calls refer to it by the path `hidden`.

@@ -186,12 +186,15 @@ final class StoredFolder {
 
   /// Returns whether a path is the only entry in its folder, so that removing it would make the
   /// folder disappear. Always false directly under the root of a whole bucket.
-  boolean isLastInFolder(String path) {
+  ///
+  /// @param onFile receives the paths of the first files in the folder
+  boolean isLastInFolder(String path, Consumer<String> onFile) {
     String head = folderPrefix(TreePaths.parent(path));
     if (head.isEmpty()) {
       return false;
     }
-    ListPage page = page(path, request(head, "/").limitedTo(2));
+    ListPage page = page(path, request(head, "/").limitedTo(LookupCache.SEEN_FILES));
+    page.entries().forEach(listed -> onFile.accept(path(file(listed))));
     return page.entries().stream().allMatch(listed -> listed.key().value().equals(prefix + path))
         && page.commonPrefixes().stream().allMatch(folderPrefix(path)::equals);
   }

@@ -42,6 +42,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// The requests that a mount saves, and what it must still notice without them.
@@ -188,6 +189,46 @@ final class BucketTreeRequestsTest {
         assertThat(tree.kind(name)).as(name).isEqualTo(kind);
       });
     }
+  }
+
+  /// Makes the calls of `rm -r` at 200 files a second, so that the listing expires on the way.
+  @Test
+  void removingAFolderTakesLittleMoreThanOneDeleteForEachFile() {
+    IntStream.range(1000, 1500).forEach(i -> put("d/" + i, 1));
+    requests.clear();
+    for (String name : tree.list("d").keySet()) {
+      clock.advanceMillis(5);
+      tree.stat("d");
+      tree.stat("d/" + name);
+      tree.remove("d/" + name);
+    }
+    assertThat(tree.kind("d")).isEqualTo(Entry.Kind.FOLDER);
+    tree.removeFolder("d");
+    assertThat(requests).hasSizeBetween(500, 530);
+    assertThat(tree.list("")).isEmpty();
+  }
+
+  @Test
+  void aRemovalNoticesWhatOthersDidAfterTheLookup() {
+    List.of("d/replaced", "d/deleted").forEach(path -> put(path, 1));
+    tree.list("d");
+    put("d/replaced", 2);
+    store.delete(LAB, new ObjectKey("top/d/deleted"));
+    assertThatThrownBy(() -> tree.remove("d/deleted")).hasMessage("ENOENT");
+    tree.remove("d/replaced");
+    assertThat(tree.list("d")).isEmpty();
+    assertThat(tree.list("")).containsOnlyKeys("d");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"2, 0", "9, 1000"})
+  void aFolderOutlastsTheFilesThatOthersHaveDeleted(int others, int millisLater) {
+    IntStream.rangeClosed(0, others).forEach(i -> put("d/" + i, 1));
+    tree.list("d");
+    IntStream.rangeClosed(1, others).forEach(i -> store.delete(LAB, new ObjectKey("top/d/" + i)));
+    clock.advanceMillis(millisLater);
+    tree.remove("d/0");
+    assertThat(tree.list("")).containsOnlyKeys("d");
   }
 
   private void write(String path) {
