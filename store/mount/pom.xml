@@ -16,21 +16,6 @@
       <groupId>dev.millrace</groupId>
       <artifactId>millrace-client</artifactId>
     </dependency>
-    <!-- LGPL: these stay jars of their own, which a user can replace. -->
-    <dependency>
-      <groupId>org.cryptomator</groupId>
-      <artifactId>jfuse-api</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.cryptomator</groupId>
-      <artifactId>jfuse-linux-amd64</artifactId>
-      <scope>runtime</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.cryptomator</groupId>
-      <artifactId>jfuse-linux-aarch64</artifactId>
-      <scope>runtime</scope>
-    </dependency>
     <dependency>
       <groupId>dev.millrace</groupId>
       <artifactId>millrace-testkit</artifactId>
