@@ -82,7 +82,13 @@ public final class BucketTree implements FileTree, AutoCloseable {
     this.lookupCache = new LookupCache(clock);
     this.times = new FolderTimes(clock);
     this.parts =
-        new OpenFile.Parts(store, new BlockCache(CACHE_BYTES), lookupCache, times, scratch, clock);
+        new OpenFile.Parts(
+            store,
+            new BlockCache(CACHE_BYTES),
+            lookupCache,
+            times,
+            new Spool.Space(scratch),
+            clock);
   }
 
   /// Returns the operations with which this process tells the mount about files that its own jobs
@@ -607,7 +613,7 @@ public final class BucketTree implements FileTree, AutoCloseable {
 
   @Override
   public long freeBytes() {
-    return parts.scratch().toFile().getUsableSpace();
+    return parts.scratch().folder().toFile().getUsableSpace();
   }
 
   /// Fails all current and future calls to the store.

@@ -9,7 +9,6 @@ import dev.millrace.model.FileAttributes;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.mount.StoredFolder.Found;
 import java.nio.ByteBuffer;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.locks.ReadWriteLock;
@@ -19,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /// A file that programs have open in a FUSE mount. All its handles share this object, just as they
 /// share the kernel's page cache. It shows the version that was current when the first handle was
-/// opened, which is called its *base*. The first change copies that version into a [Spool] (a local
-/// temporary file). Uploading the spool (a *put*) creates a new version. Thread-safe.
+/// opened, which is called its *base*. The first change copies that version into a local [Spool].
+/// Uploading the spool (a *put*) creates a new version. Thread-safe.
 ///
 /// Someone else may store a newer version in the meantime. This object switches to that version
 /// when the next writer opens the file, or when storing the file fails with a conflict. The switch
@@ -35,14 +34,12 @@ final class OpenFile {
   private static final long MIN_SHARED_BYTES = 256 * ByteUnits.KIB;
 
   /// What all open files of a mount use.
-  ///
-  /// @param scratch the folder for spools
   record Parts(
       StoredFolder store,
       BlockCache cache,
       LookupCache lookupCache,
       FolderTimes times,
-      Path scratch,
+      Spool.Space scratch,
       Clock clock) {}
 
   /// How the file differs from the store.

@@ -27,7 +27,7 @@ import java.util.Base64;
 import java.util.Optional;
 
 /// Performs one upload to a node over HTTP, in one of three ways. The body is read in *blocks* of
-/// 256 KiB.
+/// 256 KiB, or in one smaller block if it is known to be short.
 ///
 /// - A body that is shorter than one block is sent whole, with its length.
 ///
@@ -39,6 +39,7 @@ import java.util.Optional;
 ///   the node reads the file itself.
 final class RemotePut {
   private static final int BLOCK_BYTES = (int) (256 * ByteUnits.KIB);
+  private static final int MIN_BLOCK_BYTES = (int) (8 * ByteUnits.KIB);
 
   /// How many bytes are sent between checks for an early error response from the node.
   private static final long REFUSAL_CHECK_BYTES = 4 * ByteUnits.MIB;
@@ -53,7 +54,7 @@ final class RemotePut {
   /// The buffer through which the body is sent. The body is a stream, so a failed upload can be
   /// retried only while this buffer still holds the first block, or if the body is a file that can
   /// be rewound.
-  private final byte[] block = new byte[BLOCK_BYTES];
+  private final byte[] block;
 
   /// The length of the body's first block, or negative until it has been read.
   private int firstBlockBytes = -1;
@@ -64,6 +65,9 @@ final class RemotePut {
   RemotePut(PutRequest request, InputStream body) {
     this.request = request;
     this.body = body;
+    // A block with one spare byte shows that the body has ended where it was expected to.
+    long expectedBytes = request.expectedBytes().orElse(Long.MAX_VALUE);
+    this.block = new byte[Math.clamp(expectedBytes, MIN_BLOCK_BYTES, BLOCK_BYTES - 1) + 1];
   }
 
   /// Prepares for another [#run] after a failure.
