@@ -22,8 +22,8 @@ import java.util.List;
 ///   the program's command line as further arguments, and doesn't have the program's variables
 /// @param writableFolders the folders of the image, such as its volumes, that the program may
 ///   change. Their paths must not contain links. The changes are kept in memory until it ends
-/// @param environments read-only folders that are mounted last, in this order. The caller must
-///   ensure that each mount point is a folder, and that no link leads to it
+/// @param environments read-only folders or files that are mounted last, in this order. The caller
+///   must ensure that each mount point exists and is of the same kind, and that no link leads to it
 public record ImageRoot(
     Path host,
     List<Bind> binds,

@@ -72,6 +72,40 @@ final class SharedReferencesTest {
     }
   }
 
+  /// `ReadOnlyMountTest` counts the requests that such a file system saves.
+  @Test
+  void readOnlyBindsComeFromAReadOnlyFileSystemAndAreStillSharedAndTraced(@TempDir Path home)
+      throws Exception {
+    try (var node = new StepNode(home)) {
+      node.put("in/ref", "ACGT".repeat(2_200_000));
+      node.put("in/small", "small");
+      node.put("other/file", "");
+      node.put("single", "TTTT".repeat(2_200_000));
+      Step.Bind[] binds = {
+        StepNode.writable("/w", "p/"),
+        StepNode.readOnly("/w/folder", "in/"),
+        StepNode.readOnly("/w/large", "single"),
+        StepNode.readOnly("/w/mixed", "other/"),
+        StepNode.writable("/w/mixed/out", "q/"),
+        StepNode.readOnly("/w/small", "in/small")
+      };
+      String script =
+          """
+          grep ' - fuse.millrace [^ ]* ro,' /proc/self/mountinfo | cut -d ' ' -f 5
+          cd /w; cat small > copy; head -qc 4 folder/ref large > mixed/out/heads
+          touch folder/new large 2>&1 | grep -c Read-only
+          """;
+      StepNode.Ended ended = node.run(StepNode.shell(script, binds));
+
+      assertThat(ended.out()).as(ended.err()).isEqualTo("/w/folder\n/w/large\n2\n");
+      assertThat(node.text("p/copy") + node.text("q/heads")).isEqualTo("smallACGTTTTT");
+      assertThat(node.client.jobs().explain(ended.job(), 100).inputs().toString())
+          .contains("in/ref", "single");
+      Step next = StepNode.shell("cd /w/folder; " + CACHED, binds);
+      assertThat(node.await(node.submitWithoutImage(next)).out()).isEqualTo("cached\n");
+    }
+  }
+
   @Test
   void aStepThatChangesAFileWhichItAndAnotherHaveOpenRunsAgain(@TempDir Path home)
       throws Exception {

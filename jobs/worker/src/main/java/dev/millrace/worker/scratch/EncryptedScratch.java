@@ -7,6 +7,7 @@ import dev.millrace.base.Text;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.mount.BlockCache;
 import dev.millrace.mount.InodeMount;
+import dev.millrace.mount.MountOptions;
 import dev.millrace.mount.RandomReadCache;
 import dev.millrace.sandbox.DiskScratch;
 import dev.millrace.sandbox.cgroup.MachineSize;
@@ -24,7 +25,8 @@ import java.util.function.Predicate;
 /// Provides disk-backed folders for workflow steps, and for the temporary files of commands whose
 /// scratch limit is larger than their memory. Each such execution gets its own [ScratchTree], a
 /// writable file system that appears as a randomly named folder in a shared FUSE mount. There are
-/// two such mounts, because the kernel caches either all writes to a mount or none.
+/// three such mounts, because the kernel caches either all writes to a mount or none, and keeps a
+/// file's attributes across reads only in a read-only mount.
 ///
 /// Each tree's data is encrypted with a key that exists only in memory, so data left behind by a
 /// killed process or a power cut can't be read. Nothing on the machine is changed before first use.
@@ -54,12 +56,16 @@ public final class EncryptedScratch implements DiskScratch {
   private final WriteCachePolicy writeCachePolicy = new WriteCachePolicy();
   private final OnDemandMount plain;
   private final OnDemandMount caching;
+  private final OnDemandMount readOnly;
 
   public EncryptedScratch(ScratchDisk disk, Clock clock) {
     this.disk = disk;
     this.clock = clock;
-    this.plain = new OnDemandMount(/* cachesWrites= */ false, clock);
-    this.caching = new OnDemandMount(/* cachesWrites= */ true, clock);
+    this.plain = new OnDemandMount("", /* writable= */ true, MountOptions.Cache.ALL, clock);
+    this.caching =
+        new OnDemandMount("-cached", /* writable= */ true, MountOptions.Cache.WRITE_BACK, clock);
+    this.readOnly =
+        new OnDemandMount("-read-only", /* writable= */ false, MountOptions.Cache.ALL, clock);
   }
 
   private static long randomReadBytes() {
@@ -105,7 +111,21 @@ public final class EncryptedScratch implements DiskScratch {
     return cached.or(() -> plain.get(mountPoint)).map(mounted -> expose(mounted, tree));
   }
 
+  /// Makes a tree visible a second time, in a read-only mount, or returns nothing if that fails.
+  /// Use only those parts of the folder that can't change, because the two mounts have separate
+  /// caches. Removing this folder leaves the tree open.
+  ///
+  /// In a writable mount, each read invalidates the file's access time, so the next `fstat` becomes
+  /// a request. SQLite calls `fstat` for every statement.
+  public Optional<Folder> exposeReadOnly(Path mountPoint, ScratchTree tree) {
+    return readOnly.get(mountPoint).map(mounted -> expose(mounted, tree, () -> {}));
+  }
+
   private static Folder expose(InodeMount mount, ScratchTree tree) {
+    return expose(mount, tree, tree::close);
+  }
+
+  private static Folder expose(InodeMount mount, ScratchTree tree, Runnable afterHiding) {
     String name = randomName();
     return new Folder(
         mount.show(name, tree),
@@ -113,7 +133,7 @@ public final class EncryptedScratch implements DiskScratch {
         tree::wasFull,
         () -> {
           mount.hide(name);
-          tree.close();
+          afterHiding.run();
         });
   }
 
@@ -121,6 +141,7 @@ public final class EncryptedScratch implements DiskScratch {
   public void dropUnneededPages(Predicate<ObjectRef> isStored) {
     plain.dropUnneededPages(isStored);
     caching.dropUnneededPages(isStored);
+    readOnly.dropUnneededPages(isStored);
   }
 
   private static String randomName() {
@@ -147,6 +168,7 @@ public final class EncryptedScratch implements DiskScratch {
   public void clear(Path mountPoint) {
     plain.clear(mountPoint);
     caching.clear(mountPoint);
+    readOnly.clear(mountPoint);
     Folders.remove(disk.folder());
   }
 }

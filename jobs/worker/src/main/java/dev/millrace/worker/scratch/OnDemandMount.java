@@ -28,7 +28,8 @@ final class OnDemandMount {
   /// How long to wait before retrying a failed mount.
   private static final Duration RETRY_AFTER = Duration.ofMinutes(1);
 
-  private final boolean cachesWrites;
+  private final String suffix;
+  private final MountOptions options;
   private final Clock clock;
 
   @GuardedBy("this")
@@ -37,15 +38,18 @@ final class OnDemandMount {
   @GuardedBy("this")
   private long nextTryNanos;
 
-  OnDemandMount(boolean cachesWrites, Clock clock) {
-    this.cachesWrites = cachesWrites;
+  /// @param suffix is added to the name of the sandbox's mount point, so that several mounts can
+  ///   lie next to each other
+  OnDemandMount(String suffix, boolean writable, MountOptions.Cache cache, Clock clock) {
+    this.suffix = suffix;
+    // When the node runs as root, programs run as another user.
+    this.options = new MountOptions(writable, /* allowOther= */ ProcessUser.isRoot(), cache);
     this.clock = clock;
     this.nextTryNanos = clock.nanoTime();
   }
 
-  /// The mount that caches writes is next to the sandbox's mount point.
   private Path folder(Path mountPoint) {
-    return cachesWrites ? Path.of(mountPoint + "-cached") : mountPoint;
+    return Path.of(mountPoint + suffix);
   }
 
   /// Returns the mount, and starts it if it is missing or has died. If that fails, the result is
@@ -58,11 +62,7 @@ final class OnDemandMount {
             InodeMount.start(
                 new MountPoint(folder(mountPoint)),
                 OnDemandMount::owner,
-                // When the node runs as root, programs run as another user.
-                new MountOptions(
-                    true,
-                    ProcessUser.isRoot(),
-                    cachesWrites ? MountOptions.Cache.WRITE_BACK : MountOptions.Cache.ALL),
+                options,
                 clock,
                 OnDemandMount::logBug,
                 OnDemandMount::logSlow);
@@ -122,7 +122,7 @@ final class OnDemandMount {
     unmount();
     new MountPoint(folder(mountPoint)).removeDeadMount();
     try {
-      if (cachesWrites) {
+      if (!suffix.isEmpty()) {
         Files.deleteIfExists(folder(mountPoint));
       }
     } catch (IOException e) {

@@ -1,5 +1,6 @@
 package dev.millrace.worker.step;
 
+import dev.millrace.base.ByteUnits;
 import dev.millrace.base.Check;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Limits;
@@ -49,6 +50,13 @@ final class StepFolders implements AutoCloseable {
 
   private static final int MAX_WATCHED_FOLDERS = 64;
 
+  /// How many read-only binds get a mount of their own, for which bubblewrap needs several
+  /// milliseconds each.
+  private static final int MAX_READ_ONLY_MOUNTS = 4;
+
+  /// A smaller file takes too few reads to be worth a mount.
+  private static final long MIN_MOUNTED_FILE_BYTES = 8 * ByteUnits.MIB;
+
   /// The sandbox provides this folder in memory.
   private static final String SHARED_MEMORY = "/dev/shm";
 
@@ -75,6 +83,9 @@ final class StepFolders implements AutoCloseable {
   // `expose` sets one of these two: `mounted` if FUSE works, and otherwise `copy`.
   private DiskScratch.@Nullable Folder mounted;
   private @Nullable TreeCopy copy;
+
+  /// The same tree as `mounted`, in a read-only mount.
+  private DiskScratch.@Nullable Folder mountedReadOnly;
 
   StepFolders(
       Step step,
@@ -141,8 +152,46 @@ final class StepFolders implements AutoCloseable {
           MountPoints.covering(needed, files, shared).stream()
               .map(path -> mount(host, path))
               .toList();
-      return image.withBinds(mounts).withWorkingFolder(workingFolder);
+      List<Bind> last =
+          Stream.concat(readOnlyMounts().stream(), image.environments().stream()).toList();
+      return image.withBinds(mounts).withEnvironments(last).withWorkingFolder(workingFolder);
     });
+  }
+
+  /// Returns mounts that lay some of the read-only binds over themselves, from the mount in which
+  /// reading is cheaper. No link leads to them, because the tree has only folders above a bind.
+  private List<Bind> readOnlyMounts() {
+    List<String> chosen =
+        paths.stream()
+            .filter(this::isWhollyReadOnly)
+            .filter(path ->
+                MountPoints.foldersAbove(path)
+                    .filter(this::isBind)
+                    .noneMatch(this::isWhollyReadOnly))
+            .filter(this::isWorthAMount)
+            .limit(MAX_READ_ONLY_MOUNTS)
+            .toList();
+    if (mounted == null || chosen.isEmpty()) {
+      return List.of();
+    }
+    mountedReadOnly = scratch.exposeReadOnly(sandbox.scratchMountPoint(), tree).orElse(null);
+    return Stream.ofNullable(mountedReadOnly)
+        .flatMap(root -> chosen.stream().map(path -> mount(root.path(), path)))
+        .toList();
+  }
+
+  private boolean isWorthAMount(String path) {
+    TreeEntry bound = Objects.requireNonNull(stored.get(path));
+    return bound.kind() == Entry.Kind.FOLDER
+        || (bound.kind() == Entry.Kind.FILE && bound.sizeBytes() >= MIN_MOUNTED_FILE_BYTES);
+  }
+
+  /// Whether a path is read-only, and so is every bind or temporary folder below it.
+  private boolean isWhollyReadOnly(String path) {
+    // The paths below `path` sort between `path + "/"` and `path + "0"`, because '0' is the
+    // character after '/'.
+    return isReadOnly(path)
+        && paths.subSet(path + "/", path + "0").stream().allMatch(this::isReadOnly);
   }
 
   /// Implements [Step#WATCH_VARIABLE]. A watched folder never hides files of the image or the
@@ -199,11 +248,7 @@ final class StepFolders implements AutoCloseable {
           "bind '%s': the stored file is a symbolic link: bind the file that it leads to"
               .formatted(Text.printable(path)));
     }
-    // The paths below `path` sort between `path + "/"` and `path + "0"`, because '0' is the
-    // character after '/'.
-    boolean writable =
-        !isReadOnly(path)
-            || paths.subSet(path + "/", path + "0").stream().anyMatch(inner -> !isReadOnly(inner));
+    boolean writable = !isWhollyReadOnly(path);
     return new Bind(hostRoot.resolve(path.substring(1)), path, kind == Entry.Kind.FOLDER, writable);
   }
 
@@ -318,6 +363,9 @@ final class StepFolders implements AutoCloseable {
   public void close() {
     try (tree;
         var _ = copy) {
+      if (mountedReadOnly != null) {
+        mountedReadOnly.remove().run();
+      }
       if (mounted != null) {
         mounted.remove().run();
       }
