@@ -19,6 +19,23 @@ final class FuseMessages {
   private static final int STATFS_PADDING_BYTES = 28;
   private static final int DIRENT_HEAD_BYTES = 24;
   private static final int TYPE_SHIFT = 12;
+  private static final int INIT_OUT_UNUSED_BYTES = 34;
+  private static final int MAJOR_VERSION = 7;
+  private static final int MINOR_VERSION = 31;
+
+  /// Before this version of the protocol (Linux 3.15), the response to INIT ends after `max_write`.
+  private static final int LONG_INIT = 23;
+
+  /// The features that INIT enables if the kernel offers them: ASYNC_READ, ATOMIC_O_TRUNC,
+  /// BIG_WRITES, PARALLEL_DIROPS and MAX_PAGES.
+  private static final int WANTED_FEATURES = 1 | 1 << 3 | 1 << 5 | 1 << 18 | 1 << 22;
+
+  private static final int WRITEBACK_CACHE = 1 << 16;
+  private static final int CACHE_SYMLINKS = 1 << 23;
+
+  /// Beyond `max_background`, the kernel queues the requests of all trees behind each other. With a
+  /// high limit, one file's slow flush waits in [WriteQueues] instead.
+  private static final short MAX_BACKGROUND_WITH_CACHE = 4096;
 
   private FuseMessages() {}
 
@@ -55,6 +72,29 @@ final class FuseMessages {
       throw Errno.ENAMETOOLONG.errnoException();
     }
     return name;
+  }
+
+  /// Writes `fuse_init_out`, given the kernel's version, read-ahead and offered features.
+  static void initOut(
+      ByteBuffer out, MountOptions options, int minorVersion, int readAheadBytes, int offered) {
+    int wanted =
+        WANTED_FEATURES
+            | (options.isPrivate() ? CACHE_SYMLINKS : 0)
+            | (options.cachesWrites() ? WRITEBACK_CACHE : 0);
+    int features = offered & wanted;
+    // Background requests, such as read-ahead, may occupy at most half of the threads.
+    short background =
+        options.cachesWrites() ? MAX_BACKGROUND_WITH_CACHE : (short) (options.maxThreads() / 2);
+    out.putInt(MAJOR_VERSION).putInt(MINOR_VERSION).putInt(readAheadBytes).putInt(features);
+    // max_background, congestion_threshold and max_write.
+    out.putShort(background).putShort(background).putInt(FuseProtocol.MAX_WRITE_BYTES);
+    if (minorVersion < LONG_INIT) {
+      return;
+    }
+    out.putInt(1); // The granularity of times is 1 nanosecond.
+    // max_pages. The kernel counts in its own pages, which may be larger than 4 KiB.
+    out.putShort((short) (FuseProtocol.MAX_WRITE_BYTES / FuseDevice.pageBytes()));
+    out.put(new byte[INIT_OUT_UNUSED_BYTES]);
   }
 
   /// What the kernel is told about a file or folder.

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 /// A request is a header, followed by a structure that depends on the opcode, and then any file
 /// names. The numeric offsets and most constants in this class come from `linux/fuse.h`.
 final class FuseProtocol {
-  private static final int MAX_WRITE_BYTES = 1 << 20;
+  static final int MAX_WRITE_BYTES = 1 << 20;
   private static final int PAGE_BYTES = 4096;
 
   /// The size of a buffer that holds any request or response.
@@ -72,27 +72,9 @@ final class FuseProtocol {
   private static final int IN_HEADER_BYTES = 40;
   private static final int OUT_HEADER_BYTES = 16;
   private static final int WRITE_IN_BYTES = 40;
-  private static final int INIT_OUT_UNUSED_BYTES = 34;
-
-  private static final int MAJOR_VERSION = 7;
-  private static final int MINOR_VERSION = 31;
-
-  /// Before this version of the protocol (Linux 3.15), the response to INIT ends after `max_write`.
-  private static final int LONG_INIT = 23;
 
   /// From this version of the protocol (Linux 6.6) on, a direct write invalidates the page cache.
   private static final int COHERENT_DIRECT_WRITES = 39;
-
-  /// The features that INIT enables if the kernel offers them: ASYNC_READ, ATOMIC_O_TRUNC,
-  /// BIG_WRITES, PARALLEL_DIROPS and MAX_PAGES.
-  private static final int WANTED_FEATURES = 1 | 1 << 3 | 1 << 5 | 1 << 18 | 1 << 22;
-
-  private static final int WRITEBACK_CACHE = 1 << 16;
-  private static final int CACHE_SYMLINKS = 1 << 23;
-
-  /// Beyond `max_background`, the kernel queues the requests of all trees behind each other. With a
-  /// high limit, one file's slow flush waits in [WriteQueues] instead.
-  private static final short MAX_BACKGROUND_WITH_CACHE = 4096;
 
   private static final int FATTR_MODE = 1;
   private static final int FATTR_UID = 2;
@@ -397,28 +379,11 @@ final class FuseProtocol {
 
     private void init() {
       int minorVersion = intAt(4);
-      int readAheadBytes = intAt(8);
-      int wanted =
-          WANTED_FEATURES
-              | (options.isPrivate() ? CACHE_SYMLINKS : 0)
-              | (options.cachesWrites() ? WRITEBACK_CACHE : 0);
-      int features = intAt(12) & wanted;
       // With the write-back cache, a direct write wouldn't advance the file's modification time.
       directWrites =
           minorVersion >= COHERENT_DIRECT_WRITES && options.cache() == MountOptions.Cache.ALL;
-      // Background requests, such as read-ahead, may occupy at most half of the threads.
-      short background =
-          options.cachesWrites() ? MAX_BACKGROUND_WITH_CACHE : (short) (options.maxThreads() / 2);
-      out.putInt(MAJOR_VERSION).putInt(MINOR_VERSION).putInt(readAheadBytes).putInt(features);
-      // max_background, congestion_threshold and max_write.
-      out.putShort(background).putShort(background).putInt(MAX_WRITE_BYTES);
-      if (minorVersion < LONG_INIT) {
-        return;
-      }
-      out.putInt(1); // The granularity of times is 1 nanosecond.
-      // max_pages. The kernel counts in its own pages, which may be larger than 4 KiB.
-      out.putShort((short) (MAX_WRITE_BYTES / FuseDevice.pageBytes()));
-      out.put(new byte[INIT_OUT_UNUSED_BYTES]);
+      FuseMessages.initOut(
+          out, options, minorVersion, /* readAheadBytes= */ intAt(8), /* offered= */ intAt(12));
     }
 
     private void lookUp(String name) {
