@@ -174,8 +174,10 @@ final class StepFolders implements AutoCloseable {
     if (mounted == null || chosen.isEmpty()) {
       return List.of();
     }
-    mountedReadOnly = scratch.exposeReadOnly(sandbox.scratchMountPoint(), tree).orElse(null);
-    return Stream.ofNullable(mountedReadOnly)
+    Optional<DiskScratch.Folder> exposed =
+        scratch.exposeReadOnly(sandbox.scratchMountPoint(), tree);
+    mountedReadOnly = exposed.orElse(null);
+    return exposed.stream()
         .flatMap(root -> chosen.stream().map(path -> mount(root.path(), path)))
         .toList();
   }
