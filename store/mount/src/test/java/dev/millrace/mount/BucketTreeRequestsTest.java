@@ -22,6 +22,7 @@ import dev.millrace.testkit.MemoryNodes;
 import dev.millrace.testkit.Seeds;
 import dev.millrace.testkit.SettableClock;
 import dev.millrace.testkit.TestKeys;
+import dev.millrace.testkit.Tool;
 import java.io.ByteArrayInputStream;
 import java.lang.reflect.InvocationTargetException; // NOLINT: as for Proxy
 import java.lang.reflect.Method; // NOLINT: as for Proxy
@@ -39,6 +40,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -205,6 +207,19 @@ final class BucketTreeRequestsTest {
     assertThat(tree.kind("d")).isEqualTo(Entry.Kind.FOLDER);
     tree.removeFolder("d");
     assertThat(requests).hasSizeBetween(500, 530);
+    assertThat(tree.list("")).isEmpty();
+  }
+
+  @Test
+  @Tag("needs:fuse")
+  void theRealRmTakesFewFurtherRequestsForEachFolder(@TempDir Path folder) throws Exception {
+    IntStream.range(0, 250).forEach(i -> put("d/" + i % 5 + "/" + i, 1));
+    try (var _ =
+        Mount.start(tree, new MountPoint(folder.resolve("m")), Mount.Use.WRITING, _ -> {})) {
+      requests.clear();
+      assertThat(Tool.run(folder, new byte[0], List.of("rm", "-r", "m/d")).output()).isEmpty();
+      assertThat(requests).hasSizeBetween(250, 325);
+    }
     assertThat(tree.list("")).isEmpty();
   }
 
