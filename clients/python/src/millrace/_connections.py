@@ -2,7 +2,7 @@
 
 A forked worker has a copy of its parent's clients. With spawn and forkserver, the newest one travels in the private
 configuration that `multiprocessing` sends to each new process. A worker that was started before its parent connected
-has neither, so each process also writes its server's address to a file, which its workers check. See decision 241.
+has neither, so each process also writes its server's address to a file, which its workers check.
 """
 
 import contextlib

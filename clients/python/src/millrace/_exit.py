@@ -1,7 +1,7 @@
 """Finishes a call whose files are stored in the way that Python finishes a script. It runs on the worker.
 
 A call runs in a forked process, which normally skips the interpreter's shutdown because that takes longer than most
-calls. This module performs the steps of the shutdown that complete files. See decision 241.
+calls. This module performs the steps of the shutdown that complete files.
 """
 
 import atexit

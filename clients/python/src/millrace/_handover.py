@@ -1,4 +1,8 @@
-"""Lets your other processes use the token of a pickled file system, which is not in the pickle. See decision 219."""
+"""Lets your other processes use the token of a pickled file system, which is not in the pickle.
+
+People save and share pickles, so a pickle holds the token encrypted with a one-time pad. The pad is
+in a private file that is deleted when the process exits.
+"""
 
 import contextlib
 import multiprocessing.util

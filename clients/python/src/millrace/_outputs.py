@@ -1,4 +1,4 @@
-"""Collects the files that calls write to their working directory. It runs on the worker. See decisions 232, 241."""
+"""Collects the files that calls write to their working directory. It runs on the worker."""
 
 import contextlib
 import os

@@ -1,4 +1,4 @@
-"""Turns waiting calls into jobs, and follows each job on a thread of its own. See decision 199."""
+"""Turns waiting calls into jobs, and follows each job on a thread of its own."""
 
 import collections
 import contextlib

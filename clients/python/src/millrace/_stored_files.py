@@ -1,4 +1,4 @@
-"""The stored files of a call, and how a job makes them available. See decision 218."""
+"""The stored files of a call, and how a job makes them available."""
 
 import collections
 import dataclasses

@@ -28,7 +28,7 @@ import java.util.function.Supplier;
 /// A build step that makes cluster nodes and their clients start faster. While this program runs,
 /// the JVM records the classes and profiles that it uses in a startup cache. It therefore exercises
 /// typical work in one process: a cluster of three *masters* (the nodes that replicate the
-/// metadata), common commands, and S3 requests. See decision 42.
+/// metadata), common commands, and S3 requests.
 ///
 /// Usage: `ClusterTraining SAMPLE`, where `SAMPLE` is a file to use as input. The first node's data
 /// directory (*home*) is `MILLRACE_HOME`, and all nodes listen on free loopback ports.

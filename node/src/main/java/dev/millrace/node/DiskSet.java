@@ -27,7 +27,10 @@ import org.slf4j.LoggerFactory;
 /// Opens a node's disks, adds new disks and removes absent ones. A disk is a folder that stores
 /// volumes (groups of chunks). The home (the node's data directory) always has one disk of its own,
 /// and others can be added. A disk is *absent* if the node knows it but can't open it, for example
-/// because it isn't mounted. See `docs/design/membership-and-repair.md`.
+/// because it isn't mounted.
+///
+/// The node runs without an absent disk. Treating its empty mount point as a new disk would let the
+/// next mount hide files, and refusing to start would keep the node from sending an alert.
 final class DiskSet {
   private static final Logger LOG = LoggerFactory.getLogger(DiskSet.class);
 

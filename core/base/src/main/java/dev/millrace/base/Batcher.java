@@ -14,7 +14,7 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Combines the items of many callers into batches, for example to send several calls to another
-/// node in one request. Thread-safe. See decision 128.
+/// node in one request. Thread-safe.
 ///
 /// Each batch has its own thread, which does three things:
 ///
@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The batch is *open*, and accepts items, during both waits. If an item doesn't fit, the batch is
 /// sent at once, and the item starts a new batch.
+///
+/// Small requests cost calls, thread switches and syncs rather than data, so adding an item to a
+/// round trip is far cheaper than making another.
 ///
 /// @param <D> the type of a destination
 /// @param <T> the type of an item

@@ -24,7 +24,7 @@ public interface Clock {
 
   /// A lower bound on the true time, for when [#currentMillis] is in doubt after a clock jump.
   /// Object locks expire and data is permanently deleted by this time, so that neither happens too
-  /// early. See decision 191.
+  /// early. See decision 18.
   default long earliestMillis() {
     return currentMillis();
   }

@@ -9,6 +9,9 @@ import java.util.TreeMap;
 /// may be reworded in any release, whereas codes and the names of details never change. They are
 /// listed in `docs/reference/failures.md`.
 ///
+/// Details are strings because a type for each failure would need a new message, schema and format
+/// for every case, and an older client couldn't read a case that it doesn't know.
+///
 /// @param code the name of an [ErrorCode]. It is a string so that a client can read the codes of a
 ///   newer server
 /// @param details sorted by name. Like the message, they may quote file names and a program's

@@ -8,8 +8,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /// Samples the length of this machine's CPU run queue, so that the system clock can lengthen
 /// timeouts while the machine is overloaded (see [Clock#stretch] and [Clock#paced]). Until [#watch]
-/// is called, and on systems other than Linux, the machine counts as idle. Thread-safe. See
-/// decision 65.
+/// is called, and on systems other than Linux, the machine counts as idle. Thread-safe.
+///
+/// A longer fixed timeout would slow down every failover. Timing a sleeping thread wouldn't reveal
+/// overload, because Linux schedules such threads promptly while busy ones wait.
 public final class MachineLoad {
   private static final Duration SAMPLE_INTERVAL = Duration.ofMillis(250);
   private static final AtomicBoolean WATCHED = new AtomicBoolean();

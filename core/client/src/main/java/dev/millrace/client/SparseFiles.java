@@ -24,6 +24,9 @@ import java.util.Optional;
 /// [#hasHoles] calls the C library, and the first call takes tens of milliseconds. To spare
 /// ordinary files that cost, a caller can read the file through [ZeroWatch], and call `hasHoles`
 /// only if a block of zeros turned up. [Writer] creates holes by skipping blocks of zeros.
+///
+/// Only a file that was sparse gets holes, because swap files and some databases rely on their
+/// preallocated space.
 public final class SparseFiles {
   /// The granularity of holes. A file system's block size is this size or a multiple of it.
   private static final int BLOCK_BYTES = 4096;

@@ -17,8 +17,7 @@ import org.eclipse.jetty.server.HttpConfiguration;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.util.thread.Scheduler;
 
-/// Prevents one client from exhausting a port's connections. Thread-safe. See
-/// `docs/design/internals.md`.
+/// Prevents one client from exhausting a port's connections. Thread-safe.
 ///
 /// - A connection is closed if it doesn't send a complete request head (the request line and
 ///   headers) in time.
@@ -26,6 +25,9 @@ import org.eclipse.jetty.util.thread.Scheduler;
 ///   The victim is the oldest such connection from the address with the most connections, and may
 ///   be the new connection itself.
 /// - A configured proxy serves many clients, so its connections aren't counted as one client's.
+///
+/// A small fixed limit for each address would turn away a Spark worker, or an office behind one
+/// address, even on an idle server.
 final class ConnectionLimits implements HttpConfiguration.Customizer {
   /// An address's fair share of connections is the connection limit divided by this number.
   /// Addresses within their share are treated equally when a connection is evicted.

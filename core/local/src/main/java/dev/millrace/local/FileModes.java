@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Set;
 
 /// Sets the modes (Unix permissions) and times of local files. It never sets the setuid or setgid
-/// bits, so that no one gets a file that runs as another user. See decision 19.
+/// bits, so that no one gets a file that runs as another user.
 final class FileModes {
   private static final PosixFilePermission[] ALL_PERMISSIONS = PosixFilePermission.values();
 

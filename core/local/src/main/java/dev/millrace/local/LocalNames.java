@@ -9,6 +9,9 @@ import java.util.Optional;
 
 /// Decides whether a key can be represented as a path below a local folder. It writes nothing, and
 /// assumes that the folder doesn't change. Not thread-safe.
+///
+/// A name that the disk can't represent is rejected rather than escaped, because an escaped name
+/// could collide with a real one.
 public final class LocalNames {
   /// Windows gives long names an alias such as `RECORD~1.CSV`, which directory listings don't show.
   private static final String SHORT_NAME = "(?=[^.]{1,8}(\\.|$))[^. ]+~[1-9][0-9]*(\\.[^. ]{1,3})?";

@@ -11,7 +11,10 @@ import java.util.stream.Collectors;
 /// Defines the companion files that accompany each input of a job, such as the index `a.bam.bai`
 /// for `a.bam`. Companions are job inputs too: each *main input* is followed by one companion per
 /// pattern, and together they form a *group*. Inputs are identified here by their labels, which are
-/// their names within the job. See decision 115.
+/// their names within the job.
+///
+/// As inputs, companions get pinned versions, keys, reuse and erasure without extra code. A missing
+/// one is an error, because an aligner that gets half of a pair succeeds with a wrong result.
 public record CompanionRule(List<CompanionPattern> patterns) {
   public static final int MOST_PATTERNS = 16;
   public static final CompanionRule NONE = new CompanionRule(List.of());

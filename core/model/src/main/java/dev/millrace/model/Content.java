@@ -4,7 +4,10 @@ import dev.millrace.base.Bytes;
 import java.util.List;
 import java.util.Optional;
 
-/// Where a version's bytes are stored: inline in the catalog, or in chunks. See decision 6.
+/// Where a version's bytes are stored: inline in the catalog, or in chunks.
+///
+/// Inline content saves a small upload the first of its two syncs, that of the volume. It is
+/// written about five times over, so it must stay small.
 public sealed interface Content {
   /// Content that is stored, encrypted, in the version's own catalog record.
   ///

@@ -5,7 +5,9 @@ import java.time.Instant;
 import java.util.Optional;
 
 /// The attributes of a stored file, apart from its bytes. `put` reads them and `get` restores them.
-/// See decision 19.
+///
+/// These are typed fields of the listing row rather than metadata, so that `sync` can compare a
+/// thousand files with one query.
 ///
 /// @param kind the meaning of the bytes
 /// @param modified when the file was last written, to the nanosecond

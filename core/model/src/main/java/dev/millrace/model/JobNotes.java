@@ -39,7 +39,7 @@ public final class JobNotes {
   }
 
   /// Returns the hidden note that records which inputs a job skipped as up to date, or empty if
-  /// they are too many. See decision 270.
+  /// they are too many.
   public static Optional<String> ofSkipped(Collection<InputGroup> inputs) {
     if (inputs.size() > MAX_SKIPPED_INPUTS) {
       return Optional.empty();

@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 
 /// A metadata entry (called the *mark*) that identifies the input from which an output file came,
 /// in a job that processes each input separately (`--each`). Because it is stored in the file's
-/// metadata, it survives a copy or a rename. See decision 51.
+/// metadata, it survives a copy or a rename.
 ///
 /// @param input the index of that input among the inputs of the job that computed the file. If the
 ///   input has companion files, such as an index, this refers to the main file

@@ -119,7 +119,7 @@ public final class ProgramSetting<T> {
       text("outputExtension", "--output-extension", ProgramSetting::checkExtension);
 
   /// Identifies the Python executor whose calls the job runs, or is empty. The jobs of one group
-  /// can't replace each other's files. See decision 232.
+  /// can't replace each other's files.
   public static final ProgramSetting<String> CALL_GROUP =
       text("callGroup", "--call-group", ProgramSetting::checkCallGroup);
 

@@ -5,8 +5,9 @@ import dev.millrace.plugin.Split;
 import java.util.List;
 
 /// The properties of a program and its arguments that the balancer (job scheduler) needs to plan a
-/// job without having the program's code. A worker that has the code supplies them. See decision
-/// 37.
+/// job without having the program's code. A worker that has the code supplies them.
+///
+/// A cluster's balancer doesn't run plug-in code itself, because that could crash it.
 ///
 /// @param digest the digest of the program, without its arguments
 /// @param split how the input may be divided into pieces for the tasks

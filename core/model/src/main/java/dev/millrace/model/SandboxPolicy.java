@@ -5,7 +5,7 @@ import java.util.Optional;
 
 /// The store-wide setting that decides who may use which sandbox level. From weakest to strongest,
 /// the levels are `NONE`, `RESTRICTED` (no Linux namespaces), `WATCHED` (namespaces, with resource
-/// limits enforced by polling) and `FULL` (namespaces and cgroups). Pure. See decision 213.
+/// limits enforced by polling) and `FULL` (namespaces and cgroups). Pure.
 ///
 /// @param minimum no command or query runs below this level
 /// @param restrictedCommands whether ordinary accounts and automation rules may run commands at the

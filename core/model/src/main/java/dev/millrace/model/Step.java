@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 /// One step of a workflow: a command that runs in a container image, as with `docker run`, or else
 /// with the worker's system programs. Its *binds* mount stored files and folders at paths that the
 /// step specifies. The command runs once. Whatever its exit status, the files that it changed are
-/// then published in one commit. See decisions 254 and 255.
+/// then published in one commit. See decision 254.
 ///
 /// @param name a display name, or empty
 /// @param run identifies the workflow run that the step belongs to, or empty

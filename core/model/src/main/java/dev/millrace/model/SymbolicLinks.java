@@ -6,7 +6,10 @@ import dev.millrace.base.Text;
 import java.util.Collection;
 
 /// The errors and notes for a stored symbolic link in a place where a file's content is expected.
-/// The bytes of a link are its target path, and the server never follows it. See decision 267.
+/// The bytes of a link are its target path, and the server never follows it.
+///
+/// If the server followed links, anyone who may write to a shared folder could link to a file that
+/// only the share's creator or a rule's owner may read.
 public final class SymbolicLinks {
   private static final String NOTE = "left out symbolic links, which are not followed: ";
 

@@ -5,7 +5,10 @@ import java.util.List;
 import java.util.Set;
 
 /// Tells the garbage collector which chunks to keep because their version is still being read.
-/// Thread-safe. See decision 85.
+/// Thread-safe.
+///
+/// The collector asks the readers, because leases in the catalog would cost a log entry for every
+/// long read, even when the disk is full.
 @FunctionalInterface
 public interface ChunkReaders {
   /// Reports that no chunk is being read.

@@ -10,7 +10,7 @@ import java.time.Duration;
 
 /// Protects the output of workflow steps that run for days. The catalog doesn't know a step's
 /// chunks until the step commits, and garbage collection deletes such unreferenced chunks (orphans)
-/// after a day. See decision 255.
+/// after a day. See decision 254.
 public final class LongStepProtection {
   /// Half the age at which orphans are deleted, which leaves a wide margin for clock errors.
   private static final Duration LONG_RUNNING_AGE = Duration.ofHours(12);

@@ -39,6 +39,9 @@ import javax.net.ssl.SSLException;
 /// A request is retried for about three minutes while its error is [ErrorResponse#temporary] or its
 /// connection breaks. If the server has never responded, there are only a few attempts, because its
 /// address may be wrong. An unreachable server is reported as UNAVAILABLE.
+///
+/// No SDK is used, because it would add megabytes, and would query a metadata service for
+/// credentials by default.
 public final class S3Client {
   /// The pauses between this many attempts take about three minutes.
   static final int ATTEMPTS = 41;

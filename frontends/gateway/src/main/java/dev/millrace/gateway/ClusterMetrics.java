@@ -98,8 +98,7 @@ final class ClusterMetrics {
 
   /// Publishes the metrics for a cluster that has no quorum. There is then no leader to declare
   /// nodes lost, so this gateway reports the nodes that don't respond as lost. Alerting rules from
-  /// earlier releases depend on that. See
-  /// `docs/decisions/0231-resource-history-and-metrics-without-a-quorum.md`.
+  /// earlier releases depend on that.
   private void publishWithoutQuorum() {
     publish("millrace.quorum", 0);
     publish("millrace.healthy", 0);

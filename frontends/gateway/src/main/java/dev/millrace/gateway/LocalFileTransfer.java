@@ -31,8 +31,7 @@ import java.util.concurrent.TimeUnit;
 /// Transfers bytes directly between the store and a local file, without sending them over the
 /// connection. This is only offered to callers that run on this machine as the same user, and so
 /// could open the file themselves. The response streams the progress, and the transfer stops if the
-/// caller disconnects. A file that a caller passes by path like this is called a *shared file*. See
-/// decision 7.
+/// caller disconnects. A file that a caller passes by path like this is called a *shared file*.
 final class LocalFileTransfer {
   private static final long PROGRESS_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 

@@ -14,12 +14,14 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Deals with the headers and query parameters that an S3 request's operation doesn't support
-/// (decision 111). Has no side effects.
+/// Deals with the headers and query parameters that an S3 request's operation doesn't support. Has
+/// no side effects.
 ///
 /// If ignoring one would break what the caller asked for, such as encryption or a condition on a
 /// write, the request is rejected. Other unsupported `x-amz-` and `x-minio-` headers are removed.
 /// Otherwise, a header that has no effect could still satisfy a condition in a bucket policy.
+///
+/// An allow-list would break untested clients, because proxies and each SDK release add headers.
 final class RequestFilter {
   /// The headers that every operation supports, because the signature check, the body decoder or
   /// the permission check handles them.

@@ -34,7 +34,10 @@ import java.util.stream.Stream;
 /// Accepts the connections of volunteers, which are PCs that lend CPU time to jobs without joining
 /// the cluster, and keeps a [VolunteerSession] for each. Until the first volunteer connects, its
 /// only background task is that of [#advertise]. It runs on a gateway, which is a node that serves
-/// the cluster's API. Thread-safe. See decision 54.
+/// the cluster's API. Thread-safe.
+///
+/// The gateway acts as each volunteer's worker, so volunteers never get a key. They pull their
+/// input, so that a waiting task can't block the connection or fill up memory.
 public final class VolunteerEndpoint implements Registration {
 
   /// The heap that one volunteer task can use on the gateway, for its buffer and its packets.

@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.ToIntFunction;
 
-/// Everything that `millrace workflow` knows about one workflow engine. `library-internals.md`
+/// Everything that `millrace workflow` knows about one workflow engine. `docs/design/internals.md`
 /// lists what each implementation assumes. Thread-safe.
 ///
 /// A script may start any engine, so [#addVariables], [#standIns] and [#adapt] are called for every

@@ -25,11 +25,14 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Decides where each job that Snakemake submits runs, and runs it. Thread-safe. See decision 274.
+/// Decides where each job that Snakemake submits runs, and runs it. Thread-safe.
 ///
 /// A job normally becomes one step, which [SnakemakeSteps] builds. If it can't, its script is sent
 /// back to run on this PC, with a notice that gives the reason. Even there, a command that has a
 /// container image still reaches the cluster, through the emulated Singularity.
+///
+/// Whole jobs are submitted because most published pipelines use conda. Intercepting conda's
+/// commands would leave `run:` blocks on the PC, and break pipes.
 final class SnakemakeJobs {
   /// The stand-in that receives a job's description as its argument, and its archive as input.
   static final String STAND_IN = "millrace-snakemake-job";

@@ -33,6 +33,9 @@ import java.util.function.ToIntFunction;
 /// The scripts and their pipes are in a private folder that only its owner can enter. A separate
 /// *guard* process removes the folder when this process ends. After a crash, the guard also stops
 /// the engine and cancels the jobs, which it finds in the folder's `engine` file and `jobs` folder.
+///
+/// The stand-ins are shell scripts because an engine may wait for hundreds of them at once. A JVM
+/// for each would be too large, and a Unix socket needs a client that the PC may lack.
 public final class StandIns implements AutoCloseable {
   /// The name of the stand-in that an engine hook calls to report a workflow step that runs on this
   /// PC instead of the cluster.

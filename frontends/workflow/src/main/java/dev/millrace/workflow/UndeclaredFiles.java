@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 /// Docker mounts the whole folder around an input, but a step gets only the input. A tool that
 /// doesn't find `genome.fa.alt` beside `genome.fa` may still succeed, with another result. So the
 /// worker records the failed lookups, and the step saves that report in the task's folder. A worker
-/// without FUSE reports none. See decision 283.
+/// without FUSE reports none.
 final class UndeclaredFiles {
   private static final String REPORT = ".command.missed";
 

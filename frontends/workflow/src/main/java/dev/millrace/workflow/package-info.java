@@ -12,7 +12,7 @@
 ///
 /// This process serves the mount, so it must never open a path inside it: if the process were
 /// killed during such a call, it could not exit. All paths from the engine go through
-/// [WorkflowFolder]. See decisions 258 and 259.
+/// [WorkflowFolder].
 @NullMarked
 package dev.millrace.workflow;
 

@@ -24,8 +24,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 
 /// Serves the external programs that connect to a gateway's control port over ZeroMQ, to transfer
-/// files or to run tasks. It creates a [ClientHandler] for each connection. Thread-safe. See
-/// decision 38.
+/// files or to run tasks. It creates a [ClientHandler] for each connection. Thread-safe.
+///
+/// The gateway drives each transfer, because ZeroMQ doesn't report what a peer has read. A key is
+/// tied to one program, so that its holder can't take another program's tasks.
 public final class ClientEndpoint implements ClientService, Registration {
 
   /// Registers a foreign worker, which is an external program that runs tasks, with the balancer

@@ -25,9 +25,12 @@ import java.util.List;
 import java.util.Optional;
 
 /// The built-in `grep` program, which finds matching lines. The output is the same as that of GNU
-/// `grep -a` with LC_ALL=C. Patterns are basic regular expressions ([BasicRegex]). See decision 8.
+/// `grep -a` with LC_ALL=C. Patterns are basic regular expressions ([BasicRegex]).
 ///
 /// Each task searches one or more *segments*, which are contiguous ranges of the input files.
+///
+/// Patterns are matched with RE2/J, which takes linear time and finds the longest match, as POSIX
+/// requires. `java.util.regex` does neither.
 public final class GrepInstruction implements Instruction {
   private static final InstructionInfo INFO =
       new InstructionInfo(

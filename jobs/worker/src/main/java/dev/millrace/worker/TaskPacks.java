@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Runs consecutive short tasks of one `--each` job as a *pack*, which shares one thread and one
 /// reservation of memory and cores. A pack continues only after a task that started processes and
-/// wrote one small file. Thread-safe. See decision 248.
+/// wrote one small file. Thread-safe.
 ///
 /// A pack grows while a task reports that it has finished computing and left its slot. A balancer
 /// (job scheduler) in the same process responds to that report by starting the next task, before
@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// No task ever waits in a pack behind another one, and each is still reported as a separate
 /// attempt.
+///
+/// Putting several inputs into one task instead would let a failing or slow input hold up its
+/// neighbours.
 final class TaskPacks {
   /// A pack takes no further task once it has held its reservation for this long. This bounds the
   /// delay for other commands on the machine that wait for memory or cores.

@@ -17,8 +17,10 @@ import org.slf4j.LoggerFactory;
 
 /// The switch that opens a standalone node to other computers without a restart. While it is on,
 /// the node's data directory has a file `network-access`, which holds the address that share links
-/// use. The switch has no effect if the `api.host` setting is set. Thread-safe. See
-/// `docs/decisions/0263-the-switch-for-network-access.md`.
+/// use. The switch has no effect if the `api.host` setting is set. Thread-safe.
+///
+/// The switch isn't stored in the catalog, which may be restored on a machine that must not open a
+/// port, nor in `millrace.toml`, which belongs to the operator.
 public final class NetworkSwitch {
   private static final Logger LOG = LoggerFactory.getLogger(NetworkSwitch.class);
 

@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.Optional;
 
 /// The clock that all parts of a node share. No call waits for a disk or the network. Thread-safe.
-/// See decision 191.
+/// See decision 18.
 ///
 /// It shows the machine's time, unless the clocks of other cluster members outvote it. After the
 /// machine's clock jumps, the true time is in doubt until a majority of the members' clocks

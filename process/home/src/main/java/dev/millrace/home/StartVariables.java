@@ -20,8 +20,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /// The configuration that `millrace up` reads from Millrace's and MinIO's environment variables, so
-/// that Millrace can replace a MinIO container. See
-/// `docs/decisions/0170-minio-compatibility-of-the-container-image.md`.
+/// that Millrace can replace a MinIO container.
 ///
 /// @param inPlaceOfMinio the folder passed to `minio server`, if the container image was started
 ///   with that command. If it is present, Millrace is said to *replace a MinIO container*

@@ -18,12 +18,15 @@ import org.slf4j.LoggerFactory;
 /// Connects a monitor, which supervises one machine's nodes, with the monitors of other machines
 /// (*siblings*). It exchanges process tables (lists of the supervised nodes) with them, and
 /// restarts those that have stopped reporting. All communication goes through the leader, so no
-/// monitor is restarted while there is no leader. Not thread-safe. See decision 30.
+/// monitor is restarted while there is no leader. Not thread-safe.
 ///
 /// To restart a sibling, a monitor needs a lease from the leader, so that only one monitor does it
 /// at a time. Each lease has a number, its *epoch*, which the restarted monitor sends in its
 /// reports until the leader has accepted one. If that lease has been replaced in the meantime, the
 /// leader rejects the report.
+///
+/// A restart needs the leader anyway, so talking directly would only add a port and separate
+/// identities for monitors.
 final class PeerMonitors {
   /// The number of consecutive responses that a monitor needs from the leader before it restarts
   /// any sibling. After a full cluster restart or a period without a leader, the siblings need time

@@ -24,13 +24,16 @@ import java.util.function.Supplier;
 
 /// Reads the report of each finished analysis, and records in the analysis's [Review] whether it
 /// needs a person's attention. This runs as a background task, and also on demand when findings are
-/// listed. Thread-safe. See `docs/decisions/0156-storage-of-analysis-findings.md`.
+/// listed. Thread-safe.
 ///
 /// A review's status (`standing()`) starts as `PENDING`. Once the report has been read, it becomes
 /// an outcome such as `NEEDS_LOOK`, or `CLOSED` if nothing needs attention. `CLOSED` is final.
 ///
 /// The catalog has two kinds of record for this. `StoredAnalysis.KIND` holds the analyses with
 /// their reviews. `StoredAnalysis.BY_FILE` is an index that also lists open reviews by status.
+///
+/// The outcome is kept in the analysis's record. Notifications for each user would copy patient
+/// data to more places, which moves, revocations and erasures would have to find.
 public final class Reviewer {
   /// The age up to which an analysis counts as recent. An older analysis gets a closed review if it
   /// comes from a release that had no reviews, or if its result has been deleted.

@@ -23,6 +23,9 @@ import java.util.stream.Stream;
 /// encrypted device `dm-0`, which is built on the partition `sda3` of the disk `sda`. A store on
 /// `sda2` has another file system and another device number, but fails together with that backup.
 ///
+/// Disks are traced during a backup rather than when the status is shown, because the mount point
+/// of an unplugged USB disk is on the system disk.
+///
 /// @param root the folder that contains `proc`, `sys` and `dev`
 record BlockDevices(Path root) {
   static final BlockDevices OF_THIS_MACHINE = new BlockDevices(Path.of("/"));

@@ -29,7 +29,10 @@ import java.util.function.Function;
 
 /// Forwards backup operations to each master in turn, starting with this node, until one can reach
 /// the target. A disk can therefore be attached to any master, and a network share or bucket still
-/// works while a master is down. See decision 88.
+/// works while a master is down.
+///
+/// Folders and S3 have no common way to fence a writer. A master that freezes just before a delete
+/// can later remove a pack that a newer run needs, which `verify` reports.
 public final class ClusterBackupMasters implements BackupMaster {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(50);

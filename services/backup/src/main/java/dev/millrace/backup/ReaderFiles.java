@@ -14,7 +14,10 @@ import java.util.List;
 import java.util.Objects;
 
 /// The plain files at the top of a backup target that let people read the backup without Millrace:
-/// a script, the format's specification and a guide. No snapshot depends on them. See decision 273.
+/// a script, the format's specification and a guide. No snapshot depends on them.
+///
+/// The script shares no code with Millrace, so it also tests the specification. Its checksum isn't
+/// stored beside it, because whoever can change one could change the other.
 final class ReaderFiles {
   static final String SCRIPT = "read_backup.py";
 

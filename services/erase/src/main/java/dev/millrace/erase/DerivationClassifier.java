@@ -18,7 +18,7 @@ import java.util.function.Supplier;
 /// Equal content is only grounds for suspicion, because many patients can have the same form or
 /// result. A suspected version is either `POSSIBLE`, which the user can choose to destroy, or
 /// `UNTRACED`, which is only reported. From closest to most distant, the order is `OWN`, `MIXED`,
-/// `POSSIBLE`, `UNTRACED`. See `docs/design/access.md`.
+/// `POSSIBLE`, `UNTRACED`.
 ///
 /// A *traced* version is one that the search has already found. A `Source` is what the catalog's
 /// records remember about a version, even if the version itself is *gone*. For a job result, that

@@ -36,6 +36,9 @@ import java.util.function.Supplier;
 /// The search uses listings made with the caller's permissions, which never read a key that the
 /// caller can't see. Other users' file names therefore affect neither the matches nor the duration.
 /// Not thread-safe.
+///
+/// There is no index, because it would be a second copy of every name, which all writes, moves,
+/// restores and erasures would have to maintain.
 public final class FileSearch {
   /// The time after which a step returns its matches so far, so that a page can display them.
   private static final Duration STEP_DURATION = Duration.ofMillis(400);

@@ -52,7 +52,7 @@ import java.util.stream.Gatherers;
 /// There are two kinds of move. A *whole* move transfers all of a key's versions. A move *by
 /// copying* copies only the current version, and leaves the history under the old name.
 ///
-/// A `KeyScope` here is a file's full name, `BUCKET/KEY`. Thread-safe. See `docs/design/files.md`.
+/// A `KeyScope` here is a file's full name, `BUCKET/KEY`. Thread-safe.
 public final class NameHistories {
   /// Concurrent lookups share a round trip to the catalog.
   private static final int CONCURRENT_LOOKUPS = 32;

@@ -29,7 +29,9 @@ import java.util.stream.Stream;
 
 /// Finds out who created file versions and delete markers ([HistoryOperations#AUTHORS]) by
 /// searching the audit log. Audit entries are matched by version id, which doesn't change when a
-/// file is moved. Thread-safe. See decision 187.
+/// file is moved. Thread-safe.
+///
+/// Versions have no author field, because it would add to the cost of every upload.
 public record VersionAuthors(Catalog catalog, PermissionCheck rights, Audit audit) {
   private static final String LINK_UPLOAD_ACTION = "link-upload";
 

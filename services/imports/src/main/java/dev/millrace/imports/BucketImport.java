@@ -24,7 +24,7 @@ import java.util.function.ObjLongConsumer;
 
 /// Imports one bucket from another S3 server: it brings each key up to date, compares both sides
 /// again, and then copies the bucket's settings. The settings come last, so that no lifecycle rule
-/// sees a partial history. See decision 69.
+/// sees a partial history.
 public final class BucketImport {
   /// Runs the work on many keys at once.
   public interface Workers {

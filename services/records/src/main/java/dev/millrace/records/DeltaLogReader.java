@@ -32,7 +32,7 @@ import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 
 /// Reads the commits and checkpoints of Delta Lake transaction logs, without checking permissions.
-/// Thread-safe. See decision 220.
+/// Thread-safe.
 ///
 /// A Delta table is a folder of Parquet files, plus a log that says which of them are current. A
 /// *commit* is a JSON file with one change, and a *checkpoint* is a Parquet file that sums up the

@@ -28,11 +28,14 @@ import java.util.stream.Stream;
 /// Determines whether individual Parquet files are current parts of a Delta Lake table, by looking
 /// them up in the table's transaction log. This is for SQL queries that don't receive the log as an
 /// input, and for rules, which also ask which files a new commit affects. It checks no permissions.
-/// Thread-safe. See `docs/design/programs.md`.
+/// Thread-safe.
 ///
 /// The log consists of numbered *commits*, each a list of *actions* such as adding or removing a
 /// data file. A *checkpoint* sums up all commits up to one version of the table, so that those
 /// commits can be deleted. Such a log has been *cleaned up*.
+///
+/// A rule can't take the log as an input, because every commit would then make all its outputs
+/// outdated.
 ///
 /// @param versions finds the log's files in the store
 /// @param reader parses the log's files

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Ownership is decided from the rule's *ledger*, which has a [TrackedFile] for each input, and
 /// from the *producer*, which is the job that wrote the existing output. Each instance serves one
-/// round of the rule's work. Thread-safe. See `docs/design/programs.md`.
+/// round of the rule's work. Thread-safe.
 final class OutputOwnership {
   /// The subfolder for the outputs of inputs that were moved out of the rule's scope.
   static final String MOVED_OUT_FOLDER = "moved/";

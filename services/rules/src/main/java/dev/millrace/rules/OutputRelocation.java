@@ -29,6 +29,9 @@ import org.slf4j.LoggerFactory;
 /// The rule's *ledger* has one [TrackedFile] record for each input, whose `producer` is the job
 /// that wrote the output. Outputs are moved before the ledger is updated, so an interrupted run can
 /// be repeated. Not thread-safe.
+///
+/// The rule moves an output rather than the move operation, because a running job would store it
+/// under the old name, and whoever moves the input may have no access to the outputs.
 final class OutputRelocation {
   private static final Logger LOG = LoggerFactory.getLogger(OutputRelocation.class);
 

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 
 /// Recomputes an automation rule's outputs after an upgrade has changed its built-in program. Not
-/// thread-safe. See decision 227.
+/// thread-safe.
 ///
 /// For an analysis rule, the first step is to rewrite `cohort.csv`, the table that summarises all
 /// its analyses, so that a recording analysed with older checks is no longer listed as showing

@@ -21,7 +21,7 @@ import java.util.concurrent.ConcurrentHashMap;
 /// Creates the ids of a rule's jobs, and decides whose results the rule may replace or delete.
 /// Those are the results of its own jobs, and of its owner's jobs that ran the same program. It
 /// caches the jobs that it reads, so don't keep an instance beyond one round of the rule's work.
-/// Thread-safe. See decision 266.
+/// Thread-safe.
 ///
 /// A rule forgets an input when it is deleted, but must still recognize the output if the input
 /// comes back, even after the rule got another program or owner. The id of each job therefore shows

@@ -19,7 +19,10 @@ import org.slf4j.LoggerFactory;
 /// Runs all rules in the background. A rule is an automation that runs a program on the files in a
 /// folder. It is run in repeated steps, each of which queues changed files, records finished jobs
 /// and submits new ones. This class keeps no state that another process would need in order to take
-/// over. Thread-safe. See decision 119.
+/// over. Thread-safe.
+///
+/// There is no lease. A job's id is committed before the job is submitted, and the balancer accepts
+/// each id once, so two gateways that run a rule at once only waste a few reads.
 public final class RuleRunner {
   private static final Logger LOG = LoggerFactory.getLogger(RuleRunner.class);
 

@@ -37,10 +37,13 @@ import java.util.stream.Stream;
 ///   For example, with the history `c (run 2), marker (run 2), b (run 1), marker (run 1), a (run
 ///   1)`, only `a` and its marker go. Run 2 deleted `b`, which was a result of run 1.
 ///
-/// Whatever a remaining symbolic link or a share link leads to is kept. See decision 281.
+/// Whatever a remaining symbolic link or a share link leads to is kept.
 ///
 /// The planner reads the folder twice: to find what the links need, and then to count and digest
 /// the rest. It holds only the former, and the first batch of removals.
+///
+/// A folder's name doesn't prove that a file is disposable: people publish results into `work/`,
+/// and keep notes there.
 final class CleanupPlanner {
   private static final int EXAMPLES = 5;
   private static final int BATCH_KEYS = 5000;

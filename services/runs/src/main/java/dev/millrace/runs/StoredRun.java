@@ -15,6 +15,9 @@ import java.util.Optional;
 
 /// The record of one workflow run. Its key is the run's id.
 ///
+/// The outcome is reported rather than inferred from the steps, because an engine may retry a step,
+/// or fail without one.
+///
 /// @param account the id of the owner's account
 /// @param folder follows a move of the folder
 /// @param bucketId tells the folder's bucket from a later one with the same name

@@ -21,8 +21,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
 
-/// Creates bundles, which are share links to several files and folders. Thread-safe. See decision
-/// 207.
+/// Creates bundles, which are share links to several files and folders. Thread-safe.
 ///
 /// A bundle is stored as several link records. The *head* holds the token, the expiry, password and
 /// download limit, and the download count. Each file or folder is a *member*: a separate link that

@@ -146,7 +146,7 @@ public final class OpenIdProvider {
   /// up to two *control requests* are sent for comparison: one with a made-up refresh token, and
   /// one with a wrong client secret. If either gets a different error, the first error is taken to
   /// be about the code, and the client counts as accepted. (A rejected client would have got the
-  /// same error every time.) See `docs/design/access.md`.
+  /// same error every time.)
   private void verifyClientCredentials(String redirectUri) {
     Map<String, String> form = codeForm(DUMMY_VALUE, redirectUri, DUMMY_VALUE);
     Response response = post(TOKEN_ENDPOINT, form);

@@ -27,6 +27,9 @@ import java.util.concurrent.ConcurrentHashMap;
 /// A reader's chunks are protected while one of its calls is running. Some readers, such as a
 /// mounted folder, come back later for the next part. Their version is *retained*, which protects
 /// it between calls too.
+///
+/// The node doesn't know who started a read, so anyone who may read the key and knows the version
+/// id can extend the retention.
 public final class ActiveReads implements ChunkReaders {
   /// How long a version is retained after its last use. A client that reads directly from the
   /// storage nodes asks for the chunks' locations more often than this, which counts as a use.

@@ -50,7 +50,9 @@ import org.slf4j.LoggerFactory;
 /// chunk. Versions in system buckets, and those with a customer-provided key (SSE-C), are skipped.
 ///
 /// This runs as a background task on the cluster's leader. It stores no progress, so a new leader
-/// simply searches again. Not thread-safe. See decision 58.
+/// simply searches again. Not thread-safe.
+///
+/// A chunk can't simply be copied, because its authentication tag covers its volume number.
 public final class ChunkRewriter {
 
   private static final Logger LOG = LoggerFactory.getLogger(ChunkRewriter.class);

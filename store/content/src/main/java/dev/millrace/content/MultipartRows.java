@@ -36,7 +36,7 @@ import java.util.stream.Gatherers;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Stores the state of unfinished multipart uploads in the catalog. Thread-safe. See decision 40.
+/// Stores the state of unfinished multipart uploads in the catalog. Thread-safe.
 ///
 /// Each upload has the entries below, where `ID` is the upload's id and `.uploads` is a system
 /// bucket. The *head* is an empty version that is stored like a part with the number 0. A version's
@@ -51,6 +51,9 @@ import org.slf4j.LoggerFactory;
 /// The record and the head are committed together. A part's commit requires only that the head
 /// still exists, so parts never conflict with each other. The upload ends when its record is
 /// deleted.
+///
+/// `catalog rebuild` restores the parts as separate files, because nothing marks a part as the
+/// last, and a guess could present a truncated file as complete.
 public final class MultipartRows {
   /// The folder of multipart uploads in [BucketName#UPLOADS].
   public static final String FOLDER = "multipart";

@@ -37,7 +37,10 @@ import java.util.function.UnaryOperator;
 /// as a *marker*: an empty object whose key ends with `/`. Paths are relative to the mount point,
 /// so the root's path is the empty string.
 ///
-/// Thread-safe. It relies on the [PathLocks] that its caller holds. See decision 52.
+/// Thread-safe. It relies on the [PathLocks] that its caller holds.
+///
+/// Each name shows one version at a time, because libfuse gives a path one size and one set of
+/// cached pages.
 public final class BucketTree implements FileTree, AutoCloseable {
   /// The size of the cache for blocks of file contents. A single request to the store fills at most
   /// a quarter of it, so a larger cache allows larger requests, which are cheaper for the node.

@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /// Combines the modification times that the store keeps for folders with this mount's own changes.
-/// Thread-safe. See decision 278.
+/// Thread-safe.
 ///
 /// Lookups are cached, so a stored time can be a second old. A change through this mount must show
 /// at once, and without another request. The store gives a folder the creation time of the version

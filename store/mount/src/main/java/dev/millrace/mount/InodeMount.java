@@ -21,11 +21,14 @@ import java.util.function.Supplier;
 /// A FUSE mount that exposes any number of [InodeTree]s, each as one folder. Its root lists
 /// nothing, so a sandbox that is given one folder can't discover the others. Thread-safe.
 ///
-/// It reads the kernel's requests from `/dev/fuse` itself. See decision 256. A [Mount] uses it to
-/// serve a single tree as the root.
+/// It reads the kernel's requests from `/dev/fuse` itself. A [Mount] uses it to serve a single tree
+/// as the root.
 ///
 /// This process must not access its own mount. If it were killed during such an access, the
 /// accessing thread would wait forever for the dead FUSE threads.
+///
+/// An overlay file system isn't used, because it would leave a step's output unencrypted on disk,
+/// or limit it to memory.
 public final class InodeMount implements AutoCloseable {
 
   private static final int MAX_IDLE_THREADS = 8;

@@ -15,12 +15,15 @@ import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
 /// Keeps whole blocks for programs that read a large file in small pieces at random, as a database
-/// does. Thread-safe. See decision 287.
+/// does. Thread-safe.
 ///
 /// The store decrypts a whole block for each read, but the kernel caches only the pages that it
 /// asked for, and a [BlockCache] is too small to keep the rest. Once a file's reader keeps fetching
 /// the same blocks again, it saves them outside the heap until it is closed. Nothing is evicted:
 /// when the memory has been used up, further blocks are read as before.
+///
+/// Pushing blocks with `FUSE_NOTIFY_STORE` would wait uninterruptibly for locked pages, so a worker
+/// that was killed at that moment could never exit.
 public final class RandomReadCache {
   private static final int MAX_SMALL_READ_BYTES = BLOCK_BYTES / 4;
 

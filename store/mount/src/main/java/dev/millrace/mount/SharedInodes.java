@@ -18,7 +18,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Decides which files of an [InodeMount]'s trees are the same inode to the kernel, so that their
-/// programs use one copy in the page cache. Thread-safe. See decision 287.
+/// programs use one copy in the page cache. Thread-safe.
 ///
 /// A tree *joins* a shared inode when it first looks up a file that has a [SharingKey]. Each member
 /// still reads through its own handles. Before a member changes the file, one of two things

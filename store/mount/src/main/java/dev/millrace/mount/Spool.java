@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
 
 /// The bytes of a file that is being written. A small file stays in memory if there is room, and
 /// any other is kept in an encrypted temporary file. Thread-safe.
+///
+/// A file is spooled in full, because streaming would allow only sequential writes, and `close`
+/// couldn't be retried on another gateway.
 final class Spool implements FileTree.Handle {
   static final int MAX_BYTES_IN_MEMORY = (int) (64 * ByteUnits.KIB);
 

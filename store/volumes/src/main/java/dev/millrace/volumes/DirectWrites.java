@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// supports it. Copying into the page cache costs as much as encryption, and several times more in
 /// a virtual machine. A direct write also leaves nothing for the following sync to write. Reads
 /// still use the page cache, which is safe because the kernel invalidates cached pages that a
-/// direct write overlaps. See decision 5.
+/// direct write overlaps.
 ///
 /// Only [#close] is thread-safe.
 final class DirectWrites implements AutoCloseable {

@@ -9,6 +9,9 @@ import java.util.stream.Stream;
 
 /// Writes `THIRD-PARTY-NOTICES.txt` and `sbom.cdx.json` for a package.
 ///
+/// Maven plug-ins wouldn't do, because POMs don't mention the native libraries inside DuckDB and
+/// RocksDB, the Java runtime, or the copyright lines.
+///
 /// @param records the folder with `libraries.toml` and `licences`
 record Notices(Path records) {
   /// Takes the folder of the records, the unpacked package and its version.

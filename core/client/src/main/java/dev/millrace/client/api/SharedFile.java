@@ -17,10 +17,13 @@ import org.jspecify.annotations.Nullable;
 
 /// A file that a client and a node on the same machine can both open. The client sends this
 /// description, and the node reads or writes the file itself, so that the content doesn't have to
-/// pass through the connection. See decision 7.
+/// pass through the connection.
 ///
 /// The file is identified by its path and verified by its device and inode, because another process
 /// may see a different file at the same path. In a header, it is a Base64-encoded JSON object.
+///
+/// Sending the content through a socket would cost as much as encrypting it, and the JDK can't pass
+/// file descriptors.
 ///
 /// @param path an absolute path
 public record SharedFile(Path path, long device, long inode) {

@@ -12,7 +12,10 @@ import java.util.Map;
 import java.util.Set;
 
 /// The consequences of a bulk change to files. Dialogs, dry runs and final reports all take their
-/// wording from it. See decision 185.
+/// wording from it.
+///
+/// A plan isn't stored, because it can cover millions of files. The dry run and the real run use
+/// the same decision code instead.
 ///
 /// @param items ordered by consequence
 public record ChangePlan(List<Item> items) {

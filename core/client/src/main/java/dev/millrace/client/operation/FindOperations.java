@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 
 /// The operation that searches for files and folders by name. A search runs in *steps*, like pages:
-/// each call searches part of the store, and returns a cursor for the next call. See decision 205.
+/// each call searches part of the store, and returns a cursor for the next call.
 public final class FindOperations {
   /// A request for one step of a search.
   ///

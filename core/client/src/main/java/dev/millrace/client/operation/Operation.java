@@ -2,7 +2,7 @@ package dev.millrace.client.operation;
 
 import dev.millrace.client.access.Permission;
 
-/// Declares one operation of the API. Invoke it with `Millrace.call`. See decision 47.
+/// Declares one operation of the API. Invoke it with `Millrace.call`.
 ///
 /// Request fields that appear in braces in `path` are sent in the path. For GET and DELETE, the
 /// other fields are sent as query parameters and must be single values. For other methods, they are

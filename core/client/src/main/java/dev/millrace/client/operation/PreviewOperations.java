@@ -13,7 +13,7 @@ import java.util.Optional;
 
 /// Previews of bulk changes, and the cutoff that limits a change to what its preview showed. A
 /// preview lists what a change would destroy or lock, and who would gain access. Files that the
-/// caller may not read are left out of all responses. See decision 222.
+/// caller may not read are left out of all responses.
 public final class PreviewOperations {
   /// The maximum number of files in one request.
   public static final int MAX_FILES = 1000;

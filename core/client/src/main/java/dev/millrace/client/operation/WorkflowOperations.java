@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
 ///
 /// Everyone who can read a run's folder can see the run, its steps and its results. Commands, logs
 /// and error messages may hold secrets, so only the run's owner and administrators get them. A run
-/// that the caller may not see fails with NO_SUCH_RECORD. See decision 280.
+/// that the caller may not see fails with NO_SUCH_RECORD.
 public final class WorkflowOperations {
   public static final int MAX_PAGE_ENTRIES = 5000;
 
@@ -285,7 +285,7 @@ public final class WorkflowOperations {
   /// @param examples the first few paths, relative to the run's folder
   public record FileTotal(long files, long sizeBytes, List<String> examples) {}
 
-  /// What a cleanup would delete permanently, and what it would keep. See decision 281.
+  /// What a cleanup would delete permanently, and what it would keep.
   ///
   /// @param workFiles to delete: the files that the runs created in the engine's work folders
   /// @param deletedFiles to delete: the temporary outputs that a run created and then deleted

@@ -7,8 +7,7 @@ import java.nio.ByteBuffer;
 ///
 /// The catalog stores the gap as a key-value record ([StoredRecord]) under the id of the next newer
 /// version or delete marker. The record therefore contains no file name, follows moves, and is
-/// deleted with the history. Its value is the two timestamps, each as 8 big-endian bytes. See
-/// `docs/design/files.md`.
+/// deleted with the history. Its value is the two timestamps, each as 8 big-endian bytes.
 ///
 /// @param toMillis exclusive
 public record HistoryGap(long fromMillis, long toMillis) {

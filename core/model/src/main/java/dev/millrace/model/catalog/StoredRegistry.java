@@ -7,6 +7,8 @@ import dev.millrace.base.MillraceException;
 /// The cluster's nodes, join tokens and encrypted certificate authorities, as stored in the
 /// catalog. The leader reads and writes the content, and the catalog only compares revisions.
 ///
+/// It is a single row so that a join can consume its token and add its node atomically.
+///
 /// @param revision increases with each change
 public record StoredRegistry(long revision, Bytes content) {
   /// The registry before its first change.

@@ -21,7 +21,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /// Runs the duties (recurring background tasks) of one node, each on its own thread, and records
-/// their outcomes. Thread-safe. See decisions 129 and 233.
+/// their outcomes. Thread-safe.
 ///
 /// A duty's *step* is the code that runs once per period. Some duties have a separate step for each
 /// *subject*, such as each rule or each disk. The empty subject `""` stands for the duty as a
@@ -33,6 +33,9 @@ import java.util.function.Supplier;
 ///
 /// [DutyRun] holds the outcome of one run. A step calls its static methods to report on the run in
 /// progress, for example that there is nothing to do until some event.
+///
+/// Outcomes aren't stored in the catalog, because its failures are a common reason for duties to
+/// fail. An overdue run isn't interrupted, because that would close files that other threads use.
 public final class Duties {
 
   /// A duty that needs only one gateway (a node that serves clients) runs on the preferred one. The

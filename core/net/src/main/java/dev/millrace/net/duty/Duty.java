@@ -29,7 +29,7 @@ import java.util.Locale;
 
 /// All duties, which are a node's recurring background tasks. Each constant gives the nodes on
 /// which the duty runs ([DutyScope]), its period, a description, and any traits. [Duties] runs
-/// them. The table in `docs/design/background-tasks.md` is generated from this enum.
+/// them. `millrace duties` shows their state.
 ///
 /// In the descriptions, a *home* is a node's data directory, and a *line* is a network link. A
 /// store is *paused* after a restore from a backup, until an administrator confirms the restore.

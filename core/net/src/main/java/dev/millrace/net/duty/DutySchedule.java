@@ -5,7 +5,10 @@ import java.util.Collections;
 import java.util.List;
 
 /// Decides how long a duty (a recurring background task) waits before its next run. Has no side
-/// effects. See decision 233.
+/// effects.
+///
+/// A duty that is due runs soon after a start. If it first slept for a period, an hourly duty would
+/// never run on a node that is restarted more often.
 public final class DutySchedule {
   /// The delay before a task that is already due first runs. It leaves the CPU to start-up and
   /// failover, and gives the nodes time to compare their clocks.

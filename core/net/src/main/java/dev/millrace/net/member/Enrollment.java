@@ -167,8 +167,7 @@ public final class Enrollment {
   ///
   /// The last two cases have an exception. If the token is new, unexpired, and lists the masters at
   /// new addresses, then the node is assumed to be moving together with its masters, and may
-  /// continue. The original home may always repeat its original join command at a new address. See
-  /// `docs/design/membership-and-repair.md`.
+  /// continue. The original home may always repeat its original join command at a new address.
   ///
   /// @return a warning if the node is allowed to continue on another host
   private static Optional<String> rejectIfCloned(

@@ -11,8 +11,10 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /// Identifies a node's home (its data directory) well enough to distinguish it from a copy. The
-/// fingerprint survives a reboot, a new address and a new container. See
-/// `docs/design/membership-and-repair.md`.
+/// fingerprint survives a reboot, a new address and a new container.
+///
+/// Neither the machine id nor the address would do: a copied disk keeps its machine id, and a
+/// restarted container gets a new address.
 ///
 /// @param folder the folder's inode and path, which change when the files are copied; empty if
 ///   unknown

@@ -31,7 +31,7 @@ import java.util.zip.CRC32C;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A storage node's part in the chain replication of large chunks. Thread-safe. See decision 150.
+/// A storage node's part in the chain replication of large chunks. Thread-safe.
 ///
 /// ```
 ///           PUT, frames, trailer        GET                 GET
@@ -47,6 +47,9 @@ import org.slf4j.LoggerFactory;
 /// chunk's checksum.
 ///
 /// Each member responds directly to the writer, so no member acts or responds on behalf of another.
+///
+/// A chain lets each machine send a chunk once, whereas a writer that sent every copy would get
+/// only a fraction of its link's speed.
 final class ChunkStreams {
   private static final Logger LOG = LoggerFactory.getLogger(ChunkStreams.class);
 

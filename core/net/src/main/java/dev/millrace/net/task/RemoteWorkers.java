@@ -22,7 +22,10 @@ import java.util.concurrent.atomic.AtomicLong;
 /// Gives the primary balancer (job scheduler) access to a cluster's workers, for one epoch, which
 /// is the period during which that balancer is the primary. It keeps a connection to every member
 /// that is a worker, and to every gateway, because external programs and volunteers connect there
-/// to act as workers. Thread-safe. See decision 34.
+/// to act as workers. Thread-safe.
+///
+/// The balancer starts every exchange, so a worker needs neither a timer nor the address of the
+/// balancer, even after a takeover.
 public final class RemoteWorkers implements Workers, Registration {
   private static final Duration WORKER_DISCOVERY_TIMEOUT = Duration.ofSeconds(1);
 

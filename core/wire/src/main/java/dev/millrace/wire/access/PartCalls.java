@@ -15,7 +15,7 @@ import java.util.List;
 
 /// The calls by which files that are often downloaded through share links are spread over the
 /// caches of storage nodes. Files are cached in *parts*, each consisting of a few frames (the
-/// encrypted blocks of a chunk). See decision 56.
+/// encrypted blocks of a chunk).
 public final class PartCalls {
   /// The number of frames in a part, which is the unit that a reader requests. A chunk's last part
   /// may have fewer.

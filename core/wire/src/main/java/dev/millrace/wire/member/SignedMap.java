@@ -23,12 +23,15 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// A signed cluster map (the leader's list of members), or part of one, which any member can
-/// forward but none can alter. See decision 27.
+/// forward but none can alter.
 ///
 /// The map consists of one *entry* per member, and a *head* with the map's version and the digest
 /// of each entry. The leader signs only the head. To update its map, a node sends the digests that
 /// it already has, and receives the head and the missing entries. No node therefore needs to keep a
 /// history of changes.
+///
+/// The map is signed because a node that was offline while all masters were replaced must get it
+/// from an ordinary member, without letting that member declare itself a master.
 ///
 /// @param entries the encoded members
 public record SignedMap(Bytes head, Bytes signature, List<Bytes> entries) {

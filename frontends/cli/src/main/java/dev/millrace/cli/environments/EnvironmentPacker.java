@@ -34,7 +34,7 @@ import org.apache.commons.compress.archivers.tar.TarConstants;
 /// An environment's scripts contain its absolute path. Instead of rewriting them, the archive
 /// records that path, and the workers' sandbox exposes the environment there too. Symbolic links
 /// are preserved. So are modification times, because Python compares them with those in its
-/// compiled files. See decision 164.
+/// compiled files.
 final class EnvironmentPacker {
   private static final int PERMISSIONS = 0777;
 

@@ -22,9 +22,8 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/// Decides what `millrace restore` does with each key, without changing anything. See
-/// `docs/design/files.md`. The command returns files to their state at an earlier moment, the
-/// *restore time*.
+/// Decides what `millrace restore` does with each key, without changing anything. The command
+/// returns files to their state at an earlier moment, the *restore time*.
 ///
 /// Each method gets the key's *history*, whose *entries* are its versions and delete markers,
 /// newest first. The history is empty if they have been moved to another name. A `Past` describes

@@ -5,8 +5,7 @@ import dev.millrace.client.operation.SignInOperations.ApprovalCode;
 import dev.millrace.client.operation.SignInOperations.DecideApproval;
 import dev.millrace.console.frame.Routes;
 
-/// The page on which a person lets a program, such as `millrace login`, use their account. See
-/// decision 167.
+/// The page on which a person lets a program, such as `millrace login`, use their account.
 final class ApprovalPages {
   private ApprovalPages() {}
 

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 
 /// Limits a move, copy, restore or deletion in the web console to what the user confirmed in a
 /// preview dialog. `ResultPreview` builds on it for the results of jobs, rules and analyses. Not
-/// thread-safe. See decision 222.
+/// thread-safe.
 ///
 /// The server keeps nothing between a preview and its confirmation. Instead, the dialog's form has
 /// two hidden fields:
@@ -37,6 +37,9 @@ import java.util.stream.Stream;
 /// For example, while a dialog is open, one colleague saves `b.txt` and another shares the
 /// destination folder. Confirming shows the dialog again, now with the link. Confirming once more
 /// changes every listed file except `b.txt`.
+///
+/// Both checks are needed. A new link leaves no sequence number, and comparing previews would miss
+/// a second edit to a file that is already listed.
 public final class ChangePreview {
   private static final int MAX_SKIPPED_NAMES = 10;
   private static final int HASH_CHARS = 16;

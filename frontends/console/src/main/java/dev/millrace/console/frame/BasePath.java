@@ -5,7 +5,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /// Adds a reverse proxy's path prefix to the URLs in a rendered page, so that templates don't have
-/// to know about it. Pure. See decision 196.
+/// to know about it. Pure.
 final class BasePath {
   /// The attributes that contain a URL.
   static final Set<String> ATTRIBUTES =

@@ -19,6 +19,8 @@ import javax.crypto.spec.SecretKeySpec;
 /// Each entry is encrypted with a key derived from a secret that the cache doesn't keep. The secret
 /// comes from the version's row in the catalog, so erasing that row makes the entry unreadable on
 /// every gateway without notifying any of them.
+///
+/// Thumbnails are kept only in memory, so that they never reach a backup.
 final class ThumbnailCache {
   private static final int NONCE_BYTES = 12;
   private static final int TAG_BITS = 128;

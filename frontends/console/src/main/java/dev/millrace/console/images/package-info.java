@@ -1,4 +1,4 @@
-/// Thumbnails, and previews of images that browsers can't show. See decision 206.
+/// Thumbnails, and previews of images that browsers can't show.
 ///
 /// Start with [ImagePages], which serves the requests and keeps results in a [ThumbnailCache]. It
 /// passes each conversion to a [DecoderProcess], which runs [DecoderMain] in the sandbox. The

@@ -15,7 +15,9 @@ import java.util.stream.Stream;
 ///
 /// Browsers don't return every value unchanged: for example, they drop line breaks in a single-line
 /// field. A field that comes back as it was shown is therefore never parsed, and the caller keeps
-/// the original value instead. See decision 261. Not thread-safe.
+/// the original value instead. Not thread-safe.
+///
+/// Rebuilding a definition from the fields would also lose every option that the form lacks.
 public final class FieldValues {
   private final Map<String, String> shown = new HashMap<>();
 

@@ -26,6 +26,9 @@ import java.util.stream.Stream;
 /// Shows a confirmation dialog before a job, a rule or an analysis stores results in a risky
 /// location: one where more users could read them, where they would be locked or would expire, or
 /// where they would replace files. An instance is used for one request.
+///
+/// A person counts as gaining access only if they can read the destination but not all inputs.
+/// Otherwise every job in a team's folder would ask, and people would confirm without reading.
 public final class ResultPreview {
   private static final int LISTED_FILES = MoveForm.MAX_SHOWN;
 

@@ -30,7 +30,7 @@ import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
 /// Finds the inputs that a job with one result for each file skipped, so that correcting the job
-/// corrects all of its results. An instance is used once. See decision 270.
+/// corrects all of its results. An instance is used once.
 ///
 /// A job records only the inputs that it computed. However, each file in its output folder records
 /// the job that wrote it. For example, if job A computed `a`, `b` and `c`, and job B later added

@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 
 /// Deletes the stored copies of journals and temporary files that have disappeared locally, if they
 /// are provably obsolete. A name or a disappearance proves nothing, because someone may be freeing
-/// the disk. See decision 272.
+/// the disk.
 ///
 /// - A journal is obsolete if its database changed without it, and the changed database is stored.
 /// - A temporary file is obsolete if a file that was stored later has the same content, or has its

@@ -27,7 +27,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /// Finds out whether an upload that is no longer stored was removed by someone, or lost because the
-/// store went back in time. An instance serves one connection. See decision 271.
+/// store went back in time. An instance serves one connection.
 ///
 /// The watcher numbers its batches of uploads, and after each batch stores the number on the server
 /// as its *checkpoint*. For example, batches 1 to 8 are uploaded, and the server is then restored
@@ -36,6 +36,9 @@ import java.util.function.Predicate;
 /// by someone. Numbers are never reused, so this also holds after several recoveries.
 ///
 /// Only [#lookUp], [#earlierVersion] and [#checkpointFor] may be called by several threads.
+///
+/// Every recovery takes the checkpoint back with the files, even one that Millrace knows nothing
+/// about, such as a restored disk image.
 final class StoreEvidence {
   private static final int MAX_EARLIER_VERSIONS = 100;
 

@@ -31,6 +31,8 @@ import java.util.stream.Stream;
 /// The history file is a log of tab-separated lines, in which a later line overrides an earlier
 /// one. It is rewritten when most of its lines are obsolete. A line that is lost or damaged costs
 /// little: the local file that it described is simply compared with its stored copy again.
+///
+/// The server can't keep this record, because erasing a file must leave no trace there.
 final class UploadHistory {
   private static final String HEADER = "millrace watch 1\n";
 

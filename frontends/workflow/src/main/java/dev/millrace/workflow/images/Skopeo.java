@@ -32,6 +32,9 @@ import java.util.stream.Stream;
 /// the download can't mix two images. The limits on the number and size of layers are checked
 /// before any layer is downloaded. The exception is an image in Docker's legacy format (schema 1),
 /// which is copied by its original reference, and whose size is checked only during the download.
+///
+/// skopeo already handles authentication, mirrors, proxies and signature policies. Its `dir:`
+/// format is used because an OCI layout would change the digests of Docker images.
 final class Skopeo {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
   private static final int MAX_MESSAGE_BYTES = (int) (64 * ByteUnits.KIB);

@@ -6,7 +6,7 @@
 /// result.
 ///
 /// An image is untrusted input. No name in it is ever used to create a local file, and every loop
-/// over it has a limit. See decision 250.
+/// over it has a limit.
 @NullMarked
 package dev.millrace.workflow.images;
 

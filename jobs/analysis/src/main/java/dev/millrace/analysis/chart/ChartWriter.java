@@ -15,7 +15,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// Writes a chart file in one pass. The file lets the console draw any time range of a long series
-/// with a few small reads. Not thread-safe. See decisions 49 and 228.
+/// with a few small reads. Not thread-safe.
 ///
 /// The file holds several *levels*: the samples themselves, and then their minima and maxima over
 /// ever wider intervals. A level's entries are stored in blocks. A *page* is a list of [Link]s
@@ -27,6 +27,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The writer keeps one block per level in memory, plus a 20-byte link for each page, which covers
 /// about 1.5 MiB of blocks.
+///
+/// Minima and maxima are stored because averages would hide spikes.
 public final class ChartWriter {
   /// The maximum absolute value of a time, about 18,000 years.
   static final long MAX_MICROS = 1L << 59;

@@ -1,7 +1,7 @@
 package dev.millrace.analysis.ecg;
 
 /// Tests whether the RR intervals around a beat follow a pattern, which those of atrial
-/// fibrillation don't. See decision 226.
+/// fibrillation don't.
 ///
 /// It compares the mean absolute difference between intervals that are 1, 2, … beats apart (a
 /// variogram). In fibrillation, all lags give about the same difference. In a breathing cycle such

@@ -7,8 +7,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /// Finds premature beats and their compensatory pauses from RR intervals (the times between
-/// heartbeats) alone, for recordings that have no ECG waveform to show the shapes of the beats. See
-/// decision 249.
+/// heartbeats) alone, for recordings that have no ECG waveform to show the shapes of the beats.
 ///
 /// In 800, 820, 450, 1190, 810 ms, the third and fourth intervals are such a pair: together they
 /// last two usual intervals. Atrial fibrillation has similar pairs by chance, so a pair counts only

@@ -25,8 +25,10 @@ import java.util.Map;
 import java.util.Optional;
 
 /// Runs the analysis of one *recording*, a set of measurements such as a patient's vital signs, on
-/// a worker. A single task reads all of the recording's files and writes the result files. See
-/// decision 48.
+/// a worker. A single task reads all of the recording's files and writes the result files.
+///
+/// Each row depends on earlier ones, so several tasks would need a shuffle by person and time. A
+/// bad file doesn't fail the job, which could then not publish the report that explains it.
 ///
 /// @param template the settings that describe how to read and check the recording
 /// @param script the user's own script that runs after the built-in analysis, if the template has

@@ -12,6 +12,8 @@ import java.util.List;
 ///
 /// A lead's *noise* is the strength of its slopes between beats, as a fraction of a typical beat's.
 /// A beat is *clear* if it is strong and its shape recurs.
+///
+/// Leads aren't summed, because a sum would include the noise of the worst one.
 final class LeadChoice {
   /// Noise below this level does no harm, so it is no reason to leave a lead.
   private static final double HARMLESS_NOISE = 0.08;

@@ -21,8 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// beat is wide and has no P wave. During a long ventricular tachycardia (a fast run of such
 /// beats), the abnormal beats become the usual shape, so they wouldn't deviate from it. They are
 /// therefore compared with normal beats from elsewhere in the block or from an earlier block. If no
-/// normal beats are available, the group is classified by its rate and width alone. See
-/// `docs/decisions/0226-detection-of-sustained-arrhythmias.md`.
+/// normal beats are available, the group is classified by its rate and width alone.
 final class Morphology {
   /// This many successive beats are compared with the same usual shape.
   private static final int GROUP_BEATS = 32;

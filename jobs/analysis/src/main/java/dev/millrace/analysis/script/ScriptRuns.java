@@ -22,8 +22,10 @@ import java.util.Optional;
 
 /// Runs a user's own analysis script once for each person in a recording, over that person's
 /// cleaned rows. A script failure is recorded in the report instead of failing the job, so that the
-/// built-in analysis results are kept. Not thread-safe. See
-/// `docs/decisions/0172-custom-analysis-scripts.md`.
+/// built-in analysis results are kept. Not thread-safe.
+///
+/// The script never says whom a value belongs to, so it can't attribute one to the wrong person. It
+/// returns files because R and many libraries print their own messages.
 public final class ScriptRuns {
   public static final String CLEANED = "cleaned.csv";
 

@@ -13,6 +13,9 @@ import java.util.zip.DataFormatException;
 /// Each block of samples is stored as a *frame*, with one *subframe* per channel. A subframe
 /// usually holds a *predictor*, which estimates each sample as a weighted sum of the preceding
 /// ones, and the *residuals*, which are the errors of those estimates.
+///
+/// The reference library isn't used, because it is native code that would parse untrusted files
+/// inside the node.
 final class FlacDecoder {
   /// The ASCII bytes of `fLaC`.
   private static final int MAGIC = 0x664c6143;

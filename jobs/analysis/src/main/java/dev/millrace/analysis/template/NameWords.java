@@ -13,8 +13,7 @@ import java.util.stream.Stream;
 
 /// Works out which vital sign a column name refers to, by splitting the name into known words and
 /// mapping each to a `Term`. Manufacturers join words in many ways and add their own, as in
-/// `NOM_PULS_OXIM_SAT_O2` or `noninvasivesystolic`. See
-/// `docs/decisions/0093-column-recognition.md`.
+/// `NOM_PULS_OXIM_SAT_O2` or `noninvasivesystolic`.
 ///
 /// @param understood whether all words were recognized
 public record NameWords(Set<Term> terms, boolean understood) {

@@ -5,8 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A compact block of consecutive rows of one person that are evenly spaced in time and have valid,
 /// in-range numbers in the same fields. Most rows from patient monitors are like this, and the
-/// block avoids an object for each. Immutable. See
-/// `docs/decisions/0228-columnar-processing-and-streaming-in-analyses.md`.
+/// block avoids an object for each. Immutable.
 public final class EvenRows {
   public static final int MAX_ROWS = 1024;
 

@@ -39,7 +39,7 @@ import java.util.stream.Stream;
 /// Resolves the inputs of a request with `--each`, which runs the program separately on each input
 /// file. It groups each main input with its companions (related files selected by `--companion`,
 /// such as an index), and determines the path of each group's output. Inputs are identified by
-/// their labels, which here are relative paths. See decision 115.
+/// their labels, which here are relative paths.
 final class EachInputs {
   private final Catalog catalog;
   private final ValidatedRequest validated;

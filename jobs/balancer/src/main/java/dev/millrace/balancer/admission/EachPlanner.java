@@ -36,7 +36,7 @@ import java.util.stream.Stream;
 
 /// Plans an `--each` request, which produces a separate output for each input file. It compares the
 /// inputs with the stored outputs, to decide which inputs need computing and which outputs are
-/// *orphans*, whose input is gone. It changes nothing. Thread-safe. See decision 51.
+/// *orphans*, whose input is gone. It changes nothing. Thread-safe.
 ///
 /// An `InputGroup` is one *main* input file together with its companion files, such as an index. An
 /// `OutputSet` consists of the files that one earlier job (its `writer`) wrote for one input group
@@ -51,6 +51,9 @@ import java.util.stream.Stream;
 /// - No other job of the owner has left files for this input.
 /// - The request allows reuse, the earlier job recorded its result for reuse, and [ReuseCheck]
 ///   accepts that job.
+///
+/// These facts come from each output's provenance. A separate table would have to be maintained
+/// through reuse, renames, backups and erasures.
 public final class EachPlanner {
   private final Catalog catalog;
   private final Supplier<LostChunks> knownLosses;

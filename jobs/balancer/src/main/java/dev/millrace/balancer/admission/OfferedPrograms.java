@@ -34,7 +34,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Determines which programs jobs can use, based on the offers (advertised capacity and
-/// capabilities) of the live workers. Thread-safe. See decision 37.
+/// capabilities) of the live workers. Thread-safe.
 ///
 /// A program is either a shell command (`Executable`) or an *instruction*, which is built in or
 /// comes from a plug-in. A program's digest identifies its version.

@@ -22,8 +22,7 @@ import java.util.stream.Stream;
 /// Decides whether an earlier job's result may be reused for a new run of the same program over the
 /// same inputs. It may not if the job ran in a different kind of sandbox, or if its output may have
 /// been cut short by a stopped process or a limit, as with any result of release 0.7 or earlier.
-/// These checks are skipped for queries, and for programs that start no processes. Thread-safe. See
-/// decisions 213 and 268.
+/// These checks are skipped for queries, and for programs that start no processes. Thread-safe.
 public record ReuseCheck(Catalog catalog) {
   /// The note that marks a published job in which background processes were stopped. It is stored
   /// with the job and compared later, so its text must never change.

@@ -18,12 +18,14 @@ import java.util.stream.Stream;
 
 /// Chooses the sandbox level of a job from the levels of the workers and the store's policy. From
 /// weakest to strongest, the levels are none, restricted, watched and full, and only the last two
-/// use Linux namespaces. Thread-safe. See decision 213.
+/// use Linux namespaces. Thread-safe.
 ///
 /// A job's level is a minimum, which workers with a stronger sandbox also meet. The job gets the
 /// weakest level that it may use, so that all permitted workers can take part. However, a shell
 /// command runs without namespaces only if no worker has them. For example, with a full, a watched
 /// and a restricted worker, a query runs on all three and a command on the first two.
+///
+/// The level is stored with the job, so that a retry or a takeover can't lower it.
 public final class SandboxAdmission {
   private static final String NO_SANDBOX =
       "warning: this job has no sandbox, so it can read and change all your files, including the store's keys: see 'millrace doctor'";

@@ -25,7 +25,10 @@ import java.util.stream.Gatherers;
 
 /// Handles the output files of a job that runs function calls for an executor of the Python
 /// package, when that executor has an output folder. It stores the calls' return values separately,
-/// and prevents two calls of one executor from writing the same file. See decision 232.
+/// and prevents two calls of one executor from writing the same file.
+///
+/// Conflicts are detected here because a check in the client would come after the first file had
+/// been replaced.
 record CallOutputs(Catalog catalog, JobId job, JobSpec spec) {
   /// The file with the calls' return values. The Python package uses the same name.
   private static final String RETURN_VALUES_FILE = ".millrace-report";

@@ -15,7 +15,7 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 /// Divides a job's input into *pieces*, each of which is processed by one task. The input files are
-/// treated as one concatenated range of bytes. See `docs/decisions/0016-piece-sizes.md`.
+/// treated as one concatenated range of bytes.
 ///
 /// It uses guided self-scheduling (Polychronopoulos and Kuck, 1987): the size of each piece is a
 /// quarter of the remaining input divided by the number of *slots* (tasks that can run at once),

@@ -18,6 +18,9 @@ import java.util.Set;
 /// job ends immediately if too many of its tasks are set aside, or if a task fails for good for any
 /// other reason.
 ///
+/// Stopping at the first failure would be simpler, but one bad record shouldn't waste most of a
+/// night's work.
+///
 /// @param clustered whether the job runs in a cluster, where a task can move to another worker and
 ///   outputs can be lost
 /// @param maxWorkerDeaths how many workers may die while running a task before the task is set

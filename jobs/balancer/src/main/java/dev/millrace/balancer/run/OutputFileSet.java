@@ -29,7 +29,7 @@ import java.util.Set;
 
 /// Collects the output files of a job as its tasks finish, and checks that they can be published
 /// together. Their names must be unique, and their list must fit into one log entry of the catalog
-/// (the metadata database). Not thread-safe. See `docs/decisions/0012-multi-file-job-results.md`.
+/// (the metadata database). Not thread-safe.
 ///
 /// A task's result describes its files in two parts. `output()` lists the *extents* (ranges of
 /// stored chunks) that hold the contents of all files, in order. `state()` holds the *file table*,

@@ -24,8 +24,8 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// Tracks the tasks of one stage of a job. Each task processes one *piece*, which is a part of the
-/// stage's input. This class also measures the tasks' speed (*pace*), to estimate durations. See
-/// decision 9. Each task is in one of these states:
+/// stage's input. This class also measures the tasks' speed (*pace*), to estimate durations. Each
+/// task is in one of these states:
 ///
 /// ```
 ///             ┌──────── failed, and is tried again ───────┐

@@ -29,7 +29,7 @@ import java.util.function.Predicate;
 /// Tracks the *attempts* (executions of a task on a worker) that are in progress, and updates their
 /// tasks when they end. It is part of the state of the *balancer* (job scheduler), and controls
 /// workers by emitting [WorkerDirective]s. An *order* is the message that tells a worker to start
-/// an attempt. See decision 33.
+/// an attempt.
 ///
 /// A task can have several attempts at once. The first valid result wins, and only that result is
 /// sent to the catalog. (A volunteer PC's result may first need a second computation to confirm

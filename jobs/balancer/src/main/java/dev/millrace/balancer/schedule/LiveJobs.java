@@ -53,7 +53,7 @@ import java.util.stream.Stream;
 
 /// The thread-safe front end of the job scheduler (balancer). It adds locking, waiting and threads
 /// to [JobTable]. Tasks run on the workers, and each job has a *driver* ([JobDriver]): a virtual
-/// thread that performs its operations on the catalog (the metadata database). See decision 34.
+/// thread that performs its operations on the catalog (the metadata database).
 ///
 /// A job runs in stages, and each task of stage 0 processes one *piece* of the input. An *attempt*
 /// is one execution of a task. A task is *recorded* once its result is in the catalog.

@@ -19,7 +19,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /// Asks the workers of one job for its running tasks. The query is created under the scheduler's
-/// lock and run outside it, so a reader never delays scheduling. See decision 230.
+/// lock and run outside it, so a reader never delays scheduling.
+///
+/// Logs are polled rather than pushed, because few jobs are watched, and buffers at the balancer
+/// would be further copies for `erase` to find.
 final class RunningTaskQuery {
   /// The limit on log output in one response, shared among all running tasks.
   private static final int MAX_LOG_BYTES = (int) (4 * ByteUnits.MIB);

@@ -30,6 +30,9 @@ import java.util.stream.Stream;
 ///   because another worker may have those resources.
 ///
 /// - A workflow step that has started is never a straggler, because it should run only once.
+///
+/// A suspect worker's tasks are repeated at once. Waiting until it is lost would cost ten seconds,
+/// whereas a false alarm only duplicates its current tasks.
 final class SpeculativeAttempts {
   static final long STRAGGLER_NANOS = TimeUnit.SECONDS.toNanos(3);
   static final long VOLUNTEER_NANOS = TimeUnit.SECONDS.toNanos(10);

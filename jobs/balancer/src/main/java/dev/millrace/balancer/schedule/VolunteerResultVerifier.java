@@ -18,7 +18,7 @@ import java.util.Set;
 
 /// Verifies the results that volunteers (untrusted PCs that contribute CPU time) compute for one
 /// job. It decides which results are accepted, and who may compute a piece of the input next. Not
-/// thread-safe. See decision 55.
+/// thread-safe.
 ///
 /// Every volunteer's result needs checking, unless the job checks only a sample and the volunteer
 /// is trusted (see below). When a result needs checking, only its digest is kept, as a *vote*, and
@@ -33,6 +33,9 @@ import java.util.Set;
 ///
 /// A settled result carries `Evidence`: its digest, the volunteer that computed it, and whether it
 /// went unchecked.
+///
+/// Two new volunteers can't settle a piece, because one person with two tokens could otherwise
+/// confirm their own false results.
 final class VolunteerResultVerifier {
   private record Vote(VolunteerId volunteer, Sha256 digest) {}
 

@@ -18,11 +18,14 @@ import java.util.List;
 
 /// The first stage of writing a ZIP archive. Each task deflates one *piece* of the input, which
 /// consists of ranges of files (*segments*). [ZipAssembly] then adds the headers, which need the
-/// checksums and sizes of whole files. See decision 99.
+/// checksums and sizes of whole files.
 ///
 /// A task's output has three parts: the deflated bytes of all its segments, the number of segments
 /// (4 bytes), and one [Fragment] per segment, which holds that segment's CRC and sizes. The task
 /// also returns a *state* for the next stage: the offset at which the deflated bytes end (8 bytes).
+///
+/// The ZIP writers of the JDK and Commons Compress aren't used, because they can only write a whole
+/// archive in one process.
 record ZipCall(int level) implements Call {
   @Override
   public Split split() {

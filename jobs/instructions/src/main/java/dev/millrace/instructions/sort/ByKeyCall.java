@@ -28,6 +28,9 @@ import java.util.StringJoiner;
 /// Later stages merge these runs as in an ordinary sort, and each task of the last stage passes one
 /// range of keys to the reducer.
 ///
+/// Unlike hash partitions, ranges preserve the key order, so the reducers' outputs can be
+/// concatenated without copying.
+///
 /// @param chosenSeparator the separator that the user specified, or an empty string for the
 ///   default, a tab
 record ByKeyCall(SortCall sort, String chosenSeparator, KeySorter.Reducer reducer)

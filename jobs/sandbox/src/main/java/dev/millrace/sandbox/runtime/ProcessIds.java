@@ -23,8 +23,7 @@ import org.slf4j.LoggerFactory;
 /// repeat each other's random numbers.
 ///
 /// Only the owner of a namespace may set its next id, and no process inside has that capability. So
-/// `nsenter` sets the id from outside, before any program runs in the sandbox. See decision 238.
-/// Thread-safe.
+/// `nsenter` sets the id from outside, before any program runs in the sandbox. Thread-safe.
 final class ProcessIds {
   private static final Logger LOG = LoggerFactory.getLogger(ProcessIds.class);
 

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 /// A sandbox that runs several programs in turn, to avoid the cost of setting up a new one for
 /// each. Its first process, the shell script `init.sh`, starts each program (a *run*) and prints
 /// its exit status. The sandbox ends after the first run that exits with a status other than 0 or
-/// 1, or that leaves behind anything that isn't cleaned up. See decision 208. Thread-safe.
+/// 1, or that leaves behind anything that isn't cleaned up. Thread-safe.
 ///
 /// The sandbox is in one of four states:
 /// - *Idle*, until `start` begins a run.
@@ -38,6 +38,10 @@ import org.jspecify.annotations.Nullable;
 /// - *Finished*, until the caller closes the run. The sandbox is then idle again.
 /// - *Ended*. This can follow any other state, when a limit is reached, the program is killed or
 ///   leaves something behind, or no further run arrives.
+///
+/// Runs can't signal the shell, because it is the first process in their namespace, and can't read
+/// its memory, because its executable is unreadable. A malicious run can still slow down or break
+/// later runs, so a sandbox serves only one job.
 final class ReusableSandbox implements AutoCloseable {
   /// A sandbox ends when it has no run for this long.
   static final long IDLE_MILLIS = 2_000;

@@ -25,11 +25,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Shows a program in a bubblewrap sandbox its own memory and cores, in the places where runtimes
-/// look when they size a heap or a thread pool. Thread-safe. See decision 269.
+/// look when they size a heap or a thread pool. Thread-safe.
 ///
 /// - Java, Go, .NET, joblib and R's parallelly read `/sys/fs/cgroup`.
 /// - The C library, and therefore Python, reads `/sys/devices/system/cpu/online`.
 /// - R's `detectCores` reads `/proc/cpuinfo`, and `free` and psutil read `/proc/meminfo`.
+///
+/// Setting `JAVA_TOOL_OPTIONS` instead would make Java print a line that pipelines store. Pinning a
+/// run to some cores would leave it waiting while others are idle.
 final class VisibleLimits {
   private static final String CGROUPS = "/sys/fs/cgroup";
   private static final String CONTROLLER_LIST = "/proc/cgroups";

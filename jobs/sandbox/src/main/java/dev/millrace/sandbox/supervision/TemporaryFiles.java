@@ -21,7 +21,7 @@ import java.util.Optional;
 /// Many programs ignore a failed write, and a tmpfs doesn't record that it was full. The file
 /// systems in memory are therefore larger than any limit, so that writes succeed, and a program is
 /// stopped when it is found to be over its limit. One that exceeds the limit only between two
-/// checks has lost nothing. See decision 268.
+/// checks has lost nothing.
 public final class TemporaryFiles implements AutoCloseable {
   public static final String SHARED_MEMORY = "/dev/shm";
 

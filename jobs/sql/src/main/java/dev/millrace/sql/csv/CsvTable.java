@@ -35,7 +35,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// Presents CSV files and workbooks to the SQL engine (DuckDB) as one table, whose columns are
-/// matched by name. Each file has its own dialect. Not thread-safe. See decision 123.
+/// matched by name. Each file has its own dialect. Not thread-safe.
 ///
 /// Each file is first *surveyed*, which means scanned to infer its column types. Its rows then
 /// reach the engine in one of two ways:
@@ -47,6 +47,9 @@ import java.util.stream.Stream;
 ///
 /// If the data is ambiguous, the query fails with a question, which the user resolves with
 /// `--answer`. An ambiguous column stops only the queries that use it.
+///
+/// DuckDB's own detection isn't used, because it silently rounds fractions that first appear late
+/// in a column, and mistakes a title for the header.
 public final class CsvTable {
   private static final long LARGE_BYTES = ByteUnits.MIB;
   private static final long SAMPLE_ROWS = 2000;

@@ -11,6 +11,9 @@ import java.io.IOException;
 import java.util.stream.Stream;
 
 /// Uses DuckDB to convert the Parquet checkpoints of a Delta log to the JSON form of a commit.
+///
+/// The sandboxed engine reads the Parquet file, so that the node itself never parses Parquet from
+/// users.
 record DeltaCheckpoints(Engine engine) {
   private static final String SCRATCH_FILE = Engine.SCRATCH + "checkpoint.json";
 

@@ -26,7 +26,7 @@ import java.util.function.UnaryOperator;
 ///
 /// No value may change silently. Either the user gets a note, or the query stops with a *question*:
 /// an error that asks the user to choose with `--answer types=…`. The rules below apply both to
-/// columns and to nested values. See `docs/decisions/0198-merging-column-types-across-files.md`.
+/// columns and to nested values.
 ///
 /// | If the parts have | The result is |
 /// |---|---|

@@ -26,7 +26,9 @@ import java.util.Optional;
 /// says whether the command must be started for that slice alone, instead of for several together.
 ///
 /// An input that can't be cut is treated as one large record, and belongs to the piece that has its
-/// first byte. One instance serves all tasks of a job. Thread-safe. See decision 50.
+/// first byte. One instance serves all tasks of a job. Thread-safe.
+///
+/// The tasks find the boundaries because the scheduler has no keys to read the input.
 public final class InputCutter {
   private static final int MAX_HEADER_LINES = 100_000;
   private static final int MAX_RECORD_LINES = 1_000_000;

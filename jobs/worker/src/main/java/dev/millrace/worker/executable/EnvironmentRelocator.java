@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Makes an unpacked software environment, such as a conda environment, work in its current folder.
 /// It replaces the *prefixes* (the paths at which the environment was created) in its links and
-/// files. See decision 240.
+/// files.
 ///
 /// A text file is simply rewritten. In a binary file, offsets must not change, so a string is
 /// replaced only if conda has reserved space after it. That space exists because conda packages are

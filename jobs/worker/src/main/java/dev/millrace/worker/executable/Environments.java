@@ -31,13 +31,16 @@ import org.slf4j.LoggerFactory;
 
 /// A worker's cache of unpacked software environments: conda environments, venvs and container
 /// images. Each stored version is unpacked once, and shared by all the commands that use it.
-/// Thread-safe. See decision 164.
+/// Thread-safe.
 ///
 /// The unpacked *copies* are unencrypted, so the cache limits how much it keeps, and for how long.
 /// A periodic check ([#removeUnneeded]) removes a copy if its version can't be confirmed to exist,
 /// or after a week without use. Idle copies may also be evicted to make room for a new one. When
 /// the worker stops, it keeps recently used container images for its next start ([#keepImages]),
 /// and all other copies are removed.
+///
+/// Encrypting the copies would send every file operation through FUSE, and importing pandas makes
+/// thousands of them.
 public final class Environments {
   private static final Logger LOG = LoggerFactory.getLogger(Environments.class);
 

@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 
 /// The unpacked container images that a worker keeps on disk across a restart. The sandbox removes
 /// its own folders when it closes, so an image is moved here before that, and moved back when it is
-/// next used. See decision 253.
+/// next used.
 ///
 /// ```
 /// VERSION/files     the unpacked archive
@@ -28,6 +28,9 @@ import org.slf4j.LoggerFactory;
 /// ```
 ///
 /// This is only a cache: after any failure, the image is unpacked again.
+///
+/// Nothing is synced, because that would delay the first run. Conda environments aren't kept,
+/// because they were relocated and activated for one folder.
 final class PersistentImageCache {
   private static final Logger LOG = LoggerFactory.getLogger(PersistentImageCache.class);
   private static final String FILES = "files";

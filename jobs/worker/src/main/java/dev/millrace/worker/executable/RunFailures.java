@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
 
 /// Decides whether a run has succeeded, and otherwise builds its error with advice. A run that a
 /// limit has refused something fails with LIMIT_HIT whatever its exit status, so that its task is
-/// retried with higher limits. Pure. See decision 268.
+/// retried with higher limits. Pure.
 ///
 /// @param what the name of the run in error messages
 /// @param requested the job's limits

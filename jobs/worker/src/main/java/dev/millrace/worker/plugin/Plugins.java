@@ -21,7 +21,10 @@ import org.slf4j.LoggerFactory;
 /// Loads a node's plug-ins, which are jars that add *instructions* (programs). Every jar in one
 /// folder is loaded, in name order. Each gets its own class loader, which exposes only the JDK, the
 /// plug-in interface and the logging API. An unusable jar is skipped entirely, with one line in the
-/// log, and the others are still loaded. See decision 14.
+/// log, and the others are still loaded.
+///
+/// Plug-ins run in the node's process without isolation, so that they can read at the speed of the
+/// volume. Code that needs a sandbox can run as a shell command instead.
 public final class Plugins implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Plugins.class);
 

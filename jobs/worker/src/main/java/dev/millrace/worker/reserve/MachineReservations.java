@@ -15,12 +15,15 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /// Reserves memory and cores for commands, across all of one user's Millrace processes on a Linux
 /// machine, even if they have different data directories. Each reservation is recorded as a *claim*
-/// file in a shared folder. See decision 117.
+/// file in a shared folder.
 ///
 /// There is no lock, so a process that is stopped or killed at any point blocks no other. A claim
 /// is first written as granted, and then checked against the others. If two processes do so at the
 /// same time, at least one sees the other's claim, and withdraws its own if there isn't room for
 /// both.
+///
+/// The balancer can't keep these reservations, because several workers or homes can share a
+/// machine.
 public final class MachineReservations implements Reservations {
   private static final Path SHARED_MEMORY = Path.of("/dev/shm");
 

@@ -30,7 +30,10 @@ import java.util.function.Predicate;
 ///
 /// Each tree's data is encrypted with a key that exists only in memory, so data left behind by a
 /// killed process or a power cut can't be read. Nothing on the machine is changed before first use.
-/// Thread-safe. See decision 118.
+/// Thread-safe.
+///
+/// The alternatives fall short: a plain folder can't be wiped after a power cut, dm-crypt needs
+/// root, and gocryptfs has no size limit.
 public final class EncryptedScratch implements DiskScratch {
   /// File names may use at most the heap size divided by this.
   private static final int NAME_HEAP_DIVISOR = 6;

@@ -7,11 +7,14 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 
 /// The paths that a command has looked for in vain, outside its stored folders. They reveal whether
-/// it would have found more on the user's PC. Not thread-safe. See decision 283.
+/// it would have found more on the user's PC. Not thread-safe.
 ///
 /// The command collects them by reading any new name that starts with [#REPORT_PREFIX]. That file
 /// holds the paths since the previous report, each followed by a zero byte. A folder that was
 /// listed has a final slash.
+///
+/// Searching the command's text would miss the paths that a tool builds, and tracing system calls
+/// would slow down every file operation.
 final class MissedPaths {
   static final String REPORT_PREFIX = ".millrace-missed-";
 

@@ -5,8 +5,7 @@ import dev.millrace.model.ObjectRef;
 import dev.millrace.model.Step;
 import java.util.Optional;
 
-/// Decides which of a worker's steps have their writes cached by the kernel. Thread-safe. See
-/// decision 288.
+/// Decides which of a worker's steps have their writes cached by the kernel. Thread-safe.
 ///
 /// The cache makes small writes much cheaper, but large writes and small files dearer, and it must
 /// be chosen before a step starts. So a step gets it if an earlier step of the same [Kind] would

@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 
 /// A multilevel feedback queue that decides which pipelines hold a slot. A *pipeline* is one
 /// attempt of a job's task, and a *slot* is a worker's capacity to run one pipeline. Small and
-/// high-priority jobs overtake large ones, but no job starves. See decision 15.
+/// high-priority jobs overtake large ones, but no job starves.
 ///
 /// | from | to | by |
 /// |---|---|---|

@@ -11,6 +11,9 @@ import java.util.function.IntConsumer;
 ///
 /// Many tools fill their working folder with temporary files, and delete them at the end. So a step
 /// that passes the limit first gets a warning, and only gets errors at [#MAX_AT_ONCE] files.
+///
+/// The limit exists because all files are committed in one log entry, which every master must hold
+/// in its heap.
 final class NewFileLimit implements IntConsumer {
   static final int MAX_AT_ONCE = 100_000;
 

@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
 
 /// Copies a command's small input files to a private folder on a tmpfs, because a copy costs less
 /// than the FUSE requests for opening and reading a file. Whenever a copy can't be made, the caller
-/// uses FUSE instead. Thread-safe. See decision 247.
+/// uses FUSE instead. Thread-safe.
 ///
 /// A *run* is one execution of the command. The *root* is the folder on the tmpfs that holds the
 /// copies for all runs. The *view folder* is the worker's own folder in which [Views] mounts or

@@ -38,19 +38,21 @@ import org.slf4j.LoggerFactory;
 
 /// Exposes stored files to a worker's commands as local paths. Each set of files is a [View], which
 /// appears as a read-only folder in a FUSE mount. Nothing on the machine is changed before first
-/// use. Thread-safe. See decision 53.
+/// use. Thread-safe.
 ///
 /// Each *run* (one execution of a command) has its own view of its input. How the input is exposed
 /// depends on its size:
 ///
 /// - Up to 256 KiB, the input is normally copied to memory by [MemoryInputs].
 /// - Up to 8 MiB, it appears in a mount that the kernel doesn't cache. Successive runs of a job
-///   reuse the same folders for such small inputs, so that they can also reuse their sandboxes
-///   (decision 208).
+///   reuse the same folders for such small inputs, so that they can also reuse their sandboxes.
 /// - A larger input gets a new folder in a second mount, which the kernel does cache.
 ///
 /// The extra files that a job mounts with `--with` have one view per job. All runs of the job
 /// therefore share the kernel's cache of those files or, if FUSE doesn't work, one copy of them.
+///
+/// The mounts are shared because mounting takes far longer than starting a sandbox. Files have
+/// fixed times and modes, because `gzip` and `tar` include these in results that may be reused.
 public final class Views implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Views.class);
   private static final String INPUT_FOLDER = "/input";

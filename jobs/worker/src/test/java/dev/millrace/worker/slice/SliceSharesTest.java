@@ -106,7 +106,7 @@ final class SliceSharesTest {
 
   /// Large jobs fill all slots, at whatever levels but 0. A job of up to a second of processor time
   /// takes no more than twice its time on an idle worker, and what a large one needs to notice.
-  /// Rare mixtures miss that by a little (decision 15), so every run has the same ones.
+  /// Rare mixtures miss that by a little, so every run has the same ones.
   @Test
   void aSmallJobTakesAtMostTwiceItsTimeBesideLargeOnes() {
     SplittableRandom seeds = new SplittableRandom(Long.getLong("millrace.seed", 1));

@@ -58,6 +58,9 @@ import org.jspecify.annotations.Nullable;
 /// now at the destination. `plan` collects the consequences of the restore for the report. A
 /// request may have a *cutoff*, which marks when the user previewed the restore. Files that have
 /// changed since then are left alone.
+///
+/// A restored file keeps its data key, so that an erasure finds it under any name. It gets a new
+/// date, because a lifecycle rule could delete it at once otherwise.
 public final class FileRestore {
   /// The number of files whose commits may be in progress while the next file is read.
   private static final int MAX_COMMITS = 16;

@@ -12,7 +12,10 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /// Everything needed to open a backup target: its address, credentials and recovery keys. The
-/// catalog stores these secrets in encrypted form, as a `SealedTarget`. See decision 145.
+/// catalog stores these secrets in encrypted form, as a `SealedTarget`.
+///
+/// A new key re-encrypts the whole target. Merely wrapping the old key would let anyone who had
+/// seen it read future backups too.
 ///
 /// @param variables the AWS tools' environment variables, for an S3 target
 /// @param earlierKeys the text forms of the keys that `key` has replaced

@@ -37,13 +37,15 @@ import java.util.function.BinaryOperator;
 import java.util.function.Function;
 
 /// Creates a new store from a backup snapshot. The store has a new identity, and nothing in it
-/// refers to the old machines. It stays paused until an administrator confirms the restore. See
-/// decision 89.
+/// refers to the old machines. It stays paused until an administrator confirms the restore.
 ///
 /// The restore installs the snapshot's master encryption keys, loads the rows of its catalog (the
 /// metadata database), and reassigns the volumes (the groups of chunks that hold file data).
 /// [RestoredState] then prepares the catalog for use. Finally, on a single machine, [ChunkRestore]
 /// copies the file data to the local disks.
+///
+/// A restore needs an empty home, because a running store's keys, volumes and buckets would have
+/// conflicting numbers. The pause is needed because the original store may still be running.
 public final class StoreRestore {
 
   private static final StoragePolicy ONE_COPY = new StoragePolicy.Replicated(1);

@@ -51,7 +51,10 @@ import java.util.regex.Pattern;
 ///
 /// A request works on its move for up to a second, so a small move finishes within the request, and
 /// the client keeps calling to advance a larger one. The background task [Duty#MOVES] finishes
-/// moves that no request is advancing. Thread-safe. See decision 137.
+/// moves that no request is advancing. Thread-safe.
+///
+/// A folder isn't moved in one command, because a million keys would block all other writers.
+/// Access is transferred first, so that it doesn't apply to whatever uses the old name next.
 public final class Moves {
   private static final Duration WORK_TIME_PER_REQUEST = Duration.ofSeconds(1);
   private static final Duration KEEP_FINISHED_STATE = Duration.ofMinutes(10);

@@ -56,6 +56,9 @@ import java.util.Set;
 /// setting, separate from S3 lifecycle rules. It can limit how long old versions are kept, and can
 /// keep each version for one period per download ("by requests"). For example, with a period of a
 /// week, a version that was downloaded three times is kept for three weeks. Thread-safe.
+///
+/// A new rule takes effect after a day. Counting all ages from its creation would also be safe, but
+/// a full disk would then stay full for the whole retention period.
 public final class KeepRules {
   private static final Duration MIN_TIME = Duration.ofSeconds(1);
   private static final Duration MAX_TIME = Duration.ofDays(36_500);

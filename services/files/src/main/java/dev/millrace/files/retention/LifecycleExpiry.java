@@ -43,6 +43,9 @@ import java.util.stream.Gatherers;
 /// Versions become due for deletion at the start of a day, so each bucket gets a pass then, and
 /// another as soon as its rules change. Further passes on the same day can only find files that
 /// have changed since the last pass, so they are spaced out (see `REST_FACTOR`).
+///
+/// There is no index of expiry times, because it would add a record to every upload, and tags can
+/// change without a new version.
 public final class LifecycleExpiry {
   /// The catalog commits this many deletes in one batch.
   private static final int DELETES_PER_BATCH = 64;

@@ -42,7 +42,7 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /// Implements resumable uploads for all callers. All their state is stored in the catalog.
-/// Thread-safe. See decision 40.
+/// Thread-safe.
 ///
 /// A client creates an upload with the file's length, and then appends bytes at the upload's
 /// offset. After an interruption, it asks for the offset and continues from there. The bytes are

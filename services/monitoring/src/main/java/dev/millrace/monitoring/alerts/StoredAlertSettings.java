@@ -23,10 +23,12 @@ import java.util.function.Predicate;
 
 /// Stores the alert destinations in the catalog. It holds the destinations that an administrator
 /// has saved, and a copy of each master's `[alerts]` settings from `millrace.toml`. Thread-safe.
-/// See decision 245.
 ///
 /// Saved destinations take precedence. If there are none, a master uses its own settings. If those
 /// lack a webhook or an email address, the master takes it from the newest copy that has one.
+///
+/// A missing setting doesn't turn alerts off, because a replacement master usually starts without
+/// one.
 public record StoredAlertSettings(Records records, MasterKeys keys) {
   private static final String KEY = "settings";
   private static final int MAX_URL_CHARACTERS = 4096;

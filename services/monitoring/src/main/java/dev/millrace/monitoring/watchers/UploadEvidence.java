@@ -30,7 +30,7 @@ import java.util.Optional;
 
 /// Lets a watcher (a `sync --watch` command) tell a file that someone removed from one that a
 /// recovery lost. It keeps the watchers' checkpoints, and looks uploads up in the list of erased
-/// files. Thread-safe. See decision 271.
+/// files. Thread-safe.
 public final class UploadEvidence {
   /// The key is a hash of the watcher's destination and history name. It doesn't contain the
   /// account, so a watcher keeps its checkpoint when it logs in as someone else.

@@ -28,6 +28,8 @@ import java.util.stream.Stream;
 /// regularly. It needs attention if its token is expiring or invalid, or if it keeps reporting
 /// problems. One that has stopped checking in needs attention only if it was started with
 /// `--alert-after` and that time has passed. Thread-safe.
+///
+/// Silence raises no alert by default, because many instrument PCs are switched off at night.
 public record WatcherHealth(Records records, Clock clock) {
   private static final Duration EXPIRY_WARNING = Duration.ofDays(7);
 

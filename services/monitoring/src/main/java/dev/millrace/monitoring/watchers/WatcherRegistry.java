@@ -28,7 +28,10 @@ import java.util.Optional;
 
 /// Records the check-ins (status reports) of watchers, and lists and removes watchers. A *watcher*
 /// is a `sync --watch` command that uploads a folder from another PC. Users see and remove the
-/// watchers of their own account, and administrators all of them. Thread-safe. See decision 244.
+/// watchers of their own account, and administrators all of them. Thread-safe.
+///
+/// Reports are stored in the catalog, because a restart would otherwise forget the silent watchers.
+/// They contain ages rather than times, so the PC's clock can be wrong.
 public record WatcherRegistry(
     Records records, PermissionCheck rights, Accounts accounts, Audit audit, Clock clock) {
   private static final int MAX_WATCHERS = 1000;

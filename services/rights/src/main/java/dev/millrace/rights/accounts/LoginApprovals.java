@@ -29,7 +29,6 @@ import java.util.Optional;
 
 /// Lets a user who is signed in to the console grant a session to a program, like the device flow
 /// of RFC 8628. It works for every kind of account, and doesn't contact a directory or provider.
-/// See decision 167.
 ///
 /// 1. The program calls `begin`, and gets a random secret and a short code derived from it.
 /// 2. The program displays the code. The user opens the request with that code in the console, and
@@ -37,6 +36,8 @@ import java.util.Optional;
 /// 3. The program calls `poll` with the secret until it gets a session.
 ///
 /// The code only identifies the request. The session goes to whoever holds the secret.
+///
+/// A token can't approve a request, because it doesn't require a second factor.
 record LoginApprovals(Accounts.Parts parts, Credentials credentials, SignIn signIn) {
   private static final Duration LIFETIME = Duration.ofMinutes(10);
 

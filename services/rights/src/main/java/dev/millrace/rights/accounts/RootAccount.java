@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /// Manages the root administrator, whose access key is passed to a node at startup in
-/// `MILLRACE_ROOT_USER` and `MILLRACE_ROOT_PASSWORD`. Thread-safe. See decision 170.
+/// `MILLRACE_ROOT_USER` and `MILLRACE_ROOT_PASSWORD`. Thread-safe.
 ///
 /// A store has only one such *root key*. Changing the variables therefore revokes the previous root
 /// key and its *service accounts*, which is MinIO's term for the keys derived from it. It also
@@ -24,6 +24,9 @@ import java.util.stream.Stream;
 ///
 /// The changes are made as `Caller.HOME`, the built-in administrator who has direct access to the
 /// node's data directory.
+///
+/// An existing user is never promoted to root, since that would also elevate credentials that
+/// someone else holds.
 record RootAccount(
     Accounts.Parts parts, AccountLookup accountLookup, Users users, AccessKeys keys) {
   /// The label by which a stored access key is recognized as the root key.

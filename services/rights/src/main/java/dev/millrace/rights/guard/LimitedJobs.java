@@ -30,6 +30,8 @@ import java.util.concurrent.ConcurrentHashMap;
 /// Such a token may only run SQL queries over files that it may read, and can't name an output
 /// file. It can follow, read and cancel the jobs that it submitted itself, but can't list any.
 /// Thread-safe.
+///
+/// Other tokens' queries are hidden because a query's text can be as sensitive as its files.
 final class LimitedJobs implements Jobs {
   /// Selects the lowest 40 bits of a job id, which hold the submitting token's *mark*. The
   /// remaining bits distinguish that token's jobs.

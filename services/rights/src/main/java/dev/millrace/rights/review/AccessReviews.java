@@ -19,11 +19,13 @@ import java.util.List;
 import java.util.Optional;
 
 /// The operations that list who has access to files, and revoke the access that comes from a share
-/// link, a bucket policy or an ACL. Thread-safe. See decision 102.
+/// link, a bucket policy or an ACL. Thread-safe.
 ///
 /// A *place* is the bucket, folder or file to review, or empty for all buckets. A *finding* is one
 /// way in which someone can access files there. It consists of the entry to display and, if the
 /// access can be revoked here, the action that revokes it (`end`).
+///
+/// Every review scans the records. An index could miss an entry, and so hide someone's access.
 public final class AccessReviews {
   /// A search for public files reads all versions. If it takes longer than this, its result is
   /// cached for a multiple of the time that it took, so that a page that displays it can't keep the

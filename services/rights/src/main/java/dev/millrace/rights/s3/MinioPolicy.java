@@ -20,8 +20,10 @@ import java.util.stream.Stream;
 
 /// Translates a policy written for MinIO into the AWS-style language that
 /// [Policy#parseAccountPolicy] parses. Where an exact translation is impossible, an `Allow` is
-/// dropped and a `Deny` is widened, and each such difference is reported. Not thread-safe. See
-/// decision 109.
+/// dropped and a `Deny` is widened, and each such difference is reported. Not thread-safe.
+///
+/// Imported policies aren't converted to grants, which can't express even MinIO's built-in ones:
+/// `readonly`, for example, allows reading but not listing.
 final class MinioPolicy {
   private static final Set<String> FIELDS =
       Set.of("Sid", "Effect", "Action", "NotAction", "Resource", "Condition");

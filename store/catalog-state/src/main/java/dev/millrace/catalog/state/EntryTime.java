@@ -8,7 +8,7 @@ import java.util.OptionalLong;
 
 /// The time of a catalog log entry. It has two values, so that a clock jump can't release a lock
 /// early: one dates the entry's changes, and the other decides whether locks have expired. See
-/// decision 191.
+/// decision 18.
 ///
 /// For example, after an unconfirmed jump from 10:00 to 12:00, an entry is dated 12:00 but checks
 /// locks against 10:00. If the next entry's time is 11:59:59, it is raised to 12:00 to keep dates

@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /// Keeps the modification time of each folder, which is the time of the last command that added,
-/// removed or renamed one of its entries. See decision 278.
+/// removed or renamed one of its entries.
 ///
 /// A folder exists while it has an entry: a current file, a subfolder, or its own marker (a key
 /// that ends with `/`). Counting the entries tells when a folder appears or disappears, which is in
@@ -28,6 +28,9 @@ import java.util.Set;
 /// ```
 /// | "folder/" | bucket id 8 | prefix ... |  →  | entries 8 | time in milliseconds 8 |
 /// ```
+///
+/// The time is stored rather than derived from a listing, because a deletion may leave nothing to
+/// list. Snakemake and Nextflow use it to decide what to repeat.
 final class FolderRows {
   private static final byte[] PREFIX = "folder/".getBytes(UTF_8);
 

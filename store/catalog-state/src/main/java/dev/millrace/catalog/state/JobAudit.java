@@ -33,7 +33,7 @@ import java.util.Set;
 
 /// Writes the audit log entries for what a job does after it was submitted: the files that it
 /// stores, renames and deletes, and the files that a workflow step reads. No gateway sees these, so
-/// the catalog logs them together with the change itself. See decision 264.
+/// the catalog logs them together with the change itself.
 ///
 /// For example, a step that binds `lab/p/`, prints `a` and renames `b` to `c` gets `run-binds` for
 /// `lab/p/` when it is accepted. Its commit adds `run-inputs` for `a`, `copy` from `b` to `c`, and

@@ -17,8 +17,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
-/// An index that counts jobs, and finds jobs by owner or state without scanning them all. See
-/// decision 81.
+/// An index that counts jobs, and finds jobs by owner or state without scanning them all.
 ///
 /// It also lists the jobs that may be unused. A job is in use while it has a *descendant*: a stored
 /// file version that the job produced, or another job that reused or read its result.

@@ -26,12 +26,15 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /// Decides what happens to the task results that a failed job keeps for a retry ([KeptOutput]).
-/// They are counted, limited and can be discarded from data format 14 on. See decision 265.
+/// They are counted, limited and can be discarded from data format 14 on.
 ///
 /// Kept output is often what a quota has just refused, so it can't count towards that quota. It has
 /// two limits of its own instead. An account may keep as much as its own quota in all, and as much
 /// as a bucket's quota for that bucket. For example, with no account quota and a bucket limited to
 /// 10 GiB, a job's 6 GiB are kept, but another 6 GiB of the same account are not.
+///
+/// At a limit, the new output is dropped instead of an older one, whose owner has been promised a
+/// retry.
 ///
 /// @param records receives the decided changes
 record KeptOutputRules(Rows rows, List<CatalogRecord> records) {

@@ -33,7 +33,7 @@ import java.util.Set;
 /// A key is moved either *whole*, with all its versions, or by copying its current version and
 /// leaving a delete marker. All keys are checked before the first change is made, so a rejected
 /// move changes nothing: each `prepare` method checks one key, and returns the action that moves
-/// it. See decision 137.
+/// it.
 ///
 /// A file is *live* if its newest version holds data, and *deleted* if it is a delete marker. A
 /// key's versions are ordered by their sequence numbers. In a whole move, the moved versions get

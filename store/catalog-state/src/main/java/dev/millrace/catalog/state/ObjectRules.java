@@ -24,7 +24,10 @@ import java.util.Optional;
 /// Validates an [ObjectCommand], such as a put, a delete or a change of bucket settings, and
 /// produces its change to the catalog. [ObjectState] gives it access to the buckets and versions,
 /// and records the change. Reads don't see the changes that the same command has recorded, because
-/// those are applied only afterwards. See decision 61.
+/// those are applied only afterwards.
+///
+/// Versioning and object locks are enforced here, so that no frontend can overlook them or act on
+/// stale settings.
 final class ObjectRules {
 
   private final ObjectState state;

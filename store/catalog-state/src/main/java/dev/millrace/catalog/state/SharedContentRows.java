@@ -14,7 +14,7 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /// Counts how many versions in a bucket refer to the same stored bytes, so that quotas don't charge
-/// for unchanged content again. See decision 277.
+/// for unchanged content again.
 ///
 /// Every current file is charged. Old versions are free if a current file has their content, and
 /// otherwise one of them is charged. For example, a file that was uploaded, touched and renamed has
@@ -26,6 +26,8 @@ import java.util.Optional;
 /// ```
 /// | "content/" | bucket id 8 | digest 16 |  →  | versions 8 | current versions 8 |
 /// ```
+///
+/// Changing a version in place instead would lose history, and alter locked versions.
 final class SharedContentRows {
   private static final byte[] PREFIX = "content/".getBytes(UTF_8);
   private static final int DIGEST_BYTES = 16;

@@ -47,7 +47,7 @@ import java.util.stream.Stream;
 /// workflow directly on stored folders, and whose file changes are all committed by one
 /// [PublishStep] command. If someone else has changed one of those files in the meantime, none of
 /// the changes is applied, and the step's files are saved in a conflict folder instead. See
-/// decision 255.
+/// decision 254.
 final class StepCommit {
   private static final int OWNER_EXECUTES = 0100;
 

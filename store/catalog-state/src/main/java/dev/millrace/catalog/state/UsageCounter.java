@@ -24,8 +24,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// Tracks the storage used by buckets and accounts, and enforces their quotas, while one entry of
-/// the catalog's log is applied. See decision 106. Every version is charged in full here, and
-/// [VersionIndexes] then takes off those that share their content with another.
+/// the catalog's log is applied. Every version is charged in full here, and [VersionIndexes] then
+/// takes off those that share their content with another.
 ///
 /// Usage totals exist only from data format 9 on, so a catalog that is upgraded to that format must
 /// also count the rows that it already has. It does so in batches while writes continue: first the
@@ -36,6 +36,9 @@ import org.jspecify.annotations.Nullable;
 /// For example, the cursor has reached `m.csv` in `versions`. A new version of `a.csv` in the same
 /// bucket is counted immediately, because the scan has already passed it. A new version of `z.csv`
 /// is not, because a later batch will find it.
+///
+/// Counting on the gateways would let concurrent writers exceed a quota, and reservations would
+/// leak when a writer died.
 final class UsageCounter {
   /// The maximum number of older rows counted in one batch, because a batch delays the commands
   /// after it.

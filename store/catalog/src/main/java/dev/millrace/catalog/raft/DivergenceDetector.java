@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 
 /// Detects masters that have *diverged*: their Raft logs contradict the entries that this master
 /// knows to be committed. Raft rules this out, unless a master was rolled back to an earlier state
-/// and then voted. Thread-safe. See `docs/design/membership-and-repair.md`.
+/// and then voted. Thread-safe.
 ///
 /// Messages from a diverged master are ignored. The side that has a quorum carries on, and the
 /// other masters set their copies of the catalog aside and start over. A `VoterIdentity` is a

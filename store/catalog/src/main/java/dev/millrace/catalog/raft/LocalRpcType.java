@@ -22,10 +22,12 @@ import org.apache.ratis.server.RaftServerRpc;
 import org.apache.ratis.server.ServerFactory;
 
 /// A Ratis transport for a group with a single member, which opens no port and starts no thread.
-/// Commands reach the server through method calls, and any message to another server is a bug. See
-/// decision 1.
+/// Commands reach the server through method calls, and any message to another server is a bug.
 ///
 /// The class and its constructor are public because Ratis instantiates it by name.
+///
+/// Ratis' gRPC transport would slow down the start, and open an unauthenticated port on what may be
+/// a shared machine.
 public final class LocalRpcType implements RpcType {
   @Override
   public String name() {

@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 /// Makes a Raft leader step down if its disk or network link is holding the cluster back. Otherwise
 /// it would stay the leader: Ratis commits nothing until the leader's own log has it, but
 /// heartbeats don't need the disk, so no election would start. Call `step` periodically from a
-/// dedicated thread that never waits for the log. See decision 192.
+/// dedicated thread that never waits for the log.
 record SlowLeaderDetector(
     VoterMembership membership, MasterPeers masterPeers, Supplier<WriteLatency> latency) {
   /// A quorum of the other masters must be this many times as fast, so that a load that slows all

@@ -31,7 +31,9 @@ import org.slf4j.LoggerFactory;
 /// begins and once when it ends. Each periodic run is a *step*. The catalog records what was sent,
 /// so nothing is repeated after a restart or a leader change. A notice that fails is retried at the
 /// next step. A change that lasts for fewer than [#STEPS_BEFORE_NOTICE] steps isn't reported. Not
-/// thread-safe. See decision 60.
+/// thread-safe.
+///
+/// The record is written after sending, because a duplicate is better than a missed alert.
 public final class AlertNotifier {
   private static final Logger LOG = LoggerFactory.getLogger(AlertNotifier.class);
   private static final String KIND = "alerts";

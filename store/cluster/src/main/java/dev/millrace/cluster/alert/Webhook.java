@@ -12,6 +12,9 @@ import java.util.function.Function;
 /// Posts notices to a chat service. It follows no redirects, and doesn't retry, because
 /// [AlertNotifier] resends a failed notice.
 ///
+/// The address isn't restricted, because chat servers are often on the local network, and only
+/// administrators can set it.
+///
 /// @param address the webhook's URL. It may contain a secret, so it never appears in messages
 /// @param variables the environment variables, which may configure a proxy
 public record Webhook(

@@ -36,7 +36,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Detects whether this node's own network link is slow. One background thread calls [#step] about
-/// twice a second; the rest is thread-safe. See decision 193.
+/// twice a second; the rest is thread-safe.
 ///
 /// A link is *slow* below 20 Mbit/s, and *very slow* below 2 Mbit/s. Some names in the code call
 /// the link a "line", and say that a very slow link "crawls".

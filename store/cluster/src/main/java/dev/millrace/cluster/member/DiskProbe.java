@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// Times a small write and a sync on each file system that holds a node's cluster, catalog or log
 /// folder, so that a hung disk is detected regardless of where the node's other threads are stuck.
 /// Separate data disks aren't probed. Only one thread may call [#step]. The other methods are
-/// thread-safe, and never wait for a disk. See decision 192.
+/// thread-safe, and never wait for a disk.
 public final class DiskProbe {
   static final Duration HUNG_AFTER = Duration.ofSeconds(5);
 

@@ -44,7 +44,7 @@ import org.slf4j.LoggerFactory;
 /// Monitors the cluster's members on the leader. It probes them, feeds their responses and
 /// heartbeats (pulses) to the failure detector ([NodeTable]), and publishes a new *cluster map*
 /// after each change. The map lists the members and their liveness, and its *epoch* is its version
-/// number. Thread-safe. See decision 27.
+/// number. Thread-safe.
 ///
 /// A node's *generation* is the number of times that it has started. After each start, it opens an
 /// authenticated *session* with the leader. The liveness `OPEN` means that the node is alive and

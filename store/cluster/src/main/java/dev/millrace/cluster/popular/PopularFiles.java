@@ -57,6 +57,9 @@ import org.slf4j.LoggerFactory;
 ///    responds with the parts that it has so far.
 ///
 /// Nothing is persisted, so a new leader counts from zero.
+///
+/// The copies are in a cache that the catalog doesn't record. Temporary members of a volume would
+/// need special cases in repair and garbage collection, where mistakes lose data.
 public final class PopularFiles {
   private static final Logger LOG = LoggerFactory.getLogger(PopularFiles.class);
 

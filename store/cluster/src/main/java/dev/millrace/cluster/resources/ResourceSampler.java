@@ -20,7 +20,10 @@ import org.jspecify.annotations.Nullable;
 
 /// Keeps the last hour of this machine's resource use in memory. The history is sampled
 /// infrequently, so that it costs little on an idle node, and a request for the current values
-/// takes a fresh reading. Thread-safe. See decision 231.
+/// takes a fresh reading. Thread-safe.
+///
+/// Sending samples with heartbeats would cost CPU time while nobody is looking, and would lose the
+/// history at every election.
 public final class ResourceSampler {
   private static final Duration HISTORY = Duration.ofHours(1);
 

@@ -29,7 +29,10 @@ import java.util.function.LongSupplier;
 /// The redundancy ledger of a standalone node, which counts the versions that are at risk or lost.
 /// As in a cluster, the [Census] finds the missing chunks and the [Ledger] finds the affected
 /// versions, but there is a single node and nothing is repaired. It has no thread of its own.
-/// Thread-safe. See decision 83.
+/// Thread-safe.
+///
+/// A scrub alone wouldn't do: it reads only the chunks that are present, so it can't notice a disk
+/// that is missing or older than the catalog.
 public final class MachineLedger {
   /// How long a report waits for a count in progress, if the caller accepts outdated figures.
   private static final Duration TIMEOUT = Duration.ofSeconds(2);

@@ -31,7 +31,10 @@ import org.slf4j.LoggerFactory;
 /// time. A *round* scrubs the volumes of one disk that are due. Rounds run as a background task,
 /// and report their progress and failures to [DutyRun]. Each disk has its own thread and rate
 /// limit. A standalone node has no other copy, so it only records and reports the damage.
-/// Thread-safe; scrubs may overlap. See decision 80.
+/// Thread-safe; scrubs may overlap.
+///
+/// The scrub interval takes precedence over the rate limit, because a copy whose scrub is overdue
+/// no longer counts as good.
 public final class Scrubber {
   private static final Logger LOG = LoggerFactory.getLogger(Scrubber.class);
 

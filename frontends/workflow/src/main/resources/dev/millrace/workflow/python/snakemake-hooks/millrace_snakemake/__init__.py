@@ -9,7 +9,7 @@ options, so they see the settings of profiles too, and work however it was start
 - `submit` makes the main process, on the PC, hand each job to Millrace.
 - `step` prepares the process that runs one such job on a worker, and `misses` stops it if it needs the PC.
 
-This package runs in the engine's own Python, which may be as old as 3.7. `library-internals.md` lists what it assumes.
+This package runs in the engine's own Python, which may be as old as 3.7. `internals.md` lists what it assumes.
 """
 
 from __future__ import annotations
