@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Spark with S3A, with the settings of docs/spark.md. CLASSPATH has the libraries of spark/pom.xml.
+# Spark with S3A, with the settings of docs/sql.md#spark. CLASSPATH has the libraries of spark/pom.xml.
 
 # shellcheck source=testing/s3-clients/story.sh
 . "$STORIES/story.sh"

@@ -36,7 +36,7 @@ _NUMBERS = {
 class MillraceError(Exception):
     """A failure of Millrace. `code` is a name from docs/reference/errors.md, such as "NO_SUCH_KEY".
 
-    `details` has the named facts of docs/reference/failures.md, such as {"reason": "command-not-found"}.
+    `details` has the named facts of docs/api.md, such as {"reason": "command-not-found"}.
     """
 
     def __init__(self, code: str, message: str, details: "dict[str, str] | None" = None) -> None:

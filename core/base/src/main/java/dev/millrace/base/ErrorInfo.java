@@ -7,7 +7,7 @@ import java.util.TreeMap;
 
 /// The machine-readable part of a failure, which is stored and sent beside its message. A message
 /// may be reworded in any release, whereas codes and the names of details never change. They are
-/// listed in `docs/reference/failures.md`.
+/// listed in `docs/api.md#failure-details`.
 ///
 /// Details are strings because a type for each failure would need a new message, schema and format
 /// for every case, and an older client couldn't read a case that it doesn't know.

@@ -17,7 +17,7 @@ public sealed interface Program {
 
   /// The suffix of the error message for a query that has hit a resource limit.
   String BEYOND_ONE_WORKER =
-      "; a query runs on one worker, and Spark can use several: see docs/spark.md";
+      "; a query runs on one worker, and Spark can use several: see docs/sql.md#spark";
 
   /// The program as a person would type it, in one line.
   String displayName();

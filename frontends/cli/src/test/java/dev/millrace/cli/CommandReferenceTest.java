@@ -23,8 +23,8 @@ final class CommandReferenceTest {
       # Commands
 
       This page is generated from the code. To see the same help in a terminal, run \
-      `millrace help COMMAND`. See [Programs](../programs.md) for the programs that you can pass to `run`, \
-      and [Names](../names.md) for how to refer to local and stored files.
+      `millrace help COMMAND`. See [Running jobs](../jobs.md) for the programs that you can pass to `run`, \
+      and [Names](../files.md#names) for how to refer to local and stored files.
 
       The exit status is 0 on success, 1 on failure and 2 if the command line is invalid. If a signal \
       stops the command, the status is 128 plus the signal number.

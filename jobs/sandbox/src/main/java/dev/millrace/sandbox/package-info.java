@@ -1,5 +1,5 @@
 /// Runs untrusted programs in isolation from everything else on this machine, as far as the
-/// machine's facilities allow. `docs/sandbox.md` explains what the sandbox guarantees.
+/// machine's facilities allow. `docs/security.md#the-sandbox` explains what the sandbox guarantees.
 ///
 /// This package has the interface and its values. Start with `Sandbox`: it takes a `SandboxRequest`
 /// and returns a `RunningProgram`, which finishes with a `SandboxEnd`. A `SandboxReport` lists

@@ -175,8 +175,9 @@ final class SqlTest {
     assertThat(sql(1, "--time 1s", "select sum(hash(range)) from range(1000000000000)"))
         .contains("allow more with --time");
     assertThat(sql(1, "--memory 256MiB", "select list(range) from range(1000000000)"))
-        .contains("allow more with --memory", "docs/spark.md");
-    assertThat(sql(1, "--memory 900GiB", "select 1")).contains("largest worker", "docs/spark.md");
+        .contains("allow more with --memory", "docs/sql.md#spark");
+    assertThat(sql(1, "--memory 900GiB", "select 1"))
+        .contains("largest worker", "docs/sql.md#spark");
   }
 
   @Test

@@ -76,7 +76,7 @@ public record DeltaTables(
 
     /// Returns the reason together with a remedy, for a file that is neither live nor absent.
     public String refusal() {
-      return reason + ": read the table with Spark (docs/spark.md)";
+      return reason + ": read the table with Spark (docs/sql.md#spark)";
     }
   }
 

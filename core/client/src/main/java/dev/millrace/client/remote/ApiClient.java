@@ -425,7 +425,7 @@ final class ApiClient implements NodeDispatcher {
     }
     String why =
         respondedWithoutTls(e)
-            ? "it does not support HTTPS: check the address, or upgrade the node (see docs/https.md)"
+            ? "it does not support HTTPS: check the address, or upgrade the node (see docs/operations.md#network-access)"
             : "cannot be reached: %s: start it with 'millrace up', or check the address"
                 .formatted(e instanceof UnknownHostException ? "no such host" : reason(e));
     return new MillraceException(

@@ -71,7 +71,7 @@ public final class VolunteersCommand implements Command {
           "no node is running: start one with 'millrace up' before the volunteer connects, and pass the volunteer any --fingerprint that it prints");
     } else if (invitation.url().startsWith("http:")) {
       session.printNotice(
-          "this address works only on this machine: see docs/https.md to enable network access");
+          "this address works only on this machine: see docs/operations.md#network-access to enable network access");
     } else if (session.interactive()) {
       session.printNotice("run this command on the volunteer PC; the token is shown only once");
     }

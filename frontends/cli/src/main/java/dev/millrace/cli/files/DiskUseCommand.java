@@ -125,7 +125,7 @@ public final class DiskUseCommand implements Command {
       }
       if (usage.uploadBytes() > 0 && measured.test(usage.bucket())) {
         session.printNotice(
-            "bucket '%s': unfinished uploads take another %s, which counts towards quotas: finish or cancel them (docs/quotas.md)"
+            "bucket '%s': unfinished uploads take another %s, which counts towards quotas: finish or cancel them (docs/accounts.md#freeing-space)"
                 .formatted(usage.bucket(), ByteUnits.format(usage.uploadBytes())));
       }
     }

@@ -19,7 +19,7 @@ import java.util.Optional;
 /// problem*, such as noise, prevents the conclusion that all is normal. Data problems are ranked by
 /// their `share`, which is nominally the affected fraction of the data: 1 ranks first, and 0 last.
 ///
-/// `docs/analysis-cohort.md` gives the source of each threshold.
+/// `docs/design/analysis.md` gives the source of each threshold.
 final class EcgChecks {
   /// `LOW_RATE` to `HIGH_RATE` is the normal range of the mean heart rate, unless the report has
   /// its own limits.

@@ -20,7 +20,7 @@ import java.util.Optional;
 /// a gap, prevents the conclusion that all is normal. Data problems are ranked by their `share`,
 /// which is nominally the affected fraction of the data: 1 ranks first, and 0 last.
 ///
-/// `docs/analysis-cohort.md` gives the source of each threshold.
+/// `docs/design/analysis.md` gives the source of each threshold.
 final class VitalSignChecks {
   /// The oxygen flow, in litres per minute, at which a result needs review.
   private static final double MODERATE_OXYGEN_FLOW = 5;

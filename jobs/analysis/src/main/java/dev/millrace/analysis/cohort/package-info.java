@@ -4,7 +4,7 @@
 /// `Summaries` reduces a report to one summary per person. `ReviewAssessor` collects the findings
 /// of `VitalSignChecks`, `EcgChecks` and `ScriptFindings`, and decides the outcome. `CohortTable`
 /// writes the summaries as `cohort.csv`. Everything here is derived from reports, never from the
-/// recordings themselves. `docs/analysis-cohort.md` describes the columns.
+/// recordings themselves. `docs/design/analysis.md` describes the columns.
 @NullMarked
 package dev.millrace.analysis.cohort;
 

@@ -29,7 +29,7 @@ public final class BuiltIn {
 
   /// All built-in templates. Each template for children lists the normal ranges of pulse,
   /// respiration rate and systolic blood pressure, and then the upper limit of diastolic pressure.
-  /// `docs/analysis-cohort.md` gives the sources of these limits.
+  /// `docs/design/analysis.md` gives the sources of these limits.
   public static final List<Template> ALL =
       Stream.concat(
               KNOWN_BY_NAME.stream(),

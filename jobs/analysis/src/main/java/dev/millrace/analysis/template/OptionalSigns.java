@@ -6,7 +6,7 @@ import java.util.function.BiPredicate;
 import java.util.stream.Stream;
 
 /// The rules for additional vital signs, such as EtCO2 and glucose, that the standard analysis
-/// template doesn't check. `docs/analysis-cohort.md` has the sources of their limits.
+/// template doesn't check. `docs/design/analysis.md` has the sources of their limits.
 public final class OptionalSigns {
   /// The name of a template's column that holds the intervals between heartbeats.
   public static final String INTERVALS = "IBI";

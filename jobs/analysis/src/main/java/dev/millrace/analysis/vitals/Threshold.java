@@ -19,7 +19,7 @@ import java.util.stream.IntStream;
 ///
 /// The levels come from two publications. One is the early warning score NEWS2 (Royal College of
 /// Physicians, 2017), whose *parameters* are the standard vital signs, such as pulse. The other is
-/// the WARD project (trial NCT04305262). `docs/analysis-cohort.md` names the source of each level
+/// the WARD project (trial NCT04305262). `docs/design/analysis.md` names the source of each level
 /// and time. A sign without published thresholds gets two default ones, 15% and 30% beyond its
 /// limit.
 record Threshold(double level, double seconds, Severity severity) {

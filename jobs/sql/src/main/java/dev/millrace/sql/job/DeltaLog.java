@@ -379,6 +379,6 @@ final class DeltaLog {
     return new UnreadableTableException(
         what,
         why,
-        "read the table with Spark (docs/spark.md), or name its current files one by one");
+        "read the table with Spark (docs/sql.md#spark), or name its current files one by one");
   }
 }

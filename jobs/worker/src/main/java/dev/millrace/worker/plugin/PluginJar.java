@@ -87,7 +87,7 @@ final class PluginJar implements AutoCloseable {
         if (jar.getEntry(OLD_SERVICE) != null) {
           throw unusable(
               "it was built for an earlier version of Millrace, with another interface",
-              "build it again with millrace-plugin.jar, as docs/plugins.md says, or get a newer one");
+              "build it again with millrace-plugin.jar, as docs/java.md#plug-ins says, or get a newer one");
         }
         throw unusable("it has no " + SERVICE, "specify the classes of its instructions there");
       }

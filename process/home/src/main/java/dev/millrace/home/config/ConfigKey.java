@@ -30,7 +30,7 @@ enum ConfigKey {
       "[]",
       0,
       0,
-      "Additional host names that clients may use to reach the API (see [HTTPS](../https.md))."),
+      "Additional host names that clients may use to reach the API (see [HTTPS](../operations.md#network-access))."),
   API_URL(
       "api.url",
       Unit.TEXT,
@@ -114,7 +114,7 @@ enum ConfigKey {
       "aws",
       0,
       0,
-      "With `minio`, buckets created through S3 use [MinIO's policy semantics](../minio-users.md#the-dialect-of-a-bucket), and ACL headers are ignored in all buckets."),
+      "With `minio`, buckets created through S3 use [MinIO's policy semantics](../s3.md#the-dialect-of-a-bucket), and ACL headers are ignored in all buckets."),
   DISKS(
       "storage.disks",
       Unit.PATHS,
@@ -163,7 +163,7 @@ enum ConfigKey {
       "0",
       0,
       64 * ByteUnits.TIB,
-      "The total memory that commands on this machine can [reserve](../programs.md#memory-and-cores). 0 means 90% of the machine's memory."),
+      "The total memory that commands on this machine can [reserve](../jobs.md#limits-memory-and-cores). 0 means 90% of the machine's memory."),
   COMMAND_CORES(
       "compute.cores",
       Unit.COUNT,
@@ -177,21 +177,21 @@ enum ConfigKey {
       "home",
       0,
       0,
-      "The absolute path of an existing folder for [commands' temporary files](../sandbox.md#scratch-on-a-disk). `home` uses the node's data directory."),
+      "The absolute path of an existing folder for [commands' temporary files](../security.md#folders-and-caches-on-a-worker). `home` uses the node's data directory."),
   SANDBOX_FOLDERS(
       "compute.sandbox-folders",
       Unit.PATHS,
       "[]",
       0,
       0,
-      "Additional folders on this machine that commands can [read in their sandbox](../sandbox.md#further-folders)."),
+      "Additional folders on this machine that commands can [read in their sandbox](../security.md#folders-and-caches-on-a-worker)."),
   ENVIRONMENT_CACHE(
       "compute.environment-cache",
       Unit.BYTES,
       "20GiB",
       0,
       64 * ByteUnits.TIB,
-      "The disk space for [unpacked environments and images](../sandbox.md#the-environment-cache) that no task is using."),
+      "The disk space for [unpacked environments and images](../security.md#folders-and-caches-on-a-worker) that no task is using."),
   KEEP_RESULTS(
       "compute.keep-results",
       Unit.DAYS,

@@ -195,7 +195,7 @@ final class ConfigReaderTest {
 
 ## Signing in
 
-A gateway copies these keys into the catalog when it starts (see [Signing in](../sign-in.md#settings)).
+A gateway copies these keys into the catalog when it starts (see [Signing in](../accounts.md#company-sign-in)).
 
 | key | default | console label | meaning |
 |---|---|---|---|

@@ -18,7 +18,7 @@ final class PackageWarningTest {
       mkdir -p deploy/client docs lib jdk/bin
       cp "${MILLRACE%/*}/package" .
       cp "${MILLRACE%/*}/deploy/find-jdk.sh" deploy/
-      touch pom.xml LICENSE NOTICE.md docs/client.md lib/millrace-node.jar deploy/jvm.sh
+      touch pom.xml LICENSE NOTICE.md docs/install.md lib/millrace-node.jar deploy/jvm.sh
       touch deploy/client/{libraries,millrace,millrace.cmd,jvm.options}
       echo 'int main(void) { return 0; }' > deploy/client/launcher.c
       cat > deploy/build.sh << 'END'
