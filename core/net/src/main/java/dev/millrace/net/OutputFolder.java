@@ -19,7 +19,6 @@ import dev.millrace.model.Listed;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.OutputSourceMetadata;
-import dev.millrace.model.ResultSources;
 import dev.millrace.model.StoredVersion;
 import dev.millrace.model.catalog.CatalogCommand.PublishedFile;
 import dev.millrace.model.catalog.CatalogQuery;

@@ -43,7 +43,7 @@ final class GoldenCallsTest {
   private static final Pattern UNSET =
       Pattern.compile(
           ", (?:owner=Optional.empty|recordStart=, recordLines=0|volunteers=NONE"
-              + "|format=0|folderMillis=\\{}|(?:nullVersion|restores)=false|(?:notes|removals)=\\[]|"
+              + "|format=0|folderMillis=\\{}|(?:nullVersion|restores|extendsMissing)=false|(?:notes|removals)=\\[]|"
               + Pattern.quote("details=" + ObjectDetails.NONE)
               + "|"
               + Pattern.quote("settings=" + BucketSettings.VERSIONED)

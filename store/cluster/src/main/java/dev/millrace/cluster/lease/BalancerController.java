@@ -151,7 +151,7 @@ public final class BalancerController implements Registration {
       return LeaseResponse.newBuilder().setEpoch(leases.renew(Lease.BALANCER).epoch()).build();
     }
     boolean auxiliary = bestCandidate.isPresent() && bestCandidate.get().id().equals(caller);
-if (auxiliary && primary().isEmpty()) {
+    if (auxiliary && primary().isEmpty()) {
       Holder holder =
           new Holder(caller, request.getNonce(), request.getPid(), clock.currentMillis());
       Lease granted =
