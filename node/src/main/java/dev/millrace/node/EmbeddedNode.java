@@ -440,6 +440,7 @@ public final class EmbeddedNode implements Millrace {
         sampler.start(duties),
         backups.startSchedule(),
         eventSender().start(),
+        new RunNoticeChannels(this::alertChannels, this::publicUrl).start(records, duties),
         AlertNotifier.start(
             records,
             this::alertChannels,

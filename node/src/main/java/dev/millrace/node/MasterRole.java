@@ -272,6 +272,9 @@ final class MasterRole implements AutoCloseable {
                   alreadySent -> AlertRules.ofCluster(admin.status().orElseThrow(), alreadySent)),
               channels -> FindingAlerts.of(newTerm.catalog(), channels),
               duties));
+      parts.add(
+          new RunNoticeChannels(alerts::current, this::consoleUrl)
+              .start(newTerm.catalog(), duties));
       var masters = new ClusterBackupMasters(network.membership(), network.peers());
       parts.add(
           new BackupScheduler(term.catalog(), masters, context.ids(), context.clock())

@@ -154,6 +154,22 @@ public interface Files {
       return with(file, version, full, s3);
     }
 
+    /// Returns a copy that stores the file only if a condition holds.
+    public PutRequest onlyIf(Precondition condition) {
+      return new PutRequest(
+          bucket,
+          key,
+          metadata,
+          condition,
+          expectedBytes,
+          expectedMd5,
+          progress,
+          file,
+          version,
+          requireFull,
+          s3);
+    }
+
     /// Returns a copy with these content headers and tags.
     public PutRequest with(S3Attributes other) {
       return with(file, version, requireFull, other);

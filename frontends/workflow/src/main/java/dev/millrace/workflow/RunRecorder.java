@@ -24,8 +24,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /// Keeps the server's record of a run up to date, and stops the engine when someone cancels the
-/// run. Call [#start], [#watch] and [#finish] in that order. A run never fails because it can't be
-/// recorded: the user is told, and the engine goes on. Thread-safe.
+/// run. Call [#start], [#watch] and [#finish] in that order. Only a runner's run fails because it
+/// can't be recorded. Otherwise the user is told, and the engine goes on. Thread-safe.
 public final class RunRecorder {
   private static final Duration PERIOD = Duration.ofSeconds(2);
 
@@ -78,6 +78,9 @@ public final class RunRecorder {
     try {
       call(WorkflowReportOperations.START, run);
     } catch (MillraceException e) {
+      if (run.marker().isPresent()) {
+        throw e;
+      }
       notice(
           "this run isn't recorded, and links among its results will stay links: "
               + e.getMessage());
@@ -108,6 +111,14 @@ public final class RunRecorder {
   /// Adds some of the engine's output to the run's log.
   public void log(String text) {
     log.append(text);
+  }
+
+  /// Reports now, for work that precedes the engine. Fails with CANCELLED if the run was cancelled.
+  public void heartbeat() {
+    if (report(MAX_ROUND_REPORTS)) {
+      throw new MillraceException(
+          ErrorCode.CANCELLED, "run: it was cancelled: resume it to continue");
+    }
   }
 
   /// Starts sending reports.

@@ -90,6 +90,8 @@ final class RouteRightsTest {
           "POST /sign-in/approval/read",
           "POST /sign-in/approval/decide",
           "POST /me/password",
+          "GET /me/run-notices",
+          "POST /me/run-notices",
           "POST /me/second-factor/remove",
           "OPTIONS /uploads",
           "POST /templates");
@@ -116,6 +118,7 @@ final class RouteRightsTest {
           "GET /analyses",
           "GET /templates",
           "GET /rules",
+          "GET /runners",
           "GET /watchers",
           "GET /workflow-runs",
           "GET /uploads");
@@ -285,6 +288,9 @@ final class RouteRightsTest {
           "POST /workflow-runs/{id}/reports {'number':1,'log':'x'}",
           "POST /workflow-runs/{id}/replace-links {}",
           "POST /workflow-runs/{id}/finish {'state':'failed'}",
+          "POST /workflow-runs/{id}/resume {}",
+          "GET /runners/{id}/audience",
+          "POST /runners/check {'inbox':{'bucket':'{bucket}','path':'{key}/'},'results':{'bucket':'bert','path':'out/'}}",
           "GET /origins/{bucket}?key={key}",
           "POST /uploads",
           "GET /uploads/{upload}",
@@ -330,7 +336,8 @@ final class RouteRightsTest {
             List.of("sh"),
             List.of(),
             "pc",
-            "/mount"));
+            "/mount",
+            Optional.empty()));
     var accessKey =
         anna.call(
             AccessKeyOperations.CREATE, new AccessKeyOperations.CreateKey(Optional.empty(), ""));

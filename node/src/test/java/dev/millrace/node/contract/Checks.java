@@ -94,7 +94,8 @@ final class Checks {
         Driver.Reads.class,
         (reads, trial) -> {
           assertThat(reads.read(trial)).contains(trial.secret());
-          always(trial, it -> assertThat(actions(it, INPUT)).containsAnyElementsOf(READ_ACTIONS));
+          Set<String> expected = entryPoint == EntryPoint.RUNNER ? Set.of("copy") : READ_ACTIONS;
+          always(trial, it -> assertThat(actions(it, INPUT)).containsAnyElementsOf(expected));
         });
     with(
         Driver.Writes.class,
@@ -451,7 +452,12 @@ final class Checks {
           writes.write(trial);
 
           AbstractRulesTest.settle(trial.node(), name);
-          assertThat(trial.keys("sums/")).isNotEmpty().hasSameSizeAs(trial.keys(OUTPUT_FOLDER));
+          // Rules leave out hidden files, such as a runner's receipts.
+          List<String> visible =
+              trial.keys(OUTPUT_FOLDER).stream()
+                  .filter(key -> !key.contains("/.started/"))
+                  .toList();
+          assertThat(trial.keys("sums/")).isNotEmpty().hasSameSizeAs(visible);
         });
   }
 
@@ -500,7 +506,8 @@ final class Checks {
         Driver.Writes.class,
         (writes, trial) -> {
           writes.write(trial);
-          erase(trial, writes instanceof Driver.Computes ? INPUT : UPLOAD);
+          boolean derived = writes instanceof Driver.Computes || entryPoint == EntryPoint.RUNNER;
+          erase(trial, derived ? INPUT : UPLOAD);
           assertThat(trial.contents(trial.bucket(), OUTPUT_FOLDER)).doesNotContain(trial.secret());
         });
     with(

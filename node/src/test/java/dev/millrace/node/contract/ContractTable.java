@@ -34,7 +34,8 @@ final class ContractTable {
 
   private static Cell audited(EntryPoint entryPoint) {
     return switch (entryPoint) {
-      case COMMAND_LINE, SYNC, MOUNT, CONSOLE, UPLOAD_LINK, IMPORT, RULE, QUERY -> checked();
+      case COMMAND_LINE, SYNC, MOUNT, CONSOLE, UPLOAD_LINK, IMPORT, RULE, QUERY, RUNNER ->
+          checked();
       case S3, HTTP_API, SHARE_LINK -> checked("FileAuditTest#readsAndRefusalsAreFoundAtEveryDoor");
       case COMMAND ->
           checked(
@@ -67,13 +68,14 @@ final class ContractTable {
           checked(
               "AnalysisRuleTest#aColleaguesResultAndCohortTableAreKept",
               "ConsoleReplaceTest#analysingAgainListsTheEarlierResult");
+      case RUNNER -> new NotApplicable("each request gets a new folder, named after its marker");
       case SHARE_LINK -> ONLY_READS;
     };
   }
 
   private static Cell linksNotPassedOff(EntryPoint entryPoint) {
     return switch (entryPoint) {
-      case SYNC, MOUNT, RULE -> checked();
+      case SYNC, MOUNT, RULE, RUNNER -> checked();
       case COMMAND_LINE -> checked("SymbolicLinksTest#listingsMarkALink");
       case S3 -> checked("S3SymbolicLinksTest#aLinkKeepsItsBytesAndIsNotFollowed");
       case HTTP_API ->
@@ -96,7 +98,7 @@ final class ContractTable {
 
   private static Cell bytesCounted(EntryPoint entryPoint) {
     return switch (entryPoint) {
-      case COMMAND_LINE, SYNC, MOUNT, UPLOAD_LINK, IMPORT -> checked();
+      case COMMAND_LINE, SYNC, MOUNT, UPLOAD_LINK, IMPORT, RUNNER -> checked();
       case S3, HTTP_API ->
           checked("UnfinishedUploadsTest#anAdministratorFreesTheSpaceOfIdleUploadsOfBothKinds");
       case CONSOLE ->
@@ -126,6 +128,7 @@ final class ContractTable {
           ANALYSIS,
           STEP ->
           checked();
+      case RUNNER -> new NotApplicable("a copy counts in full, and a cleanup deletes it");
       case UPLOAD_LINK -> new NotApplicable("a visitor can only upload new files");
       case SHARE_LINK -> ONLY_READS;
     };
@@ -146,7 +149,8 @@ final class ContractTable {
           RULE,
           QUERY,
           ANALYSIS,
-          STEP ->
+          STEP,
+          RUNNER ->
           checked();
     };
   }
@@ -165,7 +169,8 @@ final class ContractTable {
           RULE,
           QUERY,
           ANALYSIS,
-          STEP ->
+          STEP,
+          RUNNER ->
           checked();
       case SHARE_LINK -> ONLY_READS;
     };
@@ -177,6 +182,7 @@ final class ContractTable {
           checked();
       case SYNC, UPLOAD_LINK, IMPORT ->
           new NotApplicable("its files come from outside the store, so no job produced them");
+      case RUNNER -> new NotApplicable("it only copies, and steps produce the results");
       case SHARE_LINK -> ONLY_READS;
     };
   }
@@ -195,7 +201,8 @@ final class ContractTable {
           COMMAND,
           RULE,
           QUERY,
-          ANALYSIS ->
+          ANALYSIS,
+          RUNNER ->
           checked();
       case STEP -> checked("StepAuditTest#eraseOffersTheLogOfAStepThatNeverCommitted");
     };

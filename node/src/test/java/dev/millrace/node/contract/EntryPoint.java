@@ -15,7 +15,8 @@ enum EntryPoint {
   RULE(new JobDrivers.Rule()),
   QUERY(new JobDrivers.Query()),
   ANALYSIS(new JobDrivers.Analysis()),
-  STEP(new JobDrivers.PipelineStep());
+  STEP(new JobDrivers.PipelineStep()),
+  RUNNER(new RunnerDriver());
 
   @SuppressWarnings("ImmutableEnumChecker") // Drivers have no state.
   final Driver driver;

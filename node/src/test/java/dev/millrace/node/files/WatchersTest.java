@@ -95,7 +95,8 @@ final class WatchersTest {
                     Long.MAX_VALUE,
                     List.of(problems),
                     maxSilence.map(Duration::toMillis),
-                    exiting));
+                    exiting,
+                    Optional.empty()));
   }
 
   private void pass(Duration time) {

@@ -76,6 +76,8 @@ record KindFates(Fate move, Fate delete, Fate restore, Fate erasure, Fate depart
       # Workflow runs
       workflow-run:                         follow stay   stay   go     stay
       workflow-run-journal:                 -      -      -      -      -
+      run-notice:                           -      -      -      -      expire
+      run-notice-settings:                  -      -      -      -      stop
       # Logs
       audit audit-block:                    stay   stay   stay   stay   stay
       backup-task backup-ended:             expire expire expire expire -

@@ -51,7 +51,8 @@ public final class FakeEngine {
         Stream.of(List.of("--"), command, List.of("-resume")).flatMap(List::stream).toList();
     owner.call(
         WorkflowReportOperations.START,
-        new Start(id, "qc", this.folder, "nextflow", command, resume, "pc", "/mount"));
+        new Start(
+            id, "qc", this.folder, "nextflow", command, resume, "pc", "/mount", Optional.empty()));
   }
 
   void useWorkFolder(String path) {

@@ -167,7 +167,15 @@ final class RunRecordTest {
     anna.call(
         WorkflowReportOperations.START,
         new WorkflowReportOperations.Start(
-            "look", name, run.folder, "ls", List.of("ls"), List.of(), "pc", "/mount"));
+            "look",
+            name,
+            run.folder,
+            "ls",
+            List.of("ls"),
+            List.of(),
+            "pc",
+            "/mount",
+            Optional.empty()));
     assertThat(attention(anna)).as("after another program has run there").contains(run.id);
     new FakeEngine(anna, "lab/shared/attention").exit(0);
     assertThat(attention(anna)).doesNotContain(run.id);

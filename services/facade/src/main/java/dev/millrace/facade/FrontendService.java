@@ -38,6 +38,7 @@ import dev.millrace.files.FolderDeletions;
 import dev.millrace.files.NameHistories;
 import dev.millrace.files.Trash;
 import dev.millrace.files.VersionAuthors;
+import dev.millrace.files.WriteForecast;
 import dev.millrace.files.copies.CopyOriginRecorder;
 import dev.millrace.files.copies.FileCopies;
 import dev.millrace.files.move.MoveParts;
@@ -56,6 +57,7 @@ import dev.millrace.monitoring.events.StoredBucketEvents;
 import dev.millrace.monitoring.events.TargetAdmin;
 import dev.millrace.monitoring.firstday.KeyBackupConfirmations;
 import dev.millrace.monitoring.watchers.UploadEvidence;
+import dev.millrace.monitoring.watchers.WatcherHealth;
 import dev.millrace.monitoring.watchers.WatcherRegistry;
 import dev.millrace.net.Catalog;
 import dev.millrace.net.Registration;
@@ -387,7 +389,10 @@ public final class FrontendService implements Access, AutoCloseable {
     new RunService(
             new RunService.Parts(
                 parts.catalog(), parts.engine(), guard, audit, parts.ids(), parts.clock()))
-        .addTo(handlers);
+        .addTo(
+            handlers,
+            new WatcherHealth(new Records(parts.catalog()), parts.clock())::runners,
+            folder -> WriteForecast.readersOf(parts.catalog(), parts.clock(), folder));
     new CopyOriginRecorder(parts.catalog(), parts.content(), guard).addTo(handlers);
     new UploadEvidence(parts.catalog(), guard, parts.clock()).addTo(handlers);
     new WatcherRegistry(new Records(parts.catalog()), guard, accounts, audit, parts.clock())

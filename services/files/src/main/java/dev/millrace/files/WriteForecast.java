@@ -14,11 +14,13 @@ import dev.millrace.model.ObjectDetails;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.Stored;
+import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.net.Catalog;
 import dev.millrace.records.UncheckedVersionLookup;
 import dev.millrace.rights.accounts.FileReaderLookup;
 import dev.millrace.rights.s3.AccessRules;
 import dev.millrace.sharing.FileLinks;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -178,6 +180,23 @@ public final class WriteForecast {
       }
     }
     addPolicy();
+  }
+
+  /// Describes the people, links and policies that could read a new file in a folder. It leaves out
+  /// administrators.
+  public static List<String> readersOf(Catalog catalog, Clock clock, KeyScope folder) {
+    List<String> readers = new ArrayList<>();
+    BiConsumer<Consequence, String> collect =
+        (what, name) -> {
+          if (what == Consequence.GAINS) {
+            readers.add(name);
+          }
+        };
+    UncheckedVersionLookup.unlessMissing(
+            () -> catalog.query(new CatalogQuery.GetBucket(folder.bucket())))
+        .ifPresent(
+            it -> new WriteForecast(catalog, it, clock, collect).storeResults(folder, List.of()));
+    return readers;
   }
 
   /// Adds the consequences of restoring a key from the trash. People with read permission gain

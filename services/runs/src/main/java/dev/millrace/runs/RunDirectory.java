@@ -129,7 +129,8 @@ record RunDirectory(RunRecords runs, RunJobs jobs, PermissionCheck permissions, 
         /* workFolders= */ List.of(),
         /* notes= */ List.of(),
         /* mayControl= */ true,
-        /* details= */ Optional.empty());
+        /* details= */ Optional.empty(),
+        /* submission= */ Optional.empty());
   }
 
   static String requireValidId(String id) {

@@ -47,7 +47,7 @@ public final class RunRecords implements MoveParticipant {
   }
 
   public static List<Kind<?>> kinds() {
-    return List.of(StoredRun.KIND, JOURNAL);
+    return List.of(StoredRun.KIND, JOURNAL, RunNotices.PENDING, RunNotices.SETTINGS);
   }
 
   Records records() {

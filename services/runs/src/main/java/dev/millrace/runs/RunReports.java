@@ -20,18 +20,30 @@ import dev.millrace.client.operation.WorkflowReportOperations.Start;
 import dev.millrace.model.Job;
 import dev.millrace.model.KeyScope;
 import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.VersionId;
+import dev.millrace.model.catalog.RecordChange;
 import dev.millrace.records.audit.Audit;
+import dev.millrace.wire.FeatureFormat;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /// Changes the records of runs: it stores what `millrace workflow` reports, and cancels and removes
 /// runs. Thread-safe.
 ///
 /// @param scheduler gives a caller's access to jobs
+/// @param authors tells a caller who stored a version
 record RunReports(
-    RunDirectory directory, RunLog log, Function<Caller, Jobs> scheduler, Audit audit) {
+    RunDirectory directory,
+    RunLog log,
+    RunNotices notices,
+    Function<Caller, Jobs> scheduler,
+    BiFunction<Caller, ObjectRef, Optional<String>> authors,
+    Audit audit) {
   /// An account's oldest runs are removed beyond this number.
   private static final int MAX_ACCOUNT_RUNS = 1000;
 
@@ -59,11 +71,10 @@ record RunReports(
           ErrorCode.RECORD_EXISTS, "run '" + request.id() + "': it exists: choose another ID");
     }
     StoredRun run = newRun(caller, request);
-    runs()
-        .records()
-        .change(
-            StoredRun.KIND.create(run.id(), run),
-            audit.entryAsChange(caller, "start-workflow", run.subject()));
+    List<RecordChange> changes = new ArrayList<>(notices.expect(run).stream().toList());
+    changes.add(StoredRun.KIND.create(run.id(), run));
+    changes.add(audit.entryAsChange(caller, "start-workflow", run.subject()));
+    runs().records().change(changes);
     runs()
         .stored()
         .filter(it -> it.account().equals(caller.id()))
@@ -96,7 +107,18 @@ record RunReports(
         new StoredRun.Progress(
             /* report= */ 0, now, /* logBytes= */ 0, List.of(), Optional.empty()),
         /* cancelRequested= */ false,
-        /* outcome= */ Optional.empty());
+        /* outcome= */ Optional.empty(),
+        request.marker().map(it -> submission(caller, it)));
+  }
+
+  private StoredRun.Submission submission(Caller caller, ObjectRef marker) {
+    runs().records().requireFormat(FeatureFormat.RELEASE_09);
+    VersionId version =
+        marker
+            .version()
+            .orElseThrow(() -> MillraceException.invalid("run: its marker has no version: add it"));
+    return new StoredRun.Submission(
+        version, authors.apply(caller, marker), /* resumedBy= */ Optional.empty());
   }
 
   Instructions report(Caller caller, Report report) {

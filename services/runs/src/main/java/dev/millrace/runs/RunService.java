@@ -6,6 +6,8 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.client.Millrace;
 import dev.millrace.client.access.Caller;
 import dev.millrace.client.access.Right;
+import dev.millrace.client.operation.HistoryOperations;
+import dev.millrace.client.operation.WatcherOperations.Watcher;
 import dev.millrace.client.operation.WorkflowOperations;
 import dev.millrace.client.operation.WorkflowOperations.Log;
 import dev.millrace.client.operation.WorkflowOperations.LogPosition;
@@ -14,6 +16,8 @@ import dev.millrace.client.operation.WorkflowOperations.StepFilter;
 import dev.millrace.client.operation.WorkflowReportOperations;
 import dev.millrace.client.operation.WorkflowReportOperations.ReplacedLinks;
 import dev.millrace.model.Job;
+import dev.millrace.model.KeyScope;
+import dev.millrace.model.ObjectRef;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.FeedOrigin;
 import dev.millrace.net.Catalog;
@@ -23,8 +27,11 @@ import dev.millrace.rights.guard.Guard;
 import dev.millrace.wire.catalog.AuditEvent;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
 
-/// Implements [WorkflowOperations] and [WorkflowReportOperations]. Thread-safe.
+/// Implements [WorkflowOperations], [WorkflowReportOperations], [RunNoticeOperations] and
+/// [RunnerOperations]. Thread-safe.
 public final class RunService {
   /// The number of catalog calls that one request makes at a time. Concurrent changes share a
   /// commit.
@@ -53,8 +60,23 @@ public final class RunService {
     this.steps = new StepTable(parts.catalog(), parts.engine()::jobs, parts.clock());
   }
 
-  public void addTo(Handlers handlers) {
-    var reports = new RunReports(directory, log, parts.guard()::jobs, parts.audit());
+  /// @param runners returns the watchers that are runners
+  /// @param readers describes everyone who can read a folder, apart from administrators
+  public void addTo(
+      Handlers handlers,
+      Supplier<List<Watcher>> runners,
+      Function<KeyScope, List<String>> readers) {
+    new RunnerService(parts, directory, runners, readers).addTo(handlers);
+    var notices = new RunNotices(parts.catalog(), parts.clock());
+    notices.addTo(handlers, parts.audit());
+    var reports =
+        new RunReports(
+            directory,
+            log,
+            notices,
+            parts.guard()::jobs,
+            (caller, version) -> author(handlers, caller, version),
+            parts.audit());
     handlers.addAction(WorkflowReportOperations.START, reports::start);
     handlers.add(WorkflowReportOperations.REPORT, reports::report);
     handlers.addAction(WorkflowReportOperations.FINISH, reports::finish);
@@ -76,6 +98,12 @@ public final class RunService {
     var cleanup = new RunCleanup(parts, directory);
     handlers.add(WorkflowOperations.PLAN_CLEANUP, cleanup::plan);
     handlers.add(WorkflowOperations.CLEAN, cleanup::clean);
+  }
+
+  private static Optional<String> author(Handlers handlers, Caller caller, ObjectRef version) {
+    var request = new HistoryOperations.OfVersions(List.of(version));
+    return handlers.call(caller, HistoryOperations.AUTHORS, request).byVersion().values().stream()
+        .findFirst();
   }
 
   private RunSteps listSteps(Caller caller, StepFilter filter) {

@@ -2,6 +2,7 @@ package dev.millrace.runs;
 
 import dev.millrace.base.ShellWords;
 import dev.millrace.client.access.Caller;
+import dev.millrace.client.operation.WorkflowOperations;
 import dev.millrace.client.operation.WorkflowOperations.Details;
 import dev.millrace.client.operation.WorkflowOperations.Run;
 import dev.millrace.client.operation.WorkflowOperations.RunState;
@@ -9,6 +10,7 @@ import dev.millrace.client.operation.WorkflowOperations.StepCounts;
 import dev.millrace.client.operation.WorkflowOperations.WorkFolder;
 import dev.millrace.client.operation.WorkflowReportOperations;
 import dev.millrace.model.KeyScope;
+import dev.millrace.model.VersionId;
 import dev.millrace.records.Kind;
 import java.util.List;
 import java.util.Optional;
@@ -21,6 +23,7 @@ import java.util.Optional;
 /// @param account the id of the owner's account
 /// @param folder follows a move of the folder
 /// @param bucketId tells the folder's bucket from a later one with the same name
+/// @param submission present if a runner started the run, from data format 15 on
 record StoredRun(
     String id,
     String name,
@@ -32,7 +35,8 @@ record StoredRun(
     Launch launch,
     Progress progress,
     boolean cancelRequested,
-    Optional<Outcome> outcome) {
+    Optional<Outcome> outcome,
+    Optional<Submission> submission) {
   static final Kind<StoredRun> KIND = new Kind<>("workflow-run", StoredRun.class, Kind.Access.NONE);
 
   /// How the engine was started.
@@ -61,6 +65,12 @@ record StoredRun(
       Optional<Integer> exitStatus,
       StepCounts steps,
       List<String> notes) {}
+
+  /// The request that a runner has taken.
+  ///
+  /// @param submitter who stored the marker: an account's name, or a description
+  /// @param resumedBy the id of the account that has asked the runner to continue the run
+  record Submission(VersionId marker, Optional<String> submitter, Optional<String> resumedBy) {}
 
   RunState state(long nowMillis) {
     if (outcome.isPresent()) {
@@ -100,7 +110,9 @@ record StoredRun(
         progress.workFolders(),
         outcome.map(Outcome::notes).orElse(List.of()),
         isControlledBy(caller),
-        isControlledBy(caller) ? Optional.of(details()) : Optional.empty());
+        isControlledBy(caller) ? Optional.of(details()) : Optional.empty(),
+        submission.map(
+            it -> new WorkflowOperations.Submission(it.submitter(), it.resumedBy().isPresent())));
   }
 
   private Details details() {
@@ -137,7 +149,24 @@ record StoredRun(
         launch,
         progress,
         cancelRequested,
-        outcome);
+        outcome,
+        submission);
+  }
+
+  StoredRun resumedBy(String resumer) {
+    return new StoredRun(
+        id,
+        name,
+        account,
+        owner,
+        folder,
+        bucketId,
+        startedMillis,
+        launch,
+        progress,
+        cancelRequested,
+        outcome,
+        submission.map(it -> new Submission(it.marker(), it.submitter(), Optional.of(resumer))));
   }
 
   StoredRun cancelled() {
@@ -163,11 +192,23 @@ record StoredRun(
         progress,
         cancelRequested,
         outcome.map(it ->
-            new Outcome(it.state(), it.endedMillis(), it.exitStatus(), it.steps(), List.of())));
+            new Outcome(it.state(), it.endedMillis(), it.exitStatus(), it.steps(), List.of())),
+        submission);
   }
 
   private StoredRun copy(Progress latest, boolean cancel, Optional<Outcome> end) {
     return new StoredRun(
-        id, name, account, owner, folder, bucketId, startedMillis, launch, latest, cancel, end);
+        id,
+        name,
+        account,
+        owner,
+        folder,
+        bucketId,
+        startedMillis,
+        launch,
+        latest,
+        cancel,
+        end,
+        submission);
   }
 }

@@ -34,6 +34,7 @@ final class StoredRunTest {
             launch,
             seenAt(5),
             false,
+            Optional.empty(),
             Optional.empty());
     long late = 6 + SILENCE;
 

@@ -40,6 +40,8 @@ public final class Operations {
     all.addAll(ResultOperations.ALL);
     all.addAll(RetentionOperations.ALL);
     all.addAll(RuleOperations.ALL);
+    all.addAll(RunNoticeOperations.ALL);
+    all.addAll(RunnerOperations.ALL);
     all.addAll(TrashOperations.ALL);
     all.addAll(SignInOperations.ALL);
     all.addAll(SignInAdminOperations.ALL);

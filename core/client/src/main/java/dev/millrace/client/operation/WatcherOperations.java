@@ -1,6 +1,7 @@
 package dev.millrace.client.operation;
 
 import dev.millrace.client.access.Permission;
+import dev.millrace.client.operation.RunnerOperations.Pipeline;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.VersionId;
@@ -29,6 +30,8 @@ public final class WatcherOperations {
   /// @param waitingFile the file that has been waiting longest to be stored
   /// @param maxSilenceMillis raises an alert after this long without a check-in; absent for never
   /// @param exiting whether the command is about to exit. Such a report never adds a watcher
+  /// @param pipeline present for a runner ([RunnerOperations]), whose destination is its results
+  ///   folder
   public record WatcherReport(
       String host,
       String folder,
@@ -40,7 +43,8 @@ public final class WatcherOperations {
       long waitingAgeMillis,
       List<String> problems,
       Optional<Long> maxSilenceMillis,
-      boolean exiting) {}
+      boolean exiting,
+      Optional<Pipeline> pipeline) {}
 
   /// The most serious condition that applies to a watcher.
   public enum WatcherState {
@@ -67,6 +71,7 @@ public final class WatcherOperations {
   ///
   /// @param owner the name of the account that it uploads as
   /// @param problems the server's findings and then the watcher's own, each with a remedy
+  /// @param pipeline present if it is a runner ([RunnerOperations])
   public record Watcher(
       String id,
       String owner,
@@ -82,7 +87,8 @@ public final class WatcherOperations {
       Optional<Long> waitingSinceMillis,
       Optional<Long> tokenExpiresMillis,
       Optional<Long> maxSilenceMillis,
-      List<String> problems) {}
+      List<String> problems,
+      Optional<Pipeline> pipeline) {}
 
   public record Watchers(List<Watcher> watchers) {}
 

@@ -80,6 +80,12 @@ public final class WorkflowOperations {
   public record Details(
       String command, Optional<String> resumeCommand, String host, long logBytes) {}
 
+  /// The request from which a runner ([RunnerOperations]) has started a run.
+  ///
+  /// @param submitter who stored the folder's marker
+  /// @param resumeRequested whether someone has asked the runner to continue the run
+  public record Submission(Optional<String> submitter, boolean resumeRequested) {}
+
   /// One run.
   ///
   /// @param folder absent if only the run's steps are known
@@ -106,7 +112,8 @@ public final class WorkflowOperations {
       List<WorkFolder> workFolders,
       List<String> notes,
       boolean mayControl,
-      Optional<Details> details) {
+      Optional<Details> details,
+      Optional<Submission> submission) {
     /// Whether a file is one of the engine's own: it is in a work folder, or it is hidden, as
     /// `.snakemake/log/1.log` is.
     public boolean isEngineFile(KeyScope file) {

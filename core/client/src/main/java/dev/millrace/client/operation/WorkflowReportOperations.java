@@ -6,6 +6,7 @@ import dev.millrace.client.operation.Operation.None;
 import dev.millrace.client.operation.WorkflowOperations.RunState;
 import dev.millrace.client.operation.WorkflowOperations.WorkFolder;
 import dev.millrace.model.KeyScope;
+import dev.millrace.model.ObjectRef;
 import dev.millrace.model.VersionId;
 import java.time.Duration;
 import java.util.List;
@@ -38,6 +39,7 @@ public final class WorkflowReportOperations {
   /// @param resumeArguments what follows the folder in the `millrace workflow` command that resumes
   ///   the run
   /// @param mountPoint the folder's absolute path on `host`, which the engine's links refer to
+  /// @param marker the version of the file that made a runner start the run
   public record Start(
       String id,
       String name,
@@ -46,7 +48,8 @@ public final class WorkflowReportOperations {
       List<String> command,
       List<String> resumeArguments,
       String host,
-      String mountPoint) {}
+      String mountPoint,
+      Optional<ObjectRef> marker) {}
 
   /// A version or delete marker that the engine has created.
   ///

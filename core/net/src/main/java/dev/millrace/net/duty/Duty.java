@@ -55,6 +55,12 @@ public enum Duty {
   /// A bucket's *feed* lists the changes to its files.
   FEEDS(LEADER, ofMinutes(1), "trims the feeds of buckets"),
   ALERTS(LEADER, ofSeconds(10), "sends alerts, and the findings of rules", WAITS_IN_PAUSE),
+  RUN_NOTICES(
+      LEADER,
+      ofSeconds(5),
+      "tells people that their workflow runs have ended",
+      LONG_STEPS,
+      WAITS_IN_PAUSE),
   /// A running backup is *silent* if its record is no longer being renewed (`BACKUP_RENEWAL`).
   BACKUPS(LEADER, ofSeconds(5), "takes over a silent backup, and starts due ones unless paused"),
 

@@ -10,6 +10,7 @@ import dev.millrace.base.Text;
 import dev.millrace.base.Waits;
 import dev.millrace.cli.command.Arguments;
 import dev.millrace.cli.command.Command;
+import dev.millrace.cli.command.ExitStatus;
 import dev.millrace.cli.command.ObjectName;
 import dev.millrace.cli.command.Session;
 import dev.millrace.cli.command.Syntax;
@@ -20,6 +21,7 @@ import dev.millrace.cli.setup.ThisMachine;
 import dev.millrace.cli.show.Printable;
 import dev.millrace.client.operation.MoveOperations;
 import dev.millrace.client.operation.WorkflowOperations.Layout;
+import dev.millrace.client.operation.WorkflowOperations.RunState;
 import dev.millrace.client.operation.WorkflowOperations.WorkFolder;
 import dev.millrace.client.operation.WorkflowReportOperations.Start;
 import dev.millrace.model.KeyPaths;
@@ -38,6 +40,8 @@ import dev.millrace.workflow.StandIns;
 import dev.millrace.workflow.WorkflowFolder;
 import dev.millrace.workflow.WorkflowHost;
 import dev.millrace.workflow.WorkflowRun;
+import dev.millrace.workflow.runner.Attempt;
+import dev.millrace.workflow.runner.RunInput;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -46,6 +50,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -123,6 +128,7 @@ public final class WorkflowCommand implements Command {
         .example("millrace workflow mr://lab/rnaseq/ -- nextflow run main.nf -profile docker")
         .example(
             "millrace workflow mr://lab/rnaseq/ --local-rules 'download_*' -- snakemake --sdm conda");
+    WorkflowWatch.define(syntax);
   }
 
   @Override
@@ -137,9 +143,38 @@ public final class WorkflowCommand implements Command {
       throw new UsageException(
           "nextflow -bg: the folder is only mounted while this command runs: remove -bg, and start the whole command with 'nohup millrace workflow … &'");
     }
-    RunSettings run = settings(arguments, command.getFirst(), session);
+    if (arguments.flag(WorkflowWatch.OPTION)) {
+      watch(arguments, stored, session);
+      return;
+    }
+    arguments.rejectIfPresent(WorkflowWatch.DEPENDENT_OPTIONS, "%s needs --watch");
+    runOnce(arguments, stored, command, session);
+  }
+
+  private static void watch(Arguments arguments, ObjectName results, Session session) {
+    arguments.rejectIfPresent(
+        List.of(MOUNT_POINT), "%s can't be used with --watch, because each run needs its own");
+    WorkflowWatch.requireLogin(session);
+    // Report a mistyped option now, instead of with the first folder.
+    var _ = settings(arguments, "", "", session);
+    var _ = workFolders(arguments);
+    List<String> options = repeatedOptions(arguments);
+    options.removeIf(it -> it.startsWith(NAME + "="));
+    WorkflowWatch.run(arguments, session, results, options, stateFolder(results, session));
+  }
+
+  private static void runOnce(
+      Arguments arguments, ObjectName stored, List<String> command, Session session) {
+    Optional<Attempt> attempt = RunnerChild.accept(session);
+    String label = attempt.map(it -> it.pipeline().name()).orElse(command.getFirst());
+    RunSettings run = settings(arguments, runId(label, session), command.getFirst(), session);
     Path state = stateFolder(stored, session);
-    var journal = new JournalingFiles(session.files(), stored.path(), workFolders(arguments));
+    List<WorkFolder> workFolders = workFolders(arguments);
+    attempt.ifPresent(_ -> workFolders.add(RunInput.FOLDER));
+    var journal = new JournalingFiles(session.files(), stored.path(), workFolders);
+    Optional<RunInput> input = attempt.map(it -> new RunInput(session.millrace(), journal, it));
+    Map<String, String> variables = new HashMap<>(session.terminal().context().environment());
+    variables.remove(RunnerChild.VARIABLE);
     try {
       Files.createDirectories(state);
       MountPoint point = mountPoint(arguments, state, session);
@@ -154,7 +189,7 @@ public final class WorkflowCommand implements Command {
               /* onPossibleCopy= */ copied -> session.call(MoveOperations.NOTE_COPY, copied));
       // Engines compare a folder's time with the one that an earlier run saw, so it must be the
       // same in every mount.
-      if (tree.isEmpty()) {
+      if (input.isEmpty() && tree.isEmpty()) {
         session.printNotice(Text.printable(stored.toString()) + " has no files yet");
       }
       // The stand-ins are scripts named `docker`, `podman` and so on. The engine calls them instead
@@ -172,17 +207,22 @@ public final class WorkflowCommand implements Command {
                 new StoredImages(session),
                 new FolderEnvironments(session),
                 new SessionFeedback(session),
-                session.terminal().context().environment(),
+                variables,
                 session::addMachineNames);
         var recorder =
-            new RunRecorder(host, standIns, journal, describe(run, command, folder, arguments));
+            new RunRecorder(
+                host, standIns, journal, describe(run, command, folder, arguments, input));
         runMounted(
             new WorkflowRun(host, run, folder, standIns, journal),
             recorder,
             command,
             folder,
             run,
+            input,
             session);
+      }
+      if (input.isPresent() && session.status() == ExitStatus.DONE) {
+        RunnerChild.deleteState(state, session);
       }
     } catch (IOException e) {
       throw new MillraceException(
@@ -194,12 +234,15 @@ public final class WorkflowCommand implements Command {
   }
 
   /// Mounts the folder, runs the engine in it, and reports any files whose changes weren't saved.
+  ///
+  /// @param input present if a runner has started this process
   private static void runMounted(
       WorkflowRun workflow,
       RunRecorder recorder,
       List<String> command,
       WorkflowFolder folder,
       RunSettings run,
+      Optional<RunInput> input,
       Session session)
       throws IOException {
     MountPoint point = new MountPoint(folder.root());
@@ -216,6 +259,9 @@ public final class WorkflowCommand implements Command {
                   folder.root(),
                   Printable.count(run.cluster().cores(), "core")));
       recorder.start();
+      if (input.isPresent() && !provide(input.get(), run, recorder, tree, session)) {
+        return;
+      }
       WorkflowRun.RunningEngine engine = workflow.start(command, recorder::log);
       recorder.watch(engine);
       session.status(await(engine, session));
@@ -231,6 +277,9 @@ public final class WorkflowCommand implements Command {
         tree.unsavedFileNames()
             .forEach(it -> problems.add(it + ": its changes were not saved: write it again"));
         problems.addAll(engine.finish());
+        if (engine.outcome() == RunState.SUCCEEDED) {
+          input.flatMap(RunInput::verify).ifPresent(problems::add);
+        }
       }
       problems.forEach(problem -> session.report(ErrorCode.IO_ERROR, problem));
       recorder.finish(engine.outcome(), Optional.of(engine.exitStatus()), problems);
@@ -244,15 +293,38 @@ public final class WorkflowCommand implements Command {
     }
   }
 
-  /// Describes the run for its record.
+  /// Copies a runner's input into the folder. If that fails, it ends the run and returns false.
+  private static boolean provide(
+      RunInput input, RunSettings run, RunRecorder recorder, BucketTree tree, Session session) {
+    input.claim(run.id());
+    Optional<String> refusal = input.copy(recorder::heartbeat);
+    if (refusal.isPresent()) {
+      session.report(ErrorCode.BAD_INPUT, refusal.get());
+      recorder.finish(RunState.FAILED, Optional.empty(), List.of(refusal.get()));
+      return false;
+    }
+    tree.treeSync().refresh(List.of(""));
+    return true;
+  }
+
+  private static List<String> repeatedOptions(Arguments arguments) {
+    List<String> options = new ArrayList<>();
+    for (String option : REPEATED_OPTIONS) {
+      arguments.values(option).forEach(value -> options.add(option + "=" + value));
+    }
+    return options;
+  }
+
+  /// Describes the run for its record. A runner's run has no command for resuming it.
   private static Start describe(
-      RunSettings run, List<String> words, WorkflowFolder folder, Arguments arguments) {
+      RunSettings run,
+      List<String> words,
+      WorkflowFolder folder,
+      Arguments arguments,
+      Optional<RunInput> input) {
     var command = new EngineCommand(words);
     var scope = new KeyScope(folder.bucket(), folder.prefix());
-    List<String> resume = new ArrayList<>();
-    for (String option : REPEATED_OPTIONS) {
-      arguments.values(option).forEach(value -> resume.add(option + "=" + value));
-    }
+    List<String> resume = repeatedOptions(arguments);
     arguments.value(MOUNT_POINT).ifPresent(_ -> resume.add(MOUNT_POINT + "=" + folder.root()));
     resume.add("--");
     resume.addAll(command.resuming());
@@ -263,9 +335,10 @@ public final class WorkflowCommand implements Command {
         scope,
         command.engine(),
         EngineCommand.ifShort(words).orElse(List.of(words.getFirst(), "…")),
-        EngineCommand.ifShort(resume).orElse(List.of()),
+        input.isPresent() ? List.of() : EngineCommand.ifShort(resume).orElse(List.of()),
         ThisMachine.name().orElse("unknown"),
-        folder.root().toString());
+        folder.root().toString(),
+        input.map(RunInput::marker));
   }
 
   private static List<WorkFolder> workFolders(Arguments arguments) {
@@ -304,7 +377,8 @@ public final class WorkflowCommand implements Command {
             : "");
   }
 
-  private static RunSettings settings(Arguments arguments, String program, Session session) {
+  private static RunSettings settings(
+      Arguments arguments, String id, String program, Session session) {
     Optional<String> image =
         arguments
             .matching(DEFAULT_IMAGE, "\\w[\\w.+:/@-]*", "use an image reference or an environment")
@@ -331,7 +405,7 @@ public final class WorkflowCommand implements Command {
           ErrorCode.UNAVAILABLE, "no worker is running: start one, see 'millrace nodes'");
     }
     return new RunSettings(
-        runId(program, session),
+        id,
         program,
         new ClusterSize(workers),
         image,

@@ -10,6 +10,7 @@ import dev.millrace.cli.command.Syntax;
 import dev.millrace.cli.command.UsageException;
 import dev.millrace.cli.setup.ThisMachine;
 import dev.millrace.client.Millrace;
+import dev.millrace.client.operation.RunnerOperations.Pipeline;
 import dev.millrace.client.operation.WatcherOperations;
 import dev.millrace.client.operation.WatcherOperations.WatcherReport;
 import dev.millrace.local.PathNames;
@@ -34,8 +35,10 @@ import java.util.function.Supplier;
 /// it keeps reporting while a scan hangs. A failed check-in never affects the uploads. Not
 /// thread-safe.
 ///
+/// A runner (`workflow --watch`) checks in through this class too.
+///
 /// Time is measured by counting ticks, so a PC that sleeps or corrects its clock doesn't look hung.
-final class WatchReporter {
+public final class WatchReporter {
   static final Duration TICK = Duration.ofSeconds(10);
 
   /// The time between check-ins while the [Summary] stays the same.
@@ -64,6 +67,7 @@ final class WatchReporter {
   /// an alert.
   private final Optional<Duration> maxSilence;
 
+  private final Optional<Pipeline> pipeline;
   private final Consumer<WatcherReport> server;
   private final Consumer<String> warnings;
   private final Clock clock;
@@ -84,11 +88,13 @@ final class WatchReporter {
 
   WatchReporter(
       Supplier<WatchStatus> watch,
+      Optional<Pipeline> pipeline,
       Optional<Duration> maxSilence,
       Consumer<WatcherReport> server,
       Consumer<String> warnings,
       Clock clock) {
     this.watch = watch;
+    this.pipeline = pipeline;
     this.maxSilence = maxSilence;
     this.server = server;
     this.warnings = warnings;
@@ -102,7 +108,8 @@ final class WatchReporter {
         "--alert-after");
   }
 
-  private static Optional<Duration> maxSilence(Arguments arguments) {
+  /// Reads `--alert-after`.
+  public static Optional<Duration> maxSilence(Arguments arguments) {
     Optional<Duration> limit = arguments.duration("--alert-after", "1h or 4d");
     if (limit.isPresent()
         && (limit.get().compareTo(WatcherOperations.MIN_SILENCE) < 0
@@ -114,10 +121,21 @@ final class WatchReporter {
 
   /// Runs a watcher in this thread, and reports on it until it exits.
   static void run(FolderWatch watch, Arguments arguments, Session session) {
+    run(watch::status, Optional.empty(), maxSilence(arguments), watch::run, session);
+  }
+
+  /// Runs the `work` of a watcher or a runner in this thread, and reports its `status` meanwhile.
+  public static void run(
+      Supplier<WatchStatus> status,
+      Optional<Pipeline> pipeline,
+      Optional<Duration> maxSilence,
+      Runnable work,
+      Session session) {
     var reporter =
         new WatchReporter(
-            watch::status,
-            maxSilence(arguments),
+            status,
+            pipeline,
+            maxSilence,
             report -> send(report, session),
             session::printNotice,
             Clock.system());
@@ -125,7 +143,7 @@ final class WatchReporter {
     Thread thread =
         Thread.ofPlatform().daemon().name("millrace-check-in").start(() -> reporter.loop(exit));
     try {
-      watch.run();
+      work.run();
     } catch (MillraceException e) {
       if (!session.stop().requested()) {
         exit.complete(Optional.of("the command exited: " + e.getMessage()));
@@ -256,7 +274,8 @@ final class WatchReporter {
         status.oldestWaiting().map(it -> ageMillis(it.since())).orElse(0L),
         problems.stream().limit(MAX_PROBLEMS).toList(),
         maxSilence.map(Duration::toMillis),
-        exiting);
+        exiting,
+        pipeline);
   }
 
   private long ageMillis(Instant time) {

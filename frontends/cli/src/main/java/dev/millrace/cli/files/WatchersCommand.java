@@ -12,7 +12,8 @@ import dev.millrace.client.operation.WatcherOperations.WatcherId;
 import java.util.List;
 import java.util.Map;
 
-/// Lists the `sync --watch` commands that have checked in, or removes a retired one.
+/// Lists the `sync --watch` and `workflow --watch` commands that have checked in, or removes a
+/// retired one.
 public final class WatchersCommand implements Command {
   @Override
   public void define(Syntax syntax) {

@@ -9,6 +9,10 @@ import dev.millrace.cli.command.Session;
 import dev.millrace.cli.command.Syntax;
 import dev.millrace.cli.show.Printable;
 import dev.millrace.cli.show.Table;
+import dev.millrace.client.operation.RunNoticeOperations;
+import dev.millrace.client.operation.RunNoticeOperations.NoticeScope;
+import dev.millrace.client.operation.RunNoticeOperations.NoticeSettings;
+import dev.millrace.client.operation.RunnerOperations;
 import dev.millrace.client.operation.WorkflowOperations;
 import dev.millrace.client.operation.WorkflowOperations.CleanupScope;
 import dev.millrace.client.operation.WorkflowOperations.Details;
@@ -25,6 +29,7 @@ import dev.millrace.client.operation.WorkflowOperations.RunSteps;
 import dev.millrace.client.operation.WorkflowOperations.StepCounts;
 import dev.millrace.client.operation.WorkflowOperations.StepFilter;
 import dev.millrace.client.operation.WorkflowOperations.StepState;
+import dev.millrace.client.operation.WorkflowOperations.Submission;
 import dev.millrace.model.JobId;
 import java.math.BigDecimal;
 import java.util.ArrayList;
@@ -48,12 +53,19 @@ public final class RunsCommand implements Command {
             "steps RUN",
             "results RUN",
             "clean RUN --all --dry-run --yes",
-            "rm RUN")
+            "resume RUN",
+            "rm RUN",
+            "notify --for --webhook")
         .actionWords(
-            "'clean' permanently deletes a run's intermediate files, after a preview. 'rm' removes only its record and log")
+            "'clean' permanently deletes a run's intermediate files, after a preview. 'rm' removes only its record and log. 'resume' asks a runner to continue its run. 'notify' shows or changes your messages about runs that end")
         .flag("Clean up after all runs in the run's folder", "--all")
         .flag("Only show how much space the intermediate files take", "--dry-run")
         .flag("Don't ask for confirmation", "--yes")
+        .value(
+            "unattended|all|none",
+            "Which of your runs send you a message (default: unattended, those that a runner starts)",
+            "--for")
+        .value("yes|no", "Also post the message to the webhook that gets alerts", "--webhook")
         .example("millrace runs ls mr://lab/rnaseq/")
         .example("millrace runs show nextflow-20270104-142500-9f3a")
         .example("millrace runs clean nextflow-20270104-142500-9f3a --all");
@@ -65,11 +77,19 @@ public final class RunsCommand implements Command {
       list(arguments.optionalWord(1).map(word -> ObjectName.parse(word).asFolder()), session);
       return;
     }
+    if (arguments.action().equals("notify")) {
+      changeNotices(arguments, session);
+      return;
+    }
     String id = arguments.word(1);
     switch (arguments.action()) {
       case "show" -> show(session.call(WorkflowOperations.GET, new RunId(id)), session);
       case "steps" -> steps(id, session);
       case "results" -> results(id, session);
+      case "resume" ->
+          session.printResult(
+              session.call(RunnerOperations.RESUME, new RunId(id)),
+              "asked the runner to resume run " + id);
       case "clean" ->
           new RunCleanupDialog(new CleanupScope(id, arguments.flag("--all")), session)
               .run(arguments.flag("--dry-run"), arguments.flag("--yes"));
@@ -78,6 +98,24 @@ public final class RunsCommand implements Command {
         session.printResult(Map.of("removed", id), "removed the record of run " + id);
       }
     }
+  }
+
+  private static void changeNotices(Arguments arguments, Session session) {
+    NoticeSettings before = session.call(RunNoticeOperations.GET_SETTINGS);
+    var after =
+        new NoticeSettings(
+            arguments.constant("--for", NoticeScope.values()).orElse(before.runs()),
+            arguments.binaryChoice("--webhook", "yes", "no").orElse(before.webhook()));
+    if (!after.equals(before)) {
+      session.call(RunNoticeOperations.CHANGE_SETTINGS, after);
+    }
+    session.printResult(
+        after,
+        after.runs() == NoticeScope.NONE
+            ? "no messages about runs"
+            : "messages about %s runs go to your account's email address%s"
+                .formatted(
+                    Printable.word(after.runs()), after.webhook() ? " and the webhook" : ""));
   }
 
   /// Reads pages until one isn't full.
@@ -130,6 +168,7 @@ public final class RunsCommand implements Command {
         "state",
         WorkflowRuns.state(run) + run.exitStatus().map(it -> ", exit status " + it).orElse(""));
     session.field("owner", run.owner());
+    run.submission().flatMap(Submission::submitter).ifPresent(it -> session.field("input by", it));
     run.folder().ifPresent(it -> session.field("folder", Printable.of("mr://" + it)));
     if (!run.engine().isEmpty()) {
       session.field("engine", run.engine() + run.engineVersion().map(" "::concat).orElse(""));
@@ -193,6 +232,7 @@ public final class RunsCommand implements Command {
     if (run.state() == RunState.RUNNING || run.state() == RunState.SUCCEEDED) {
       return;
     }
+    run.submission().ifPresent(_ -> session.field("resume", "millrace runs resume " + run.id()));
     details.resumeCommand().ifPresent(command -> session.field("resume", Printable.of(command)));
     List<String> lines =
         session

@@ -24,7 +24,8 @@ final class WatchReporterTest {
   private final List<WatcherReport> attempts = new ArrayList<>();
   private final List<String> warnings = new ArrayList<>();
   private final WatchReporter reporter =
-      new WatchReporter(this::status, Optional.empty(), this::receive, warnings::add, clock);
+      new WatchReporter(
+          this::status, Optional.empty(), Optional.empty(), this::receive, warnings::add, clock);
   private Optional<ErrorCode> refusal = Optional.empty();
   private Optional<Instant> upload = Optional.empty();
   private Instant progress = Instant.EPOCH;

@@ -1,5 +1,6 @@
 package dev.millrace.monitoring.watchers;
 
+import dev.millrace.client.operation.RunnerOperations.Pipeline;
 import dev.millrace.model.BucketName;
 import dev.millrace.records.Kind;
 import dev.millrace.rights.accounts.CredentialStatus;
@@ -23,6 +24,7 @@ import java.util.Optional;
 /// @param maxSilenceMillis how long the watcher may go without checking in before an alert is
 ///   raised; empty for no such alert
 /// @param exited whether the command has reported that it was exiting
+/// @param pipeline present for a runner (`workflow --watch`), from data format 15 on
 record StoredWatcher(
     Source source,
     String account,
@@ -35,7 +37,8 @@ record StoredWatcher(
     List<String> problems,
     Optional<Long> problemsSinceMillis,
     Optional<Long> maxSilenceMillis,
-    boolean exited) {
+    boolean exited,
+    Optional<Pipeline> pipeline) {
   static final Kind<StoredWatcher> KIND =
       new Kind<>("watcher", StoredWatcher.class, Kind.Access.NONE);
 
@@ -55,6 +58,11 @@ record StoredWatcher(
   /// problem that was reported once, just before the PC was switched off, doesn't count.
   boolean stuck() {
     return problemsSinceMillis.filter(it -> seenMillis - it >= STUCK_AFTER.toMillis()).isPresent();
+  }
+
+  /// What people call the command.
+  String noun() {
+    return pipeline.isPresent() ? "runner" : "watcher";
   }
 
   boolean isCheckInOverdue(long nowMillis) {

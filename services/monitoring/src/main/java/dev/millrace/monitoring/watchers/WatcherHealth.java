@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /// Works out which watchers need attention, for the watcher list, `millrace health` and alerts. A
@@ -55,7 +56,7 @@ public record WatcherHealth(Records records, Clock clock) {
   /// Lists the watchers whose catalog records have keys with this prefix, or all watchers for an
   /// empty prefix. Those that need attention come first.
   List<Watcher> list(String keyPrefix) {
-    return assess(keyPrefix).stream()
+    return assess(keyPrefix, _ -> true).stream()
         .map(this::describe)
         .sorted(
             Comparator.comparing((Watcher it) -> !it.state().needsAttention())
@@ -64,9 +65,14 @@ public record WatcherHealth(Records records, Clock clock) {
         .toList();
   }
 
+  /// Lists the watchers that are runners (`workflow --watch`), whoever owns them.
+  public List<Watcher> runners() {
+    return assess("", it -> it.pipeline().isPresent()).stream().map(this::describe).toList();
+  }
+
   public List<Problem> problems() {
     List<Problem> problems = new ArrayList<>();
-    for (Assessment assessment : assess("")) {
+    for (Assessment assessment : assess("", _ -> true)) {
       StoredWatcher watcher = assessment.watcher();
       for (Finding finding : assessment.findings()) {
         String detail =
@@ -74,8 +80,8 @@ public record WatcherHealth(Records records, Clock clock) {
         problems.add(
             new Problem(
                 name(watcher) + " " + finding.what() + detail,
-                "%s; if the watcher is retired, run 'millrace watchers rm %s'"
-                    .formatted(finding.remedy(), watcher.source().id()),
+                "%s; if the %s is retired, run 'millrace watchers rm %s'"
+                    .formatted(finding.remedy(), watcher.noun(), watcher.source().id()),
                 /* reminder= */ false));
       }
     }
@@ -102,7 +108,7 @@ public record WatcherHealth(Records records, Clock clock) {
 
   private Map<String, String> currentAlerts(Map<String, String> alreadySent) {
     Map<String, String> all = new TreeMap<>();
-    for (Assessment assessment : assess("")) {
+    for (Assessment assessment : assess("", _ -> true)) {
       StoredWatcher watcher = assessment.watcher();
       for (Finding finding : assessment.findings()) {
         all.put(key(watcher, finding.state()), name(watcher) + " " + finding.what());
@@ -133,14 +139,14 @@ public record WatcherHealth(Records records, Clock clock) {
 
   private static String name(StoredWatcher watcher) {
     Source source = watcher.source();
-    return "the watcher on %s for bucket %s (%s)"
-        .formatted(source.host(), source.bucket(), source.id());
+    return "the %s on %s for bucket %s (%s)"
+        .formatted(watcher.noun(), source.host(), source.bucket(), source.id());
   }
 
-  private List<Assessment> assess(String keyPrefix) {
+  private List<Assessment> assess(String keyPrefix, Predicate<StoredWatcher> wanted) {
     Map<String, Set<String>> validByAccount = new HashMap<>();
     List<StoredWatcher> watchers =
-        records.stream(StoredWatcher.KIND, keyPrefix).map(Row::value).toList();
+        records.stream(StoredWatcher.KIND, keyPrefix).map(Row::value).filter(wanted).toList();
     long now = clock.currentMillis();
     List<Assessment> assessments = new ArrayList<>();
     for (StoredWatcher watcher : watchers) {
@@ -159,12 +165,14 @@ public record WatcherHealth(Records records, Clock clock) {
     Optional<Lifetime> credential =
         watcher.credential().filter(it -> !(it.session() && watcher.exited()));
     String renew = "log in on that PC with a new token";
+    boolean isRunner = watcher.pipeline().isPresent();
     List<Finding> findings = new ArrayList<>();
     if (credential.filter(it -> !validCredentialIds.contains(it.id())).isPresent()) {
       findings.add(
           new Finding(
               WatcherState.TOKEN_EXPIRED,
-              "can't upload, because its token has expired or was revoked, or its account is disabled",
+              "can't %s, because its token has expired or was revoked, or its account is disabled"
+                  .formatted(isRunner ? "start runs" : "upload"),
               renew));
     } else if (credential.filter(it -> expiresSoon(it, now)).isPresent()) {
       findings.add(
@@ -179,11 +187,15 @@ public record WatcherHealth(Records records, Clock clock) {
           new Finding(
               WatcherState.SILENT,
               "hasn't checked in for more than " + formatPeriod(watcher.maxSilenceMillis().get()),
-              "check that the PC is on and connected, and that 'millrace sync --watch' is running"));
+              "check that the PC is on and connected, and that 'millrace %s --watch' is running"
+                  .formatted(isRunner ? "workflow" : "sync")));
     }
     if (watcher.stuck()) {
       findings.add(
-          new Finding(WatcherState.STUCK, "is stuck", "check the command's output on that PC"));
+          new Finding(
+              WatcherState.STUCK,
+              isRunner ? "has a problem" : "is stuck",
+              "check the command's output on that PC"));
     }
     // `WatcherState` is declared in order of increasing seriousness.
     findings.sort(Comparator.comparing(Finding::state).reversed());
@@ -234,8 +246,10 @@ public record WatcherHealth(Records records, Clock clock) {
         Stream.concat(
                 assessment.findings().stream()
                     .filter(it -> it.state() != WatcherState.STUCK)
-                    .map(it -> "The watcher " + it.what() + ": " + it.remedy() + "."),
+                    .map(
+                        it -> "The " + watcher.noun() + " " + it.what() + ": " + it.remedy() + "."),
                 watcher.problems().stream())
-            .toList());
+            .toList(),
+        watcher.pipeline());
   }
 }

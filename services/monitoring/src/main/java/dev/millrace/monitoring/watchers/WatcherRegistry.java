@@ -8,10 +8,12 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import dev.millrace.client.access.Caller;
 import dev.millrace.client.access.Right;
+import dev.millrace.client.operation.RunnerOperations.Pipeline;
 import dev.millrace.client.operation.WatcherOperations;
 import dev.millrace.client.operation.WatcherOperations.WatcherId;
 import dev.millrace.client.operation.WatcherOperations.WatcherReport;
 import dev.millrace.client.operation.WatcherOperations.Watchers;
+import dev.millrace.model.KeyScope;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.Sha256;
 import dev.millrace.monitoring.watchers.StoredWatcher.Source;
@@ -22,6 +24,7 @@ import dev.millrace.records.Row;
 import dev.millrace.records.audit.Audit;
 import dev.millrace.rights.accounts.Accounts;
 import dev.millrace.rights.accounts.PermissionCheck;
+import dev.millrace.wire.FeatureFormat;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -71,6 +74,12 @@ public record WatcherRegistry(
         || caller.limit().stream()
             .anyMatch(limit -> !limit.allows(Right.WRITE, report.bucket(), report.prefix()))) {
       rights.require(caller, Right.WRITE, report.bucket(), report.prefix());
+    }
+    Optional<Pipeline> known = row.flatMap(it -> it.value().pipeline());
+    if (report.pipeline().isPresent() && !report.pipeline().equals(known)) {
+      KeyScope inbox = report.pipeline().get().inbox();
+      rights.require(caller, Right.READ, inbox.bucket(), inbox.path());
+      records.requireFormat(FeatureFormat.RELEASE_09);
     }
     StoredWatcher next = updated(caller, source, report, row.map(Row::value));
     if (row.isPresent()) {
@@ -155,7 +164,8 @@ public record WatcherRegistry(
         report.problems().stream().limit(MAX_PROBLEMS).map(WatcherRegistry::shortened).toList(),
         report.problems().isEmpty() ? Optional.empty() : Optional.of(problemsSince),
         report.maxSilenceMillis(),
-        report.exiting());
+        report.exiting(),
+        report.pipeline());
   }
 
   private static long timeOf(long ageMillis, long nowMillis) {

@@ -43,7 +43,7 @@ public final class Cluster implements AutoCloseable {
   }
 
   /// Waits until `millrace local` is ready and healthy.
-  static Cluster ofLocal(Server local, Cli cli) throws Exception {
+  public static Cluster ofLocal(Server local, Cli cli) throws Exception {
     local.awaitOutput("\nready");
     Path first = cli.home().resolve("local/1");
     // A rotation of the key replaces the token.
