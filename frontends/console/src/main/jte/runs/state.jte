@@ -5,8 +5,11 @@
 @param dev.millrace.console.runs.RunPages.View view
 !{var formats = request.formats();}
 !{var run = view.run();}
-<div class="page__body run" id="workflow" data-live="${view.liveUrl().orElse(null)}" data-topics="jobs" data-poll="${view.running() ? "true" : null}">
+<div class="page__body run" id="workflow" data-live="${view.liveUrl().orElse(null)}" data-topics="jobs" data-poll="${view.polls() ? "true" : null}">
   @template.runs.outcome(request = request, view = view)
+  @if(view.continuation().isPresent())
+    @template.runners.resume(request = request, view = view)
+  @endif
   @if(view.stoppedEarly())
     @template.runs.log(view = view)
     @template.runs.failure(request = request, view = view)
@@ -38,6 +41,9 @@
         <dt>Engine</dt><dd>${run.engine()} ${run.engineVersion().orElse("")}</dd>
       @endif
       <dt>Started</dt><dd>${formats.time(run.startedMillis())}, by ${run.owner()}${run.details().map(it -> " on " + it.host()).orElse("")}</dd>
+      @if(run.submission().isPresent() && run.submission().get().submitter().isPresent())
+        <dt>Submitted by</dt><dd>${run.submission().get().submitter().get()}</dd>
+      @endif
       @if(run.endedMillis().isPresent())
         <dt>Ended</dt><dd>${formats.time(run.endedMillis().get())}</dd>
       @endif

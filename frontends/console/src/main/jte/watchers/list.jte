@@ -16,11 +16,15 @@
     @for(var watcher : view.watchers())
       <section class="card card--padded stack watcher" aria-labelledby="watcher-${watcher.id()}">
         <div class="row">
-          <h2 id="watcher-${watcher.id()}">${watcher.host()}</h2>
+          <h2 id="watcher-${watcher.id()}">${watcher.pipeline().map(it -> formats.name(it.name()) + " on ").orElse("")}${watcher.host()}</h2>
           <span class="badge ${WatcherPages.badgeClass(watcher.state())}">${WatcherPages.label(watcher.state())}</span>
           <button class="button push" type="button" hx-get="/watchers/${watcher.id()}/remove" aria-label="Remove the watcher for ${formats.name(watcher.folder())} on ${watcher.host()}">Remove</button>
         </div>
-        <p>Uploads <code>${formats.name(watcher.folder())}</code> to <code>${watcher.bucket().value()}/${formats.name(watcher.prefix())}</code> as ${watcher.owner()}.</p>
+        @if(watcher.pipeline().isPresent())
+            <p>Runs this pipeline for <code>${formats.name(watcher.folder())}</code> as ${watcher.owner()}, with results in <code>${watcher.bucket().value()}/${formats.name(watcher.prefix())}</code>.</p>
+          @else
+            <p>Uploads <code>${formats.name(watcher.folder())}</code> to <code>${watcher.bucket().value()}/${formats.name(watcher.prefix())}</code> as ${watcher.owner()}.</p>
+          @endif
         @if(!watcher.problems().isEmpty())
           <div class="notice notice--warn">
             <span class="notice__mark">@template.frame.icon("warning")</span>
@@ -31,7 +35,7 @@
         @endif
         <dl class="watcher__facts">
           <div><dt>Last scan</dt><dd>${watcher.lastScanMillis().map(formats::time).orElse("None yet")}</dd></div>
-          <div><dt>Last upload</dt><dd>${watcher.lastUploadMillis().map(formats::time).orElse("None yet")}</dd></div>
+          @if(watcher.pipeline().isEmpty())<div><dt>Last upload</dt><dd>${watcher.lastUploadMillis().map(formats::time).orElse("None yet")}</dd></div>@endif
           <div><dt>Oldest waiting file</dt><dd>${watcher.waitingFile().orElse("None")}@if(watcher.waitingSinceMillis().isPresent())<br><span class="muted">${formats.time(watcher.waitingSinceMillis().get())}</span>@endif</dd></div>
           <div><dt>Last check-in</dt><dd>${formats.time(watcher.lastSeenMillis())}</dd></div>
           <div><dt>Token expiry</dt><dd>${watcher.tokenExpiresMillis().map(formats::fullTime).orElse("Never")}</dd></div>

@@ -40,7 +40,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 final class ConsolePreviewsTest {
   /// Actions that move, copy, restore, replace or delete files through `ChangePreview`. Each needs
-  /// a test in this class, in `ConsoleJobsTest`, `ConsoleStatementsTest` or in `StoreModelTest`.
+  /// a test in this class, in `ConsoleJobsTest`, `ConsoleStatementsTest`, `ConsolePipelinesTest` or
+  /// in `StoreModelTest`.
   private static final String PREVIEWED =
       """
       /files/{bucket}/copy /files/{bucket}/move /files/{bucket}/rename /files/{bucket}/restore
@@ -49,6 +50,7 @@ final class ConsolePreviewsTest {
       /jobs /jobs/{id}/again /jobs/{id}/retry /jobs/{id}/automate /files/{bucket}/new-rule
       /rules/{name}/edit /rules/{name}/prune /rules/{name}/resume /rules/{name}/retry
       /analyses/{bucket}/start /analyses/{bucket}/samples /files/{bucket}/old-versions
+      /files/{bucket}/pipeline
       """;
 
   /// Actions whose API operation has a binding preview of its own.
@@ -63,7 +65,8 @@ final class ConsolePreviewsTest {
   /// and is stored outside all users' buckets.
   private static final String OTHER =
       """
-      /access/add /access/remove /access/share /runs/{id}/cancel
+      /access/add /access/remove /access/share /runs/{id}/cancel /runs/{id}/resume
+      /account/run-notices
       /access/end /access/withheld /account/access-keys /account/access-keys/{id}/revoke
       /account/credentials/{id}/revoke /account/name /account/password /account/second-factor
       /account/second-factor/remove /account/tokens /analyses/{bucket}/confirm

@@ -13,6 +13,9 @@ import dev.millrace.client.access.Right;
 import dev.millrace.client.operation.LinkOperations;
 import dev.millrace.client.operation.RuleOperations;
 import dev.millrace.client.operation.RuleOperations.RuleFilter;
+import dev.millrace.client.operation.RunnerOperations;
+import dev.millrace.client.operation.RunnerOperations.Runner;
+import dev.millrace.client.operation.RunnerOperations.RunnerFilter;
 import dev.millrace.console.frame.ConsoleRequest;
 import dev.millrace.console.frame.Routes;
 import dev.millrace.console.frame.Url;
@@ -47,13 +50,15 @@ public final class FolderPages {
   /// @param sizes the sizes of the listed subfolders, in display order
   /// @param details the side panel for one file, if the URL selects one
   /// @param rules the rules (automations) that read from this folder or write to it
+  /// @param runners the pipeline runners that the user can see
   public record View(
       Folder folder,
       ListQuery query,
       Listing listing,
       List<FolderSize> sizes,
       Optional<Details> details,
-      RuleOperations.RuleList rules) {
+      RuleOperations.RuleList rules,
+      List<Runner> runners) {
 
     public boolean deleted() {
       return query.deleted();
@@ -154,7 +159,8 @@ public final class FolderPages {
             listing,
             query.sizes(files, listing),
             details,
-            request.call(RuleOperations.LIST_RULES, new RuleFilter(Optional.of(folder.path())))));
+            request.call(RuleOperations.LIST_RULES, new RuleFilter(Optional.of(folder.path()))),
+            request.call(RunnerOperations.LIST, new RunnerFilter(Optional.empty())).runners()));
   }
 
   /// Handles "select all". The selection lists every file and subfolder by name, instead of

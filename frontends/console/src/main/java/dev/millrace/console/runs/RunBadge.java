@@ -1,5 +1,6 @@
 package dev.millrace.console.runs;
 
+import dev.millrace.client.operation.RunnerOperations.FolderStatus;
 import dev.millrace.client.operation.WorkflowOperations.Run;
 import dev.millrace.client.operation.WorkflowOperations.RunStep;
 
@@ -22,6 +23,18 @@ public record RunBadge(String label, String tone, String icon) {
       case CANCELLED -> CANCELLED;
       case INTERRUPTED -> new RunBadge("Interrupted", "warn", "warning");
       case UNKNOWN -> UNKNOWN;
+    };
+  }
+
+  public static RunBadge of(FolderStatus status) {
+    return switch (status.state()) {
+      case INCOMPLETE -> new RunBadge("Waiting", "warn", "clock");
+      case QUEUED -> new RunBadge("Queued", "plain", "clock");
+      case STARTED -> status.run().map(RunBadge::of).orElse(RUNNING);
+      case SUCCEEDED -> DONE;
+      case FAILED -> FAILED;
+      case CANCELLED -> CANCELLED;
+      case SKIPPED -> new RunBadge("Skipped", "unknown", "close");
     };
   }
 

@@ -23,20 +23,26 @@ public final class RunPages {
   /// @param log the engine's last lines, if the caller may read them
   /// @param results absent while the run is active, when the page fetches them once instead of with
   ///   every update. Also absent if they can't be listed, in which case that request shows why
+  /// @param continuation present for a run of a runner that has stopped early
   public record View(
       Run run,
       RunStepTable steps,
       Optional<Log> log,
       Optional<JobLogs.Logs> failedStepLog,
-      Optional<RunResults> results) {
+      Optional<RunResults> results,
+      Optional<PipelinePages.Continuation> continuation) {
     public boolean running() {
       return run.state() == RunState.RUNNING;
     }
 
     /// Whether the engine stopped before it had finished.
     public boolean stoppedEarly() {
-      return List.of(RunState.FAILED, RunState.CANCELLED, RunState.INTERRUPTED)
-          .contains(run.state());
+      return hasStoppedEarly(run);
+    }
+
+    /// Whether the page must ask for updates, because no job announces them.
+    public boolean polls() {
+      return running() || continuation.filter(PipelinePages.Continuation::isQueued).isPresent();
     }
 
     /// An interrupted run may still have active steps.
@@ -46,7 +52,7 @@ public final class RunPages {
 
     /// The URL for live updates, unless the run can no longer change.
     public Optional<String> liveUrl() {
-      return running() || run.state() == RunState.INTERRUPTED || steps.counts().active() > 0
+      return polls() || run.state() == RunState.INTERRUPTED || steps.counts().active() > 0
           ? Optional.of("/live" + steps.url(steps.from()))
           : Optional.empty();
     }
@@ -67,10 +73,15 @@ public final class RunPages {
         "/live/jobs/workflow-results",
         request -> request.fragment("runs/results", results(request)));
     RunActions.addTo(routes);
+    PipelinePages.addTo(routes);
   }
 
   public static String url(String id) {
     return Url.of("/jobs/workflow", "run", id);
+  }
+
+  private static boolean hasStoppedEarly(Run run) {
+    return List.of(RunState.FAILED, RunState.CANCELLED, RunState.INTERRUPTED).contains(run.state());
   }
 
   private static Run run(ConsoleRequest request) {
@@ -102,6 +113,9 @@ public final class RunPages {
             .map(job -> JobLogs.read(request, job, List.of())),
         run.folder().isPresent() && run.state() != RunState.RUNNING
             ? Failures.emptyOn(Failures.USER_ERRORS, () -> RunResults.read(request, run, 0))
+            : Optional.empty(),
+        run.submission().isPresent() && hasStoppedEarly(run)
+            ? Optional.of(PipelinePages.Continuation.of(request, run))
             : Optional.empty());
   }
 }
