@@ -3,7 +3,9 @@ package dev.millrace.testkit.engine;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.millrace.base.Clock;
+import dev.millrace.base.ErrorCode;
 import dev.millrace.base.IdSource;
+import dev.millrace.base.MillraceException;
 import dev.millrace.client.Admin;
 import dev.millrace.client.Files;
 import dev.millrace.client.Jobs;
@@ -18,6 +20,7 @@ import dev.millrace.model.ObjectInfo;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.StoragePolicy;
+import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.net.BufferPool;
 import dev.millrace.net.LostChunks;
 import dev.millrace.testkit.MemoryCatalog;
@@ -67,6 +70,16 @@ public class MemoryEngine implements Millrace {
     return files.put(
         Files.PutRequest.of(bucket, new ObjectKey(key)),
         new ByteArrayInputStream(text.getBytes(UTF_8)));
+  }
+
+  /// Makes the store behave like a cluster that hasn't been upgraded beyond a data format.
+  public final void limitFormat(int format) {
+    catalog.beforeCommand(command -> {
+      if (command instanceof CatalogCommand.RequireFormat(int required) && required > format) {
+        throw new MillraceException(
+            ErrorCode.UNSUPPORTED, "catalog: its format is too old: upgrade");
+      }
+    });
   }
 
   /// Downloads the current version of a file.
