@@ -25,14 +25,66 @@ final class ToolProbe {
 
   /// What GNU's tools print before the divider, with each byte as one character.
   static final String EXPECTED =
-      "\303\251\n\n\n\n\303\251\n\n\303\251x\na\n_a 010\n\n\303\251x\n"
-          + "\377 1K\nb\nx\nB\na\na\nb\nx\nKB  10,\303\251X\n\tB 9,A\n_A 010\n"
-          + "\nB  10,\303\251X\n\377 1K\tB 9,a\n_a 010\n\n3\n10,\303\251x b\n"
-          + "9,a B\n010 _a\n \n10,\303\251x b\n1K \377\n      1 \n      1 \tB 9,a\n"
-          + "      1 _a 010\n      2 b  10,\303\251x\n      1 \377 1K\n\n\tB 9,a\n"
-          + "b  10,\303\251x\n_a 010\n\377 1K\n\n\377 1K\n\tB 9,a\n_a 010\n"
-          + "b  10,\303\251x\nb  10,\303\251x\n\377 1K\n_a 010\nb  10,\303\251x\n"
-          + "b  10,\303\251x\n\tB 9,a\n\n      5       9      39\n5\n";
+      """
+      \303\251
+
+
+
+      \303\251
+
+      \303\251x
+      a
+      _a 010
+
+      \303\251x
+      \377 1K
+      b
+      x
+      B
+      a
+      a
+      b
+      x
+      KB  10,\303\251X
+      \tB 9,A
+      _A 010
+
+      B  10,\303\251X
+      \377 1K\tB 9,a
+      _a 010
+
+      3
+      10,\303\251x b
+      9,a B
+      010 _a
+      \s
+      10,\303\251x b
+      1K \377
+            1\s
+            1 \tB 9,a
+            1 _a 010
+            2 b  10,\303\251x
+            1 \377 1K
+
+      \tB 9,a
+      b  10,\303\251x
+      _a 010
+      \377 1K
+
+      \377 1K
+      \tB 9,a
+      _a 010
+      b  10,\303\251x
+      b  10,\303\251x
+      \377 1K
+      _a 010
+      b  10,\303\251x
+      b  10,\303\251x
+      \tB 9,a
+
+            5       9      39
+      5
+      """;
 
   private ToolProbe() {}
 

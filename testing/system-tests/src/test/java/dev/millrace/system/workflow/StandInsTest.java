@@ -4,10 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.system.process.Cli;
-import dev.millrace.system.process.UpNode;
 import dev.millrace.system.s3.OutsideTools;
 import dev.millrace.testkit.Await;
-import dev.millrace.testkit.TestImages;
 import java.io.BufferedReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,83 +14,15 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /// `millrace workflow` with shell scripts in place of an engine, as an ordinary account. The issue
 /// numbers refer to the same failures in other tools.
-@Tag("full")
-@Tag("optimized")
-@Tag("needs:busybox")
-@Tag("needs:fuse")
-@Tag("needs:procps")
-@Tag("needs:sandbox")
-@Timeout(value = 10, unit = TimeUnit.MINUTES)
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
-final class StandInsTest {
-  private static final String PRELUDE =
-      "set -eu; step() { docker run --rm -i -v \"$PWD:/w\" -w /w busybox sh -c \"$1\"; }\n";
-
+final class StandInsTest extends AbstractStandInsTest {
   private static final String IN_TERMINAL =
       "import os, pty, sys; sys.exit(os.waitstatus_to_exitcode(pty.spawn(sys.argv[1:])))";
   private static final int CTRL_C = 3;
-  private static final Path WORKFLOWS = Path.of("../workflows").toAbsolutePath().normalize();
-
-  private Path work;
-  private UpNode node;
-  private Cli pc;
-
-  @BeforeAll
-  void start(@TempDir Path folder) throws Exception {
-    work = folder;
-    Cli server = Cli.of(work.resolve("home"), work);
-    node = UpNode.start(server);
-    pc = Cli.of(work.resolve("pc"), work);
-    ok(
-        server.shell(
-            "echo long-password | $MILLRACE users add anna --commands yes --password-stdin"));
-    ok(
-        pc.shell(
-            "echo long-password | $MILLRACE login http://%s --user anna --password-stdin"
-                .formatted(node.firstRunLink().getAuthority())));
-    ok(pc.run("environments", "add", "busybox", TestImages.busybox(work).toString()));
-  }
-
-  @AfterAll
-  void stop() throws Exception {
-    node.close();
-  }
-
-  private static String ok(Cli.Result result) {
-    assertThat(result.status()).as(result.out() + result.err()).isZero();
-    return result.out();
-  }
-
-  private Map<String, String> variables() {
-    return Map.of(
-        "PATH",
-        OutsideTools.offlinePath(),
-        "XDG_STATE_HOME",
-        work + "/state",
-        "LOCAL",
-        work.toString(),
-        "SECRET",
-        "hidden");
-  }
-
-  private static String[] words(String folder, String script) {
-    return new String[] {"workflow", "anna/" + folder, "--", "bash", "-c", PRELUDE + script};
-  }
-
-  private Cli.Result run(String folder, String script) throws Exception {
-    return pc.run(variables(), words(folder, script));
-  }
 
   private Process begin(String folder, String script) throws Exception {
     return begin(pc.words(words(folder, script)));
@@ -252,52 +182,6 @@ final class StandInsTest {
         docker ps -q -f name=other || echo refused
         """;
     assertThat(ok(run("cromwell", script))).isEqualTo("busybox\tlatest\n4\nrefused\n");
-  }
-
-  @Test
-  void singularityFollowsItsSpecialVariables() throws Exception {
-    String script =
-        """
-        mkdir tools; echo 'echo found' > tools/tool; chmod +x tools/tool
-        APPTAINER_BIND=$PWD/tools:/opt/tools, APPTAINERENV_PREPEND_PATH=/opt/tools \\
-          apptainer exec docker://busybox sh -c tool < /dev/null
-        """;
-    assertThat(ok(run("special", script))).isEqualTo("found\n");
-  }
-
-  @Test
-  void singularityGetsOnlyTheVariablesThatTheEngineSets() throws Exception {
-    String script =
-        """
-        mkdir sub; cd sub; singularity pull --name image.simg docker://busybox
-        OWN=1 APPTAINERENV_GIVEN=2 singularity --silent exec --home "$PWD" image.simg \\
-          sh -c 'echo "$OWN $GIVEN ${SECRET:-none}" > ../seen' < /dev/null
-        cat ../seen; echo text > other.sif; apptainer exec other.sif true || echo "$?"
-        """;
-    assertThat(ok(run("singularity", script))).isEqualTo("1 2 none\n255\n");
-  }
-
-  @Test
-  void noPlaceholderIsLeftInACacheOfTheRealSingularity() throws Exception {
-    String script =
-        """
-        mkdir "$LOCAL/cache"; cd "$LOCAL/cache"
-        apptainer pull docker://busybox; ls -A
-        apptainer exec busybox_latest.sif echo ran < /dev/null
-        echo real > real.sif; apptainer pull --force real.sif docker://busybox; cat real.sif
-        for option in --writable-tmpfs --fakeroot; do apptainer exec $option docker://busybox true || echo "$?"; done
-        """;
-    assertThat(ok(run("placeholders", script))).isEqualTo("ran\nreal\n255\n255\n");
-  }
-
-  @Test
-  void podmanFindsALocallyBuiltImageByItsShortName() throws Exception {
-    String archive = TestImages.busybox(Files.createDirectory(work.resolve("built"))).toString();
-    ok(pc.run("environments", "add", "built", archive, "--reference", "localhost/tools"));
-    String script = "podman image exists tools; podman run --pull=never tools echo found";
-    Cli.Result result = run("podman", script);
-    ok(pc.run("environments", "rm", "built"));
-    assertThat(ok(result)).isEqualTo("found\n");
   }
 
   @Test
@@ -501,69 +385,6 @@ final class StandInsTest {
         .doesNotContain("that links still need");
     assertThat(work.resolve("out/a b")).content().isEqualTo("1\n");
     assertThat(work.resolve("out/dir/c")).content().isEqualTo("2\n");
-  }
-
-  /// Runs a script while the image `bash` is stored. Other tests expect only `busybox`.
-  private Cli.Result withBashImage(Map<String, String> variables, String folder, String script)
-      throws Exception {
-    ok(
-        pc.shell(
-            WORKFLOWS
-                + "/make-image bash.tar && $MILLRACE environments add bash bash.tar --reference bash"));
-    Cli.Result result = pc.run(variables, words(folder, script));
-    ok(pc.run("environments", "rm", "bash"));
-    return result;
-  }
-
-  /// Like Nextflow, the script links the inputs into the task's folder, and binds the folder above.
-  @Test
-  void aNextflowTaskFailsIfItMissesAFileBesideItsInput() throws Exception {
-    String script =
-        """
-        ref=$LOCAL/ref; mkdir "$ref" task; echo acgt | tee "$ref/g.fa" "$ref/g.fa.alt" > "$LOCAL/.hidden"
-        ln -s "$ref/g.fa" task/
-        task() {
-          docker run -e "NXF_TASK_WORKDIR=$PWD/task" -v "$LOCAL:$LOCAL" -w "$PWD/task" --entrypoint= bash \\
-            /bin/bash -c "$1" || echo "$?"
-        }
-        task "cat g.fa; [ -e $ref/g.fa.fai ] || [ -e $LOCAL/.hidden ] || echo neither"
-        task "[ -e $ref/g.fa.alt ] || true"
-        task ": $ref/*"
-        task "[ -e $ref/g.fa.alt ] || exit 3"
-        ln -s "$ref/g.fa.alt" task/; task "cat $ref/*"
-        """;
-
-    Cli.Result result = withBashImage(variables(), "undeclared", script);
-
-    assertThat(ok(result)).isEqualTo("acgt\nneither\n125\n125\n3\nacgt\nacgt\n");
-    assertThat(result.err())
-        .contains("uses " + work + "/ref/g.fa.alt, ", "uses " + work + "/ref, ", "'path' input");
-  }
-
-  @Test
-  @Tag("fetch:nextflow")
-  @Tag("needs:debian-java")
-  void nextflowRunsWithSingularityInANewFolder() throws Exception {
-    String script =
-        """
-        cat > main.nf << END
-        process one {
-          output: stdout
-          script: 'echo from the step'
-        }
-        workflow { one().view() }
-        END
-        nextflow run main.nf -ansi-log false -with-singularity docker://bash
-        """;
-    Map<String, String> variables = new HashMap<>(variables());
-    variables.put("PATH", WORKFLOWS + ":" + OutsideTools.offlinePath());
-    variables.put("NXF_HOME", work + "/nextflow");
-    variables.put("NEXTFLOW_LIBRARIES", OutsideTools.classPath("nextflow"));
-
-    Cli.Result result = withBashImage(variables, "first-pull", script);
-
-    assertThat(ok(result)).contains("from the step");
-    assertThat(result.err()).contains("1 step ran on the cluster");
   }
 
   @Test
