@@ -91,22 +91,22 @@
     <archunit.version>1.5.1</archunit.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <commons-cli.version>1.11.0</commons-cli.version>
-    <errorprone.version>2.50.0</errorprone.version>
-    <jackson.version>2.22.4</jackson.version>
+    <errorprone.version>2.54.0</errorprone.version>
+    <jackson.version>2.23.1</jackson.version>
     <jetty.version>12.1.16</jetty.version>
     <jeromq.version>0.6.0</jeromq.version>
-    <jline.version>3.29.0</jline.version>
+    <jline.version>4.7.1</jline.version>
     <jmh.version>1.37</jmh.version>
     <jspecify.version>1.0.1</jspecify.version>
     <junit.version>6.1.3</junit.version>
     <logback.version>1.6.10</logback.version>
-    <micrometer.version>1.17.4</micrometer.version>
+    <micrometer.version>1.18.1</micrometer.version>
     <progressbar.version>0.10.2</progressbar.version>
-    <protobuf.version>4.36.2</protobuf.version>
+    <protobuf.version>4.37.1</protobuf.version>
     <ratis.version>3.3.0</ratis.version>
-    <rocksdb.version>11.8.1</rocksdb.version>
+    <rocksdb.version>11.14.0</rocksdb.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <zstd.version>1.5.7-29</zstd.version>
+    <zstd.version>1.6.0-3</zstd.version>
   </properties>
 
   <dependencyManagement>
@@ -145,11 +145,12 @@
       <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-registry-prometheus</artifactId><version>${micrometer.version}</version></dependency>
       <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><version>${bouncycastle.version}</version></dependency>
       <dependency><groupId>org.zeromq</groupId><artifactId>jeromq</artifactId><version>${jeromq.version}</version></dependency>
+      <!-- Version 5 needs Jackson 3. -->
       <dependency><groupId>com.github.victools</groupId><artifactId>jsonschema-generator</artifactId><version>4.38.0</version></dependency>
       <dependency><groupId>io.swagger.parser.v3</groupId><artifactId>swagger-parser-v3</artifactId><version>2.1.49</version></dependency>
       <dependency><groupId>de.siegmar</groupId>
         <artifactId>fastcsv</artifactId>
-        <version>4.1.1</version>
+        <version>4.4.1</version>
       </dependency>
       <dependency>
         <groupId>org.dhatim</groupId><artifactId>fastexcel-reader</artifactId><version>0.20.2</version></dependency>
@@ -160,11 +161,11 @@
       <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><version>${assertj.version}</version></dependency>
       <dependency><groupId>com.google.jimfs</groupId><artifactId>jimfs</artifactId><version>1.3.2</version></dependency>
       <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><version>${archunit.version}</version></dependency>
-      <dependency><groupId>software.amazon.awssdk</groupId><artifactId>http-auth-aws</artifactId><version>2.35.11</version></dependency>
+      <dependency><groupId>software.amazon.awssdk</groupId><artifactId>http-auth-aws</artifactId><version>2.61.10</version></dependency>
       <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-core</artifactId><version>${jmh.version}</version></dependency>
       <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-generator-annprocess</artifactId><version>${jmh.version}</version></dependency>
-      <dependency><groupId>com.nimbusds</groupId><artifactId>nimbus-jose-jwt</artifactId><version>10.10</version></dependency>
-      <dependency><groupId>org.duckdb</groupId><artifactId>duckdb_jdbc</artifactId><version>2.0.0.1</version></dependency>
+      <dependency><groupId>com.nimbusds</groupId><artifactId>nimbus-jose-jwt</artifactId><version>10.11.2</version></dependency>
+      <dependency><groupId>org.duckdb</groupId><artifactId>duckdb_jdbc</artifactId><version>2.0.1.0</version></dependency>
       <dependency><groupId>dev.millrace</groupId><artifactId>millrace-base</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.millrace</groupId><artifactId>millrace-plugin</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.millrace</groupId><artifactId>millrace-model</artifactId><version>${project.version}</version></dependency>
@@ -223,7 +224,7 @@
       <dependency>
         <groupId>com.google.re2j</groupId>
         <artifactId>re2j</artifactId>
-        <version>1.8</version>
+        <version>1.9</version>
       </dependency>
     </dependencies>
   </dependencyManagement>
@@ -255,7 +256,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-resources-plugin</artifactId>
-          <version>3.3.1</version>
+          <version>3.5.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -265,22 +266,22 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-jar-plugin</artifactId>
-          <version>3.4.2</version>
+          <version>3.5.1</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-dependency-plugin</artifactId>
-          <version>3.8.1</version>
+          <version>3.11.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-antrun-plugin</artifactId>
-          <version>3.1.0</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.7.0</version>
           <configuration>
             <argLine>"@${maven.multiModuleProjectDirectory}/testing/jvm-options" ${millrace.tier.options}</argLine>
             <environmentVariables><LC_ALL>C.UTF-8</LC_ALL></environmentVariables>
@@ -293,8 +294,31 @@
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-enforcer-plugin</artifactId>
+        <version>3.8.0</version>
+        <inherited>false</inherited>
+        <executions>
+          <execution>
+            <goals><goal>enforce</goal></goals>
+            <configuration>
+              <rules>
+                <requireMavenVersion>
+                  <version>[3.10,)</version>
+                  <message>Millrace needs Maven 3.10 or later: install it from maven.apache.org</message>
+                </requireMavenVersion>
+                <requireJavaVersion>
+                  <version>[25,)</version>
+                  <message>Millrace needs JDK 25 or later: set JAVA_HOME to it</message>
+                </requireJavaVersion>
+              </rules>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
-        <version>3.15.0</version>
+        <version>3.16.0</version>
         <configuration>
           <showWarnings>true</showWarnings>
           <parameters>true</parameters>
@@ -313,52 +337,6 @@
         <millrace.tier.options>-Dmillrace.tier=quick -Dmillrace.crash.kills=1</millrace.tier.options>
       </properties>
     </profile>
-    <!-- When Maven runs on an older JDK, it compiles and tests with the JDK that the launcher would use. -->
-    <profile>
-      <id>find-jdk</id>
-      <activation><jdk>(,25)</jdk></activation>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-antrun-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>find-jdk</id>
-                <phase>validate</phase>
-                <goals><goal>run</goal></goals>
-                <configuration>
-                  <exportAntProperties>true</exportAntProperties>
-                  <target>
-                    <exec executable="sh" dir="${maven.multiModuleProjectDirectory}"
-                          outputproperty="jdk.folder" errorproperty="jdk.error" resultproperty="jdk.status">
-                      <arg value="-c"/>
-                      <arg value=". deploy/find-jdk.sh; find_jdk || exit; echo &quot;$jdk&quot;"/>
-                    </exec>
-                    <fail message="${jdk.error}">
-                      <condition><isfailure code="${jdk.status}"/></condition>
-                    </fail>
-                    <property name="maven.compiler.executable" value="${jdk.folder}/bin/javac"/>
-                    <property name="jvm" value="${jdk.folder}/bin/java"/>
-                    <property name="javadocExecutable" value="${jdk.folder}/bin/javadoc"/>
-                  </target>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-compiler-plugin</artifactId>
-            <configuration>
-              <fork>true</fork>
-              <compilerArgs>
-                <arg>-J-XX:TieredStopAtLevel=1</arg>
-              </compilerArgs>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
     <profile>
       <id>api-jars</id>
       <activation><property><name>!fast</name></property></activation>
@@ -367,7 +345,7 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-source-plugin</artifactId>
-            <version>3.3.1</version>
+            <version>3.5.0</version>
             <configuration>
               <skipSource>${millrace.internal}</skipSource>
             </configuration>
@@ -397,17 +375,16 @@
         </plugins>
       </build>
     </profile>
-    <!-- Checks the formatting. The formatter runs in Maven's own JVM, which must be able to parse Java 25.
-         The launcher and a plain ./check turn it off with -Dfast. -->
+    <!-- Checks the formatting. The launcher and a plain ./check turn it off with -Dfast. -->
     <profile>
       <id>format</id>
-      <activation><jdk>[25,)</jdk><property><name>!fast</name></property></activation>
+      <activation><property><name>!fast</name></property></activation>
       <build>
         <plugins>
           <plugin>
             <groupId>com.diffplug.spotless</groupId>
             <artifactId>spotless-maven-plugin</artifactId>
-            <version>3.11.0</version>
+            <version>3.12.0</version>
             <configuration>
               <java>
                 <includes>

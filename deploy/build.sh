@@ -75,7 +75,7 @@ describe_sources() {
 
 run_maven() {
   if ! command -v mvn > /dev/null; then
-    echo "millrace: Maven: not found on the PATH: install it (Debian: apt install maven) to build Millrace" >&2
+    echo "millrace: Maven: not found on the PATH: install version 3.10 or later from maven.apache.org to build Millrace" >&2
     return 1
   fi
   if ! mkdir -p "$built" 2> /dev/null || [ ! -w "$built" ]; then

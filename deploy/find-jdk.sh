@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# Finds a JDK of Java 25 or later. The launcher, ./check and Maven source this file. It usually starts at most
+# Finds a JDK of Java 25 or later. The launcher and ./check source this file. It usually starts at most
 # one process, because every start of the command line runs it.
 #
 #   find_jdk    sets `jdk` to the JDK's folder and `jdk_version` to its full version, or prints one

@@ -35,8 +35,8 @@ jobs:
       # Ubuntu's AppArmor denies them to ordinary users, which also applies inside this container.
       - name: Allow user namespaces
         run: echo 0 > /proc/sys/kernel/apparmor_restrict_unprivileged_userns
-      - name: Install git, Maven and Python
-        run: apt-get -qq update && apt-get -qq install -y --no-install-recommends ca-certificates curl bzip2 git maven python3 zstd
+      - name: Install git and Python
+        run: apt-get -qq update && apt-get -qq install -y --no-install-recommends ca-certificates curl bzip2 git libatomic1 python3 zstd
       - uses: actions/checkout@v6
         with:
           fetch-depth: 0 # A test builds the last release from the history.
@@ -47,6 +47,12 @@ jobs:
           java-version: 25
           check-latest: true
           cache: maven
+      - uses: stCarolas/setup-maven@v5
+        with:
+          maven-version: 3.10.3
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 26
       - uses: mamba-org/setup-micromamba@v3
         with:
           micromamba-binary-path: /usr/local/bin/micromamba

@@ -13,7 +13,7 @@ concurrency:
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
 jobs:
-  # The quick tier, as a new contributor runs it: without root, and with Maven on an older JDK.
+  # The quick tier, as a new contributor runs it, without root.
   maven:
     runs-on: ubuntu-24.04
     timeout-minutes: 45
@@ -26,11 +26,11 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: |
-            25
-            17
+          java-version: 25
           cache: maven
-      - run: mkdir -p ~/.jdks && ln -s "$JAVA_HOME_25_X64" ~/.jdks/25
+      - uses: stCarolas/setup-maven@v5
+        with:
+          maven-version: 3.10.3
       - run: mvn --batch-mode --no-transfer-progress verify
       - if: failure()
         uses: actions/upload-artifact@v7
@@ -50,6 +50,9 @@ jobs:
           distribution: temurin
           java-version: 25
           cache: maven
+      - uses: stCarolas/setup-maven@v5
+        with:
+          maven-version: 3.10.3
       - run: sudo apt-get update && sudo apt-get install -y --no-install-recommends gcc-mingw-w64-x86-64-win32
       - run: ./package --client target/client
       - uses: actions/upload-artifact@v7

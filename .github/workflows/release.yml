@@ -31,6 +31,9 @@ jobs:
           distribution: temurin
           java-version: 25
           check-latest: true
+      - uses: stCarolas/setup-maven@v5
+        with:
+          maven-version: 3.10.3
       - run: sudo apt-get update && sudo apt-get install -y --no-install-recommends gcc-mingw-w64-x86-64-win32
       - run: ./package target/dist
       - name: Check that the archive has the tag's version and runs a job

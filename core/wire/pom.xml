@@ -11,10 +11,6 @@
   </parent>
   <artifactId>millrace-wire</artifactId>
   <name>Millrace wire: every byte format, and sealing</name>
-  <properties>
-    <protoc.os>linux</protoc.os>
-    <protoc.arch>x86_64</protoc.arch>
-  </properties>
   <dependencies>
     <dependency>
       <groupId>dev.millrace</groupId>
@@ -31,36 +27,21 @@
   </dependencies>
   <build>
     <plugins>
-      <!-- Its successor, io.github.ascopes:protobuf-maven-plugin, needs Maven 3.8. -->
       <plugin>
-        <groupId>org.xolstice.maven.plugins</groupId>
+        <groupId>io.github.ascopes</groupId>
         <artifactId>protobuf-maven-plugin</artifactId>
-        <version>0.6.1</version>
+        <version>5.1.14</version>
         <configuration>
-          <protocArtifact>com.google.protobuf:protoc:${protobuf.version}:exe:${protoc.os}-${protoc.arch}</protocArtifact>
-          <protoSourceRoot>${project.basedir}/src/main/protobuf</protoSourceRoot>
-          <outputDirectory>${project.build.directory}/generated-sources/protobuf</outputDirectory>
-          <attachProtoSources>false</attachProtoSources>
-          <checkStaleness>true</checkStaleness>
+          <protoc>${protobuf.version}</protoc>
+          <ignoreProjectDependencies>true</ignoreProjectDependencies>
+          <embedSourcesInClassOutputs>false</embedSourcesInClassOutputs>
         </configuration>
         <executions>
           <execution>
-            <goals><goal>compile</goal></goals>
+            <goals><goal>generate</goal></goals>
           </execution>
         </executions>
       </plugin>
     </plugins>
   </build>
-  <profiles>
-    <profile>
-      <id>aarch64</id>
-      <activation><os><arch>aarch64</arch></os></activation>
-      <properties><protoc.arch>aarch_64</protoc.arch></properties>
-    </profile>
-    <profile>
-      <id>mac</id>
-      <activation><os><family>mac</family></os></activation>
-      <properties><protoc.os>osx</protoc.os></properties>
-    </profile>
-  </profiles>
 </project>

@@ -48,7 +48,7 @@
     <dependency>
       <groupId>org.webjars.npm</groupId>
       <artifactId>htmx.org</artifactId>
-      <version>2.0.10</version>
+      <version>2.0.11</version>
     </dependency>
     <dependency>
       <groupId>org.webjars.npm</groupId>
@@ -62,13 +62,13 @@
     <dependency>
       <groupId>io.github.java-diff-utils</groupId>
       <artifactId>java-diff-utils</artifactId>
-      <version>4.16</version>
+      <version>4.18</version>
     </dependency>
     <dependency>
       <!-- The JDK reads neither BigTIFF nor most compressed 16-bit files. -->
       <groupId>com.twelvemonkeys.imageio</groupId>
       <artifactId>imageio-tiff</artifactId>
-      <version>3.12.0</version>
+      <version>3.15.3</version>
     </dependency>
     <dependency>
       <groupId>dev.millrace</groupId>
