@@ -74,7 +74,7 @@ class LoginTest {
         assertThat(run(1, login + " --home server")).contains("a node is running on it");
         String page = "login " + api.publicUrl() + "/files/ada --fingerprint " + fingerprint();
         String wrongPath = "not available under '/files/ada'";
-        assertThat(run(2, page)).contains(wrongPath);
+        assertThat(run(1, page)).contains(wrongPath);
         assertThat(run(1, page + " --user ada --password-stdin")).contains(wrongPath);
         assertThat(run(1, page + " --token-stdin", "a".repeat(64))).contains(wrongPath);
         assertThat(run(2, page + " --token-stdin")).contains("doesn't contain a token");

@@ -89,7 +89,7 @@ public final class Console {
     GroupPages.addTo(admin);
     AccessPages.addTo(admin);
     AuditPages.addTo(admin);
-    BackupPages.addTo(admin);
+    BackupPages.addTo(admin, live);
     SettingsPages.addTo(admin);
     AlertPages.addTo(admin);
     return routes.all();

@@ -21,6 +21,7 @@ import dev.millrace.console.frame.Form;
 import dev.millrace.console.frame.Formats;
 import dev.millrace.console.frame.Routes;
 import dev.millrace.console.frame.Url;
+import dev.millrace.console.live.LiveData;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -47,7 +48,7 @@ public final class BackupPages {
 
   private BackupPages() {}
 
-  public static void addTo(Routes routes) {
+  public static void addTo(Routes routes, LiveData live) {
     SnapshotPages.addTo(routes);
     routes.get(PATH, request -> request.page("backup/backup", status(request)));
     // The dialog for a new target. Its value says whether to show the form for an S3 target.
@@ -98,8 +99,9 @@ public final class BackupPages {
                     PATH + "/opt-out",
                     "Opt out")
                 .showDialog(request));
-    routes.post(PATH + "/opt-out", request -> optOut(request, true, "Opted out of backups."));
-    routes.post(PATH + "/opt-in", request -> optOut(request, false, "Turned the warning back on."));
+    routes.post(PATH + "/opt-out", request -> optOut(request, live, true, "Opted out of backups."));
+    routes.post(
+        PATH + "/opt-in", request -> optOut(request, live, false, "Turned the warning back on."));
     // A store that was restored from a backup stays paused until an administrator confirms the
     // restore. `/expiring` is a dry run that shows what would then expire, and `/resume` confirms.
     // The `access` box re-enables the accounts and bucket policies that the restore disabled.
@@ -207,8 +209,10 @@ public final class BackupPages {
     request.done(message, PATH);
   }
 
-  private static void optOut(ConsoleRequest request, boolean optedOut, String message) {
+  private static void optOut(
+      ConsoleRequest request, LiveData live, boolean optedOut, String message) {
     var _ = request.call(BackupOperations.OPT_OUT, new BackupOperations.BackupOptOut(optedOut));
+    live.forgetStore(request);
     request.done(message, PATH);
   }
 

@@ -13,7 +13,7 @@ import java.util.function.Function;
 
 /// Provides the data for console pages that update themselves: the job list, the store's state and
 /// job histories. The data comes from shared caches that are refreshed at most every two seconds
-/// (see [Snapshots]), except after [#forgetJobs]. Thread-safe.
+/// (see [Snapshots]), except after [#forgetJobs] or [#forgetStore]. Thread-safe.
 public final class LiveData {
   private final Clock clock;
   private final Snapshots<JobList> jobs;
@@ -35,6 +35,11 @@ public final class LiveData {
   /// may have just started or changed a job.
   public void forgetJobs(ConsoleRequest request) {
     jobs.forget(request.caller(), "");
+  }
+
+  /// Discards the viewer's cached state of the store, which the viewer has just changed.
+  public void forgetStore(ConsoleRequest request) {
+    store.forget(request.caller(), "");
   }
 
   public StoreState store(ConsoleRequest request) {
