@@ -126,6 +126,7 @@ final class BalancerRole implements AutoCloseable {
               new Balancer(fenced, content, workers, programs, epoch, context.ids(), clock);
           balancer.admitVolunteers(new VolunteerRecords(fenced));
           balancer.followSandboxPolicy(new StoredSandboxPolicy(fenced));
+          balancer.keepColumnarCopies();
           return closer.add(balancer);
         };
     return new BalancerRole(

@@ -223,6 +223,7 @@ public final class EmbeddedNode implements Millrace {
   private static void resumeJobs(Balancer balancer, Resume resume, ResumeRule resumeRule) {
     if (resume == Resume.AT_ONCE) {
       balancer.resumeAll(resumeRule);
+      balancer.keepColumnarCopies();
     } else {
       balancer.resumeWhenAsked(resumeRule);
     }

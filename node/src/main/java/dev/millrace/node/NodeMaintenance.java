@@ -1,6 +1,7 @@
 package dev.millrace.node;
 
 import dev.millrace.balancer.JobCleanup;
+import dev.millrace.balancer.reuse.ColumnarCopyCleanup;
 import dev.millrace.base.Clock;
 import dev.millrace.base.IdSource;
 import dev.millrace.base.MillraceException;
@@ -156,6 +157,7 @@ final class NodeMaintenance {
             Duty.JOB_INDEX, new JobCleanup(catalog, time, config.keepResults())::indexJobs),
         duties.startOnCatalogChange(Duty.AUDIT_CHAIN, new AuditChain(new Records(catalog))::extend),
         duties.startOnCatalogChange(Duty.QUOTA_COUNT, new StoredQuotas(catalog)::finishCounting),
+        duties.startOnCatalogChange(Duty.COLUMNAR_COPIES, new ColumnarCopyCleanup(catalog)::step),
         duties.start(Duty.EXPIRY, () -> expire(catalog, time, config, ids)),
         duties.start(
             Duty.RETENTION,
@@ -224,8 +226,8 @@ final class NodeMaintenance {
   }
 
   /// Runs the rest of the final round, using `directCatalog` because the shared wrapper is closed
-  /// to writers by now. All of these tasks run once a day. Garbage collection and the catalog copy
-  /// also run whenever this process has changed the catalog.
+  /// to writers by now. All of these tasks run once a day. The cleanup of columnar copies, garbage
+  /// collection and the catalog copy also run whenever this process has changed the catalog.
   private void finishRound(SoleWriter soleWriter, Catalog directCatalog) {
     boolean daily = parts.time().isDailyCleanupDue();
     boolean changed = daily || parts.catalog().changeCount() > 0;
@@ -246,6 +248,7 @@ final class NodeMaintenance {
     if (daily && retentionSucceeded && sweepSucceeded) {
       parts.time().recordDailyCleanup();
     }
+    runIf(changed, Duty.COLUMNAR_COPIES, new ColumnarCopyCleanup(directCatalog)::step);
     runIf(
         changed,
         Duty.MACHINE_GARBAGE,

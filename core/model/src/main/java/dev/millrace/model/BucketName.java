@@ -18,7 +18,8 @@ public record BucketName(String value) implements Comparable<BucketName> {
   /// Stores the results of jobs that didn't specify an output.
   public static final BucketName RESULTS = new BucketName(".results");
 
-  /// Stores the output of a job's first stage under the job's id, so that later jobs can reuse it.
+  /// Stores the output of a job's first stage under the job's id, so that later jobs can reuse it,
+  /// and the [ColumnarCopies] of tables.
   public static final BucketName PIECES = new BucketName(".pieces");
 
   /// Stores the scripts and tools that were sent along with jobs (`--ship`), under their SHA-256.

@@ -7,6 +7,7 @@ import dev.millrace.balancer.admission.JobAdmission.ValidatedRequest;
 import dev.millrace.balancer.admission.OfferedPrograms;
 import dev.millrace.balancer.admission.SandboxAdmission;
 import dev.millrace.balancer.admission.VolunteerRule;
+import dev.millrace.balancer.reuse.ColumnarCopyScheduler;
 import dev.millrace.balancer.reuse.JobContent;
 import dev.millrace.balancer.reuse.PartialReuse;
 import dev.millrace.balancer.reuse.ProvenanceLookup;
@@ -34,6 +35,7 @@ import dev.millrace.model.JobNotes;
 import dev.millrace.model.JobProgress;
 import dev.millrace.model.JobSpread;
 import dev.millrace.model.JobState;
+import dev.millrace.model.ObjectRef;
 import dev.millrace.model.Overwrite;
 import dev.millrace.model.Program;
 import dev.millrace.model.Provenance;
@@ -92,6 +94,7 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
   private final JobStarts starts = new JobStarts(); // The jobs that are starting or postponed.
   private final boolean inCluster;
   private final JobResumer resumer;
+  private final ColumnarCopyScheduler copies;
 
   /// @param workers must outlive the balancer, so close the balancer first
   /// @param epoch the epoch of the balancer's lease, or 0 on a standalone node
@@ -121,6 +124,23 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
     this.results = new ResultFinder(live, catalog);
     this.resumer =
         new JobResumer(catalog, live, admission, sandboxes, starts, historicalCosts, inCluster);
+    this.copies = new ColumnarCopyScheduler(catalog, this, this::submitColumnarCopy);
+  }
+
+  /// Starts to keep columnar copies of tables that are queried again. A process that exits after
+  /// one command has no time to write them.
+  public void keepColumnarCopies() {
+    copies.enable();
+  }
+
+  private JobProgress submitColumnarCopy(JobRequest submitted, ObjectRef copy) {
+    live.checkCapacity();
+    var id = new JobId(ids.timeOrdered());
+    JobRequest request = sandboxes.assign(submitted);
+    return starts.attempt(
+        id,
+        () ->
+            reuseOrStart(id, request, admission.validate(id, request).withOutput(copy), List.of()));
   }
 
   /// Lets jobs run on volunteers' PCs. Call it before the first job begins.
@@ -293,9 +313,13 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
       return progressOfAcceptedJob(id); // An earlier request created it, with older input versions.
     }
     boolean reusesTaskResults = job.provenance().flatMap(Provenance::tookFrom).isPresent();
-    return reusesTaskResults && found.isPresent()
-        ? live.begin(job, admitted, found.get().takeOver().results(), found.get().remainingPieces())
-        : live.begin(job, admitted);
+    JobProgress begun =
+        reusesTaskResults && found.isPresent()
+            ? live.begin(
+                job, admitted, found.get().takeOver().results(), found.get().remainingPieces())
+            : live.begin(job, admitted);
+    copies.onStart(id, admitted);
+    return begun;
   }
 
   private void abandon(JobId id) {
@@ -470,6 +494,7 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
   /// Stops all work. Unfinished jobs stay in the catalog, and their finished tasks are recorded.
   @Override
   public void close() {
+    copies.close();
     live.close();
     programs.close();
     resumer.stoppedNormally();

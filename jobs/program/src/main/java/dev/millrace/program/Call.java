@@ -104,6 +104,11 @@ public interface Call {
   ///   A file is given by its label if it is an input too, and otherwise as `mr://BUCKET/KEY`
   default void checkQueryResults(List<String> labels, Map<String, List<String>> sourcesByResult) {}
 
+  /// Whether the call would be faster with a [PieceInput#columnarCopy] of this input.
+  default boolean wantsColumnarCopy(String label, long sizeBytes) {
+    return false;
+  }
+
   /// Returns the names of the resources whose limits this machine can't enforce for the program.
   /// Always empty, except for programs that start processes.
   default List<String> unenforcedLimits() {

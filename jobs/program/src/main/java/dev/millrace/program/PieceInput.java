@@ -2,6 +2,7 @@ package dev.millrace.program;
 
 import dev.millrace.model.FileAttributes;
 import java.util.List;
+import java.util.Optional;
 
 /// The input of one task: a [Piece] of the job's input, which consists of one [Segment] for each
 /// input file that it touches. Only the task's thread may use it, and only until the task ends. The
@@ -57,5 +58,11 @@ public interface PieceInput {
   /// read this way do not count as progress.
   default StoredFile file(Segment segment) {
     throw new IllegalStateException("bug: this piece has no stored files");
+  }
+
+  /// Returns the columnar copy that a query may read instead of the segment's input, if one is
+  /// stored.
+  default Optional<StoredFile> columnarCopy(Segment segment) {
+    return Optional.empty();
   }
 }

@@ -1,12 +1,16 @@
 package dev.millrace.worker;
 
 import dev.millrace.base.Check;
+import dev.millrace.base.Failures;
 import dev.millrace.base.IdSource;
 import dev.millrace.base.Limits;
 import dev.millrace.content.ContentReader;
+import dev.millrace.model.ColumnarCopies;
 import dev.millrace.model.FileAttributes;
+import dev.millrace.model.ObjectRef;
 import dev.millrace.model.Stored;
 import dev.millrace.model.task.InputPart;
+import dev.millrace.model.task.JobProgram;
 import dev.millrace.model.task.TaskOrder;
 import dev.millrace.plugin.Split;
 import dev.millrace.program.PieceInput;
@@ -14,6 +18,7 @@ import dev.millrace.program.Segment;
 import dev.millrace.program.StoredFile;
 import dev.millrace.worker.cut.InputBytes;
 import dev.millrace.worker.cut.RecordBoundaries;
+import dev.millrace.worker.data.DataFile;
 import dev.millrace.worker.data.TaskData;
 import java.io.OutputStream;
 import java.time.Instant;
@@ -28,6 +33,7 @@ final class StoredPieceInput implements PieceInput {
   /// A read that takes longer than this waited for a disk or a network.
   private static final long SLOW_NANOS = 5_000_000;
 
+  private final JobProgram job;
   private final List<InputPart> inputs;
 
   /// Gives the task access to the store.
@@ -52,8 +58,9 @@ final class StoredPieceInput implements PieceInput {
 
   private boolean lastReadWasSlow;
 
-  private StoredPieceInput(List<InputPart> inputs, TaskData data, LocalAttempt attempt) {
-    this.inputs = inputs;
+  private StoredPieceInput(TaskOrder order, TaskData data, LocalAttempt attempt) {
+    this.job = order.job();
+    this.inputs = order.parts();
     this.data = data;
     this.attempt = attempt;
     this.segments = List.of();
@@ -62,7 +69,7 @@ final class StoredPieceInput implements PieceInput {
   /// Opens a task's piece, and moves its segments to line or record boundaries if `split` requires
   /// that.
   static StoredPieceInput open(TaskOrder order, Split split, TaskData data, LocalAttempt attempt) {
-    StoredPieceInput input = new StoredPieceInput(order.parts(), data, attempt);
+    StoredPieceInput input = new StoredPieceInput(order, data, attempt);
     input.segments =
         order.parts().stream()
             .map(part -> new Segment(part.input(), part.label(), part.offset(), part.lengthBytes()))
@@ -147,6 +154,14 @@ final class StoredPieceInput implements PieceInput {
   public StoredFile file(Segment segment) {
     InputPart input = inputs.get(index(segment));
     return new WholeInput(data, input.stored().orElseGet(() -> data.input(input)));
+  }
+
+  @Override
+  public Optional<StoredFile> columnarCopy(Segment segment) {
+    InputPart input = inputs.get(index(segment));
+    ObjectRef copy = ColumnarCopies.of(job.program(), job.digest(), input.version(), input.label());
+    return Failures.emptyOn(
+        Failures.USER_ERRORS, () -> new DataFile(data, data.additionalFile(copy)));
   }
 
   /// A whole input file. Its chunks can't be deleted while the job runs. Each transfer opens its

@@ -34,8 +34,8 @@ final class ContractTable {
 
   private static Cell audited(EntryPoint entryPoint) {
     return switch (entryPoint) {
-      case COMMAND_LINE, SYNC, MOUNT, CONSOLE, UPLOAD_LINK, IMPORT, RULE, QUERY, RUNNER ->
-          checked();
+      case COMMAND_LINE, SYNC, MOUNT, CONSOLE, UPLOAD_LINK, IMPORT, RULE, RUNNER -> checked();
+      case QUERY -> checked("ColumnarCopiesTest#readingACopyNeedsPermissionAndIsAudited");
       case S3, HTTP_API, SHARE_LINK -> checked("FileAuditTest#readsAndRefusalsAreFoundAtEveryDoor");
       case COMMAND ->
           checked(
@@ -103,8 +103,11 @@ final class ContractTable {
           checked("UnfinishedUploadsTest#anAdministratorFreesTheSpaceOfIdleUploadsOfBothKinds");
       case CONSOLE ->
           checked("UnpublishedOutputTest#theConsoleShowsAndDiscardsWhatAFailedCommandKeeps");
-      case COMMAND, RULE, QUERY, ANALYSIS ->
-          checked("UnpublishedOutputTest#aRefusedCommandKeepsNothing");
+      case QUERY ->
+          checked(
+              "UnpublishedOutputTest#aRefusedCommandKeepsNothing",
+              "ColumnarCopiesTest#aCopyCountsTowardsNoQuotaAndStaysOutOfBackups");
+      case COMMAND, RULE, ANALYSIS -> checked("UnpublishedOutputTest#aRefusedCommandKeepsNothing");
       case STEP ->
           checked(
               "UnpublishedOutputTest#aRefusedStepsOutputIsShownUntilItsOwnerCancelsIt",
@@ -147,11 +150,11 @@ final class ContractTable {
           IMPORT,
           COMMAND,
           RULE,
-          QUERY,
           ANALYSIS,
           STEP,
           RUNNER ->
           checked();
+      case QUERY -> checked("ColumnarCopiesTest#readingACopyNeedsPermissionAndIsAudited");
     };
   }
 
@@ -200,10 +203,13 @@ final class ContractTable {
           IMPORT,
           COMMAND,
           RULE,
-          QUERY,
           ANALYSIS,
           RUNNER ->
           checked();
+      case QUERY ->
+          checked(
+              "ColumnarCopiesTest#anErasureRemovesTheCopy",
+              "ColumnarCopiesTest#aCopyLastsAsLongAsItsOriginal");
       case STEP -> checked("StepAuditTest#eraseOffersTheLogOfAStepThatNeverCommitted");
     };
   }

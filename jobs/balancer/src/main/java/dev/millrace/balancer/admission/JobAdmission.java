@@ -142,6 +142,21 @@ public final class JobAdmission {
           owner);
     }
 
+    /// Returns a copy with another output, which may be in a system bucket.
+    public ValidatedRequest withOutput(ObjectRef output) {
+      return new ValidatedRequest(
+          program,
+          call,
+          digest,
+          unenforcedLimits,
+          inputs,
+          versionCache,
+          output.bucket(),
+          output.key(),
+          options,
+          owner);
+    }
+
     public List<ObjectRef> inputRefs() {
       return inputs.refs();
     }

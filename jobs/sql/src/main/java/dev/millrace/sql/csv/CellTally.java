@@ -1,5 +1,9 @@
 package dev.millrace.sql.csv;
 
+import com.fasterxml.jackson.annotation.JsonAutoDetect;
+import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.millrace.base.Text;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
@@ -15,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Counts the numbers, dates, times, booleans and texts in one file's column, and keeps examples
 /// with which [MixedColumn] and [CsvChecks] explain their doubts. Not thread-safe.
+@JsonAutoDetect(fieldVisibility = Visibility.ANY) // A `ColumnarCopy` stores the fields.
 final class CellTally {
   static final int MAX_VALUE_CHARS = 80;
   private static final int MAX_EXAMPLES = 24;
@@ -32,7 +37,7 @@ final class CellTally {
   private final Quantities quantities = new Quantities();
 
   /// The first cell with each combination of currency and suffix, up to `MAX_UNITS`.
-  private final Map<List<String>, Converted> units = new LinkedHashMap<>(0);
+  private final Map<String, Converted> units = new LinkedHashMap<>(0);
 
   private boolean hasCommas;
   private boolean hasPadding;
@@ -48,7 +53,8 @@ final class CellTally {
   private MixedColumn.@Nullable Cell firstWithOffset;
   private boolean hasFractionalOffsets;
 
-  CellTally(String file) {
+  @JsonCreator
+  CellTally(@JsonProperty("file") String file) {
     this.file = file;
   }
 
@@ -118,7 +124,7 @@ final class CellTally {
     // Zero is the same in all units, and is often written without one.
     if (units.size() < MAX_UNITS && amount.number().chars().anyMatch(c -> c > '0' && c <= '9')) {
       units.computeIfAbsent(
-          List.of(amount.currency(), amount.unitKey()),
+          amount.currency() + "\n" + amount.unitKey(),
           _ -> new Converted(amount, cell(line, value)));
     }
   }

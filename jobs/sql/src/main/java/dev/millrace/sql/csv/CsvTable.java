@@ -1,7 +1,9 @@
 package dev.millrace.sql.csv;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.joining;
+import static java.util.stream.Collectors.toList;
 import static java.util.stream.Collectors.toSet;
 
 import com.github.luben.zstd.ZstdOutputStreamNoFinalizer;
@@ -29,7 +31,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.StringJoiner;
 import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -44,6 +45,8 @@ import java.util.stream.Stream;
 ///   rows. DuckDB then reads it itself, in a *direct scan* (see [DirectScan]).
 /// - Every other file is surveyed in full. It is then read again, and its rows are written to a
 ///   scratch file in one standard form.
+///
+/// A [ColumnarCopy] of a file can stand in for its scan, and for a survey of all its rows.
 ///
 /// If the data is ambiguous, the query fails with a question, which the user resolves with
 /// `--answer`. An ambiguous column stops only the queries that use it.
@@ -64,16 +67,21 @@ public final class CsvTable {
 
   private final Engine engine;
   private final Answers answers;
+  private final Map<String, ColumnarCopy> copies;
   private final List<FileSurvey> files = new ArrayList<>();
   private final Map<String, TableColumn> columns = new LinkedHashMap<>();
   private int surveyedColumns;
 
-  /// The name of the scratch file, which also tells this table from the query's other tables.
+  /// The path prefix of the scratch files, which also tells this table from the query's others.
   private String scratchName = "";
 
-  public CsvTable(Engine engine, Answers answers) {
+  private boolean readsCopies;
+
+  /// @param copies the columnar copies that may be used, by the names of their originals
+  public CsvTable(Engine engine, Answers answers, Map<String, ColumnarCopy> copies) {
     this.engine = engine;
     this.answers = answers;
+    this.copies = copies;
   }
 
   /// Whether a file is large enough that the engine may open it directly.
@@ -115,9 +123,13 @@ public final class CsvTable {
     engine.ping();
     var file =
         new CsvFile(isLarge(source) ? source : new CachedSource(source), answers, engine::ping);
-    FileSurvey survey =
-        FileSurvey.of(
-            file, sampling && isLarge(source) ? SAMPLE_ROWS : Long.MAX_VALUE, engine::ping);
+    boolean sampled = sampling && isLarge(source);
+    Optional<FileSurvey> saved =
+        sampled ? Optional.empty() : copyOf(file).flatMap(copy -> copy.fullSurvey(file));
+    if (saved.isPresent()) {
+      return saved.get();
+    }
+    FileSurvey survey = FileSurvey.of(file, sampled ? SAMPLE_ROWS : Long.MAX_VALUE, engine::ping);
     if (survey.scannedAllRows()) {
       return survey;
     }
@@ -127,6 +139,10 @@ public final class CsvTable {
     // DuckDB would treat a truncated zstd file as complete, so verify such a file here.
     Compression.requireComplete(source, engine);
     return survey;
+  }
+
+  private Optional<ColumnarCopy> copyOf(CsvFile file) {
+    return Optional.ofNullable(copies.get(file.name()));
   }
 
   /// Resolves ambiguous decimal marks across files, so that a number such as `1.250` means the same
@@ -169,16 +185,96 @@ public final class CsvTable {
     }
   }
 
-  /// Returns a query for all rows of the table. It first converts the files that were surveyed in
-  /// full (`scannedAllRows`) into one scratch file. DuckDB scans the other files directly. Call
-  /// this once, after adding the last file.
+  /// Returns a query for all rows of the table. Call this once, after adding the last file.
   ///
+  /// @param scratch a path prefix for the table's scratch files
   /// @param pathColumn the name of an extra column that holds the [StoredName#enginePath] of each
   ///   row's file
   /// @param choice what to do if the files disagree on a column's type
-  public String select(String scratchFile, Optional<String> pathColumn, TypeConflict.Choice choice)
+  public String select(String scratch, Optional<String> pathColumn, TypeConflict.Choice choice)
       throws IOException {
-    scratchName = scratchFile;
+    String cells = cells(scratch, pathColumn.isPresent(), choice);
+    List<TableColumn> all = tableColumns();
+    String items =
+        IntStream.range(0, all.size())
+            .mapToObj(i -> selectItem("#" + (i + 1), all.get(i)))
+            .collect(joining(", "));
+    String path =
+        pathColumn
+            .map(name -> ", #" + (all.size() + 1) + " AS " + SqlQuotes.identifier(name))
+            .orElse("");
+    return "SELECT " + items + path + " FROM (" + cells + ")";
+  }
+
+  /// Decides the table's columns, and returns a query for their cells and then each row's path. The
+  /// files that were surveyed in full come first, and are converted. DuckDB scans the others
+  /// directly.
+  String cells(String scratch, boolean withPath, TypeConflict.Choice choice) throws IOException {
+    scratchName = scratch;
+    mergeColumns(choice);
+    List<String> scans = new ArrayList<>();
+    addScans(
+        files.stream().filter(FileSurvey::scannedAllRows).toList(),
+        some -> convertedScan(some, scratch + "-" + scans.size() + ".csv.zst", withPath),
+        scans);
+    // A form is a direct scan's SQL without the file names. Files with equal forms share one scan.
+    List<TableColumn> all = tableColumns();
+    Map<DirectScan.Form, List<FileSurvey>> byForm =
+        files.stream()
+            .filter(survey -> !survey.scannedAllRows())
+            .collect(
+                groupingBy(it -> DirectScan.form(it, all, scratch), LinkedHashMap::new, toList()));
+    for (Map.Entry<DirectScan.Form, List<FileSurvey>> group : byForm.entrySet()) {
+      addScans(
+          group.getValue(),
+          some -> group.getKey().over(some.stream().map(it -> it.file().name()).toList()),
+          scans);
+    }
+    return String.join(" UNION ALL ", scans);
+  }
+
+  /// Returns the query that reads some files themselves.
+  private interface Scanner {
+    String scan(List<FileSurvey> some) throws IOException;
+  }
+
+  /// Adds the queries for a group of files, in their order. A file with a usable copy has its own
+  /// query, and the files between two such files share one.
+  private void addScans(List<FileSurvey> group, Scanner originals, List<String> scans)
+      throws IOException {
+    int from = 0;
+    for (int i = 0; i < group.size(); i++) {
+      FileSurvey survey = group.get(i);
+      Optional<String> ofCopy =
+          copyOf(survey.file()).flatMap(copy -> copy.scan(survey, tableColumns(), scratchName));
+      if (ofCopy.isPresent()) {
+        if (from < i) {
+          scans.add(originals.scan(group.subList(from, i)));
+        }
+        scans.add(ofCopy.get());
+        readsCopies = true;
+        from = i + 1;
+      }
+    }
+    if (from < group.size()) {
+      scans.add(originals.scan(group.subList(from, group.size())));
+    }
+  }
+
+  /// Whether the query from [#select] reads any columnar copy.
+  public boolean readsCopies() {
+    return readsCopies;
+  }
+
+  List<FileSurvey> surveys() {
+    return files;
+  }
+
+  List<TableColumn> tableColumns() {
+    return List.copyOf(columns.values());
+  }
+
+  private void mergeColumns(TypeConflict.Choice choice) throws IOException {
     resolveDecimalMarks();
     // Merge the files' columns by name. Each starts as a column of 1 file whose type isn't mixed.
     // `formats` is keyed by column and then by file.
@@ -201,47 +297,24 @@ public final class CsvTable {
     columns.replaceAll(
         (key, column) -> column.withConflictChoice(formats.getOrDefault(key, Map.of()), choice));
     evidence().forEach(it -> columns.put(CsvHeader.key(it.column().name()), it.withUnitsChecked()));
-    List<TableColumn> all = List.copyOf(columns.values());
-    // The table is a union of the scratch file and the direct scans. Each has the table's columns
-    // in the same order, and then the file's path, so the outer SELECT can use positions like `#1`.
-    var union = new StringJoiner(" UNION ALL ");
-    if (files.stream().anyMatch(FileSurvey::scannedAllRows)) {
-      engine.write(scratchFile, out -> convert(all, pathColumn.isPresent(), out));
-      boolean longRows =
-          files.stream().anyMatch(it -> it.file().longestRowChars() > LONG_ROW_CHARS);
-      String types =
-          DirectScan.columnsArgument(
-              Stream.concat(
-                      all.stream().map(TableColumn::transferType), Stream.of(CellType.VARCHAR))
-                  .toList());
-      union.add(
-          "FROM read_csv('%s', %s, header = true, delim = ',', columns = %s%s)"
-              .formatted(
-                  scratchFile,
-                  DirectScan.STRICT,
-                  types,
-                  longRows
-                      ? ", max_line_size = 16777216, buffer_size = 33554432, parallel = false"
-                      : ""));
-    }
-    // A form is a direct scan's SQL without the file names. Files with equal forms share one scan.
-    Map<DirectScan.Form, List<String>> scans = new LinkedHashMap<>();
-    files.stream()
-        .filter(survey -> !survey.scannedAllRows())
-        .forEach(survey ->
-            scans
-                .computeIfAbsent(DirectScan.form(survey, all, scratchFile), _ -> new ArrayList<>())
-                .add(survey.file().name()));
-    scans.forEach((form, names) -> union.add(form.over(names)));
-    String cells =
-        IntStream.range(0, all.size())
-            .mapToObj(i -> selectItem("#" + (i + 1), all.get(i)))
-            .collect(joining(", "));
-    String path =
-        pathColumn
-            .map(name -> ", #" + (all.size() + 1) + " AS " + SqlQuotes.identifier(name))
-            .orElse("");
-    return "SELECT " + cells + path + " FROM (" + union + ")";
+  }
+
+  /// Converts files into a scratch file, and returns the query that reads it.
+  private String convertedScan(List<FileSurvey> some, String scratchFile, boolean withPath)
+      throws IOException {
+    List<TableColumn> all = tableColumns();
+    engine.write(scratchFile, out -> convert(some, all, withPath, out));
+    boolean longRows = some.stream().anyMatch(it -> it.file().longestRowChars() > LONG_ROW_CHARS);
+    String types =
+        DirectScan.columnsArgument(
+            Stream.concat(all.stream().map(TableColumn::transferType), Stream.of(CellType.VARCHAR))
+                .toList());
+    return "FROM read_csv('%s', %s, header = true, delim = ',', columns = %s%s)"
+        .formatted(
+            scratchFile,
+            DirectScan.STRICT,
+            types,
+            longRows ? ", max_line_size = 16777216, buffer_size = 33554432, parallel = false" : "");
   }
 
   /// The lower-case names of the ambiguous columns, which raise a question when a query reads them.
@@ -334,10 +407,10 @@ public final class CsvTable {
         + SqlQuotes.identifier(column.name());
   }
 
-  /// Writes the scratch file: the rows of all fully surveyed files, as CSV that is compressed with
-  /// zstd at level 1. An extra last column holds each row's file path, or is empty without
-  /// `withPath`.
-  private void convert(List<TableColumn> all, boolean withPath, OutputStream out)
+  /// Writes a scratch file: the rows of fully surveyed files, as CSV that is compressed with zstd
+  /// at level 1. An extra last column holds each row's file path, or is empty without `withPath`.
+  private static void convert(
+      List<FileSurvey> some, List<TableColumn> all, boolean withPath, OutputStream out)
       throws IOException {
     try (CsvWriter writer =
         CsvWriter.builder()
@@ -345,15 +418,14 @@ public final class CsvTable {
             .build(new ZstdOutputStreamNoFinalizer(out, 1), UTF_8)) {
       // The header is only a placeholder: `select` gives DuckDB the column names and types.
       writer.writeRecord(Collections.nCopies(all.size() + 1, "name"));
-      for (FileSurvey survey : files) {
-        if (survey.scannedAllRows()) {
-          convert(survey, all, withPath, writer);
-        }
+      for (FileSurvey survey : some) {
+        convert(survey, all, withPath, writer);
       }
     }
   }
 
-  private void convert(FileSurvey survey, List<TableColumn> all, boolean withPath, CsvWriter writer)
+  private static void convert(
+      FileSurvey survey, List<TableColumn> all, boolean withPath, CsvWriter writer)
       throws IOException {
     CsvFile file = survey.file();
     int[] positions = survey.positions(all);
@@ -385,6 +457,12 @@ public final class CsvTable {
         () -> {});
   }
 
+  /// Whether a failure was caused by a later row that doesn't fit the types of the first rows.
+  public static boolean isRowMismatch(Engine.Failure failure) {
+    // NOLINT: DuckDB reports errors only as text, and its process has no locale
+    return String.valueOf(failure.getMessage()).contains(DirectScan.ROW_MISMATCH_ERROR);
+  }
+
   /// Whether surveying all rows, instead of a sample, might avoid this failure or produce a better
   /// error message. That is the case if a file was only sampled, and the error is either about
   /// reading a file, or about text (`VARCHAR`) while some column's type is still unknown.
@@ -394,7 +472,7 @@ public final class CsvTable {
     boolean untyped =
         columns.values().stream().anyMatch(column -> column.type() == CellType.UNKNOWN);
     return !files.stream().allMatch(FileSurvey::scannedAllRows)
-        && (message.contains(DirectScan.ROW_MISMATCH_ERROR)
+        && (isRowMismatch(failure)
             || message.contains("CSV")
             || message.contains("unicode")
             || message.contains("GZIP")

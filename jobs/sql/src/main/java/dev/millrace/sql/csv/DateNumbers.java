@@ -1,5 +1,7 @@
 package dev.millrace.sql.csv;
 
+import com.fasterxml.jackson.annotation.JsonAutoDetect;
+import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
 import dev.millrace.sql.Answers;
 import dev.millrace.sql.Answers.Question;
 import java.time.LocalDate;
@@ -13,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// Recognizes a spreadsheet's date numbers, which count days since 30 December 1899: 45366.5 is
 /// noon on 15 March 2024. A cell holds one if it has lost its date format. An instance tracks
 /// whether all numbers in one column are in the range of such dates. Not thread-safe.
+@JsonAutoDetect(fieldVisibility = Visibility.ANY) // A `ColumnarCopy` stores the fields.
 final class DateNumbers {
   private static final LocalDateTime DAY_ZERO = LocalDate.of(1899, 12, 30).atStartOfDay();
 

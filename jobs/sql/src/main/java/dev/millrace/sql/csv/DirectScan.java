@@ -113,6 +113,11 @@ final class DirectScan {
     return table + ":" + column;
   }
 
+  /// Whether a scan compares the cells of this type with their [#patternVariable].
+  static boolean checksPattern(CellType type) {
+    return type == CellType.DOUBLE || type == CellType.TIMESTAMPTZ;
+  }
+
   /// Returns the `columns` argument of `read_csv` for these types, with the columns named `c0`,
   /// `c1` and so on.
   static String columnsArgument(List<CellType> types) {

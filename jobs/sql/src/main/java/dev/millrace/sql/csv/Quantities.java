@@ -1,5 +1,7 @@
 package dev.millrace.sql.csv;
 
+import com.fasterxml.jackson.annotation.JsonAutoDetect;
+import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -8,6 +10,7 @@ import java.util.regex.Pattern;
 /// Decides whether a person would sort a text column by size. It counts the cells that are
 /// quantities, such as `$5`, `<30` or `120/80`, and tells them from telephone numbers and from
 /// names that begin with a number. Not thread-safe.
+@JsonAutoDetect(fieldVisibility = Visibility.ANY) // A `ColumnarCopy` stores the fields.
 final class Quantities {
   private static final int MAX_CHARS = 40;
 

@@ -26,6 +26,7 @@ final class QueryRun {
   private final Query query;
   private final QueryText text;
   private final QueryInputs inputs;
+  private final QueryCopies copies;
   private final Engine engine;
   private final List<String> notes = new ArrayList<>();
   private TableViews views;
@@ -36,15 +37,23 @@ final class QueryRun {
   /// Whether the types of large CSV files may be inferred from their first rows.
   private boolean sampling = true;
 
+  private boolean usesCopies = true;
+
   /// Whether `*` leaves out the added column `filename`, as it does in DuckDB.
   private boolean hidesFilename = true;
 
-  QueryRun(Query query, QueryText text, QueryInputs inputs, Engine engine) {
+  QueryRun(Query query, QueryText text, QueryInputs inputs, QueryCopies copies, Engine engine) {
+    this.copies = copies;
     this.query = query;
     this.text = text;
     this.inputs = inputs;
     this.engine = engine;
-    this.views = new TableViews(engine, query.answers(), sampling, notes::add);
+    this.views = newViews();
+  }
+
+  private TableViews newViews() {
+    return new TableViews(
+        engine, query.answers(), sampling, usesCopies ? copies.byLabel() : Map.of(), notes::add);
   }
 
   /// Runs the query, writes its result, and returns notes about how the files were read.
@@ -69,23 +78,27 @@ final class QueryRun {
     } catch (UncheckedIOException e) {
       throw new IOException(e);
     }
+    copies.beforeOutput();
     result.copyTo(output);
     return notes;
   }
 
-  /// Attempts the query once. Returns false if it failed but should be retried, either with
-  /// `filename` visible or without sampling. Hiding `filename` breaks a query such as `SELECT
-  /// filename FROM (SELECT * FROM …)`, and sampling fails if a later row doesn't fit the types of
-  /// the first rows.
+  /// Attempts the query once. Returns false if it failed but should be retried: with `filename`
+  /// visible, without columnar copies, or without sampling. Hiding `filename` breaks a query such
+  /// as `SELECT filename FROM (SELECT * FROM …)`, and sampling fails if a later row doesn't fit the
+  /// types of the first rows.
   private boolean tryCompute(ResultFile result) throws IOException {
     try {
       compute(result);
       return true;
     } catch (Engine.Failure e) {
+      copies.requireIntact();
       if (hidesFilename
           && !views.viewsWithFilename().isEmpty()
           && EngineErrors.isMissingFilenameColumn(e)) {
         hidesFilename = false;
+      } else if (views.mayNeedOriginals(e)) {
+        usesCopies = false;
       } else if (sampling && views.mayNeedFullScan(e)) {
         sampling = false;
       } else {
@@ -98,7 +111,7 @@ final class QueryRun {
   private void compute(ResultFile result) throws IOException {
     notes.clear();
     currentStatement = "";
-    views = new TableViews(engine, query.answers(), sampling, notes::add);
+    views = newViews();
     if (text.readsRawCsv()) {
       notes.add(
           "read_csv with options or a list uses DuckDB's own reader, which guesses types from the first rows: use just the file name to have Millrace check every row");

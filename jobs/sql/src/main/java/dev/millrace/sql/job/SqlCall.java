@@ -10,25 +10,34 @@ import dev.millrace.model.TaskLimits;
 import dev.millrace.program.Call;
 import dev.millrace.program.PieceInput;
 import dev.millrace.program.RunNotes;
+import dev.millrace.program.Segment;
+import dev.millrace.program.StoredFile;
 import dev.millrace.program.Subprocess;
 import dev.millrace.program.TaskContext;
 import dev.millrace.sql.OwnResults;
 import dev.millrace.sql.Query;
 import dev.millrace.sql.QueryText;
+import dev.millrace.sql.csv.ColumnarCopy;
 import dev.millrace.sql.engine.Engine;
 import dev.millrace.sql.engine.EngineProcess;
+import dev.millrace.tables.Source;
+import dev.millrace.tables.TableFile;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /// Runs a SQL query as a single task that reads all of the job's inputs, using DuckDB in the
 /// sandbox. With `--each`, it is called separately for each input.
 ///
+/// @param writesCopy whether the result is a [ColumnarCopy] of the input instead
 /// @param runner starts the sandboxed process. It is empty until a worker provides it
-record SqlCall(Query query, QueryText text, Optional<Subprocess.Runner> runner) implements Call {
+record SqlCall(Query query, QueryText text, boolean writesCopy, Optional<Subprocess.Runner> runner)
+    implements Call {
   private static final int MAX_INPUTS = 10_000;
 
   /// The total input size up to which a single thread and in-memory scratch space are fastest.
@@ -37,6 +46,26 @@ record SqlCall(Query query, QueryText text, Optional<Subprocess.Runner> runner) 
   /// The amount of allowed memory per DuckDB thread, which determines the number of threads.
   private static final long THREAD_BYTES = 256 * ByteUnits.MIB;
 
+  /// The size from which plain text gains from a columnar copy. Workbooks and compressed files are
+  /// so much slower to read that any large one does.
+  private static final long COPIED_TEXT_BYTES = 8 * ByteUnits.MIB;
+
+  private static final Pattern PACKED_NAME = Pattern.compile("(?is).*\\.(?:xlsx|gz|zst|bz2)");
+
+  /// A sample depends on how the rows are divided into batches, which differs in a copy.
+  private static final Pattern SAMPLING = Pattern.compile("(?is).*(?:using\\W+|table)sample.*");
+
+  @Override
+  public boolean wantsColumnarCopy(String label, long sizeBytes) {
+    return sizeBytes > ByteUnits.MIB
+        && (sizeBytes > COPIED_TEXT_BYTES || PACKED_NAME.matcher(label).matches())
+        && TableFile.isTable(label)
+        && !writesCopy
+        && !text.explains()
+        && !SAMPLING.matcher(query.sql()).matches()
+        && text.tables().stream().anyMatch(name -> name.selects(label));
+  }
+
   @Override
   public boolean readsInputsTogether() {
     return true;
@@ -44,7 +73,7 @@ record SqlCall(Query query, QueryText text, Optional<Subprocess.Runner> runner) 
 
   @Override
   public int maxInputs() {
-    return MAX_INPUTS;
+    return writesCopy ? 1 : MAX_INPUTS;
   }
 
   @Override
@@ -64,7 +93,7 @@ record SqlCall(Query query, QueryText text, Optional<Subprocess.Runner> runner) 
 
   @Override
   public Call with(Subprocess.Runner other) {
-    return new SqlCall(query, text, Optional.of(other));
+    return new SqlCall(query, text, writesCopy, Optional.of(other));
   }
 
   @Override
@@ -73,17 +102,49 @@ record SqlCall(Query query, QueryText text, Optional<Subprocess.Runner> runner) 
         input.segments().size() == context.inputCount(),
         "a query with a part of its %d inputs",
         context.inputCount());
+    var copies = new QueryCopies();
+    for (Segment segment : input.segments()) {
+      if (wantsColumnarCopy(segment.label(), segment.lengthBytes())) {
+        input
+            .columnarCopy(segment)
+            .ifPresent(copy -> copies.add(segment.label(), copy, query.answers()));
+      }
+    }
+    try {
+      runEngine(input, copies, output, context);
+    } catch (MillraceException e) {
+      if (!copies.areToBlame()) {
+        throw e;
+      }
+      runEngine(input, new QueryCopies(), output, context);
+    }
+    return Bytes.EMPTY;
+  }
+
+  private void runEngine(
+      PieceInput input, QueryCopies copies, OutputStream output, TaskContext context)
+      throws IOException {
     Subprocess.Runner sandbox = runner.orElseThrow();
     var inputs = new QueryInputs(input, context::check);
+    Map<String, StoredFile> files = new HashMap<>(inputs.filesForEngine(text));
+    files.putAll(copies.filesForEngine());
     // A `limitFactor` above 1 marks a retry after the query hit a limit, so it isn't small.
-    boolean small = input.sizeBytes() <= SMALL_BYTES && context.limitFactor() == 1;
+    boolean small = input.sizeBytes() <= SMALL_BYTES && context.limitFactor() == 1 && !writesCopy;
     List<String> notes = new ArrayList<>();
     try {
       sandbox.run(
-          EngineProcess.of(inputs.filesForEngine(text), limits(sandbox.limits(context), small)),
-          (stdin, stdout) ->
-              notes.addAll(
-                  new QueryRun(query, text, inputs, new Engine(stdin, stdout)).writeTo(output)),
+          EngineProcess.of(files, limits(sandbox.limits(context), small)),
+          (stdin, stdout) -> {
+            var engine = new Engine(stdin, stdout);
+            if (writesCopy) {
+              engine.confine();
+              for (Source file : inputs.all()) {
+                ColumnarCopy.write(file, query.answers(), engine, output);
+              }
+            } else {
+              notes.addAll(new QueryRun(query, text, inputs, copies, engine).writeTo(output));
+            }
+          },
           context);
     } catch (MillraceException e) {
       throw e.code() == ErrorCode.LIMIT_HIT
@@ -91,7 +152,6 @@ record SqlCall(Query query, QueryText text, Optional<Subprocess.Runner> runner) 
           : e;
     }
     RunNotes.report(notes, context);
-    return Bytes.EMPTY;
   }
 
   /// Returns the limits for the DuckDB process. It gets one core for each thread, unless the query

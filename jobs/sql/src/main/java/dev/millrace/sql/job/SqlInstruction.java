@@ -1,5 +1,6 @@
 package dev.millrace.sql.job;
 
+import dev.millrace.model.ColumnarCopies;
 import dev.millrace.model.InputQuery;
 import dev.millrace.model.InstructionInfo;
 import dev.millrace.model.Program;
@@ -43,7 +44,10 @@ public final class SqlInstruction implements Instruction {
               Query.SPREADSHEET,
               "Add ' before any text that a spreadsheet would treat as a formula"),
           Option.flag(InputQuery.SUMMARY, "In a rule, maintain a single result covering all files"),
-          Option.flag(Query.FIXED_CORES, "Use only the cores that the job has reserved"));
+          Option.flag(Query.FIXED_CORES, "Use only the cores that the job has reserved"),
+          Option.flag(
+              ColumnarCopies.FLAG,
+              "Write the copy of the input that Millrace keeps for later queries"));
 
   @Override
   public InstructionInfo info() {
@@ -66,6 +70,6 @@ public final class SqlInstruction implements Instruction {
             new Answers(options.texts("answer")),
             Stream.of(Query.FIXED_CORES, Query.SPREADSHEET).filter(options::has).toList(),
             options.texts("parameter").stream().map(Parameter::parse).toList());
-    return new SqlCall(query, query.text(), Optional.empty());
+    return new SqlCall(query, query.text(), options.has(ColumnarCopies.FLAG), Optional.empty());
   }
 }

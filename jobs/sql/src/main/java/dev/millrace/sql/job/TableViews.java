@@ -17,6 +17,7 @@ import dev.millrace.sql.SqlQuotes;
 import dev.millrace.sql.StoredName;
 import dev.millrace.sql.TypeConflict;
 import dev.millrace.sql.csv.AnsweredFile;
+import dev.millrace.sql.csv.ColumnarCopy;
 import dev.millrace.sql.csv.ConvertedColumn;
 import dev.millrace.sql.csv.CsvTable;
 import dev.millrace.sql.csv.TextColumn;
@@ -26,6 +27,7 @@ import dev.millrace.tables.UnreadableTableException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -51,6 +53,7 @@ final class TableViews {
   private final Engine engine;
   private final Answers answers;
   private final boolean sampling;
+  private final Map<String, ColumnarCopy> copies;
   private final Consumer<String> notes;
   private final List<CsvTable> csvTables = new ArrayList<>();
   private final MixedColumnErrors mixedColumns;
@@ -65,8 +68,15 @@ final class TableViews {
 
   /// @param answers the user's `--answer` options, which say how to read ambiguous files
   /// @param sampling whether the types of large CSV files may be inferred from their first rows
+  /// @param copies the columnar copies that may be used, by the names of their originals
   /// @param notes receives notes for the user about how the files were read
-  TableViews(Engine engine, Answers answers, boolean sampling, Consumer<String> notes) {
+  TableViews(
+      Engine engine,
+      Answers answers,
+      boolean sampling,
+      Map<String, ColumnarCopy> copies,
+      Consumer<String> notes) {
+    this.copies = copies;
     this.engine = engine;
     this.answers = answers;
     this.sampling = sampling;
@@ -279,6 +289,11 @@ final class TableViews {
     return csvTables.stream().anyMatch(table -> table.mayNeedFullScan(failure));
   }
 
+  /// Whether a columnar copy may have caused a failure, or changed its message.
+  boolean mayNeedOriginals(Engine.Failure failure) {
+    return csvTables.stream().anyMatch(CsvTable::readsCopies) && !CsvTable.isRowMismatch(failure);
+  }
+
   /// Translates the failure of a statement over these views. Call it before the transaction ends.
   ///
   /// @param sql the query as the user wrote it
@@ -321,7 +336,9 @@ final class TableViews {
     Map<FileFormat, List<Source>> byFormat = files.stream().collect(groupingBy(FileFormat::of));
     // First add each file to the reader for its format, and collect its column names by file name.
     Map<String, Collection<String>> columns = new LinkedHashMap<>();
-    var csv = new CsvTable(engine, answers);
+    Map<String, ColumnarCopy> usable = new HashMap<>(copies);
+    usable.values().removeIf(copy -> files.size() > 1 && copy.needsToBeAlone());
+    var csv = new CsvTable(engine, answers, usable);
     csvTables.add(csv);
     // A path prefix for this table's temporary files. The number makes it unique.
     String scratch = Engine.SCRATCH + csvTables.size();
@@ -346,7 +363,7 @@ final class TableViews {
     // Then build the queries for each format, and combine them.
     List<TablePart> parts = new ArrayList<>();
     if (byFormat.containsKey(FileFormat.CSV)) {
-      String select = csv.select(scratch + ".csv.zst", path, types);
+      String select = csv.select(scratch, path, types);
       parts.add(
           new TablePart(
               byFormat.get(FileFormat.CSV).getFirst().name(), select, csv.ambiguousColumns()));

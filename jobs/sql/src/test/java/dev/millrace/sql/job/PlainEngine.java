@@ -8,6 +8,7 @@ import dev.millrace.sql.Answers;
 import dev.millrace.sql.QueryText;
 import dev.millrace.sql.SqlQuotes;
 import dev.millrace.sql.StoredName;
+import dev.millrace.sql.csv.ColumnarCopy;
 import dev.millrace.sql.engine.Engine;
 import dev.millrace.sql.engine.EngineMain;
 import dev.millrace.tables.Source;
@@ -16,6 +17,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -32,6 +34,9 @@ final class PlainEngine implements AutoCloseable {
   private final Map<String, Source> files = new TreeMap<>();
   private final List<String> notes = new ArrayList<>();
 
+  private final Map<String, ColumnarCopy> copies = new TreeMap<>();
+
+  private int copyCount;
   private int fullScanCount;
 
   PlainEngine(Path folder) throws IOException {
@@ -118,13 +123,37 @@ final class PlainEngine implements AutoCloseable {
 
   /// The rows of a query as CSV, separated by `|`.
   String rows(String query, String... answers) throws IOException {
-    return rows(query, /* sampling= */ true, answers);
+    return rows(query, /* sampling= */ true, copies, answers);
   }
 
-  private String rows(String query, boolean sampling, String... answers) throws IOException {
+  /// Writes the columnar copy of a file, which later queries use until [#dropCopies].
+  void addCopy(String key, String... answers) throws IOException {
+    var bytes = new ByteArrayOutputStream();
+    var typed = new Answers(List.of(answers));
+    ColumnarCopy.write(files.get(BUCKET + key), typed, engine, bytes);
+    byte[] stored = bytes.toByteArray();
+    String name = ".columns/" + ++copyCount;
+    var copy = ColumnarCopy.open(Source.of(BUCKET + key, stored), typed, "mr://" + name);
+    if (copy.isPresent()) {
+      Files.createDirectories(inputs.resolve(name).getParent());
+      Files.write(
+          inputs.resolve(name),
+          Arrays.copyOfRange(stored, (int) copy.get().parquetOffset(), stored.length));
+      copies.put(BUCKET + key, copy.get());
+    }
+  }
+
+  void dropCopies() {
+    copies.clear();
+  }
+
+  private String rows(
+      String query, boolean sampling, Map<String, ColumnarCopy> usable, String... answers)
+      throws IOException {
     notes.clear();
     var text = new QueryText(query.replace("~", BUCKET));
-    var views = new TableViews(engine, new Answers(List.of(answers)), sampling, notes::add);
+    var views = new TableViews(engine, new Answers(List.of(answers)), sampling, usable, notes::add);
+    boolean needsOriginals = false;
     engine.execute("BEGIN");
     String statement = "";
     try {
@@ -146,7 +175,8 @@ final class PlainEngine implements AutoCloseable {
           .lines()
           .collect(joining("|"));
     } catch (Engine.Failure e) {
-      if (!views.mayNeedFullScan(e)) {
+      needsOriginals = views.mayNeedOriginals(e);
+      if (!needsOriginals && !views.mayNeedFullScan(e)) {
         throw views.explain(e, statement, query.replace("~", BUCKET));
       }
     } finally {
@@ -156,13 +186,21 @@ final class PlainEngine implements AutoCloseable {
         engine.execute("RESET VARIABLE " + SqlQuotes.identifier(variable.getKey()));
       }
     }
+    if (needsOriginals) {
+      return rows(query, sampling, Map.of(), answers);
+    }
     fullScanCount++;
-    return rows(query, /* sampling= */ false, answers);
+    return rows(query, /* sampling= */ false, usable, answers);
   }
 
   /// How many queries had to be repeated after a survey of all rows.
   int fullScanCount() {
     return fullScanCount;
+  }
+
+  /// The notes of the last query, beginning with the list of types.
+  List<String> typesAndNotes() {
+    return List.copyOf(notes);
   }
 
   /// Of the last query, without the list of types.

@@ -56,7 +56,7 @@ public interface TaskData {
   Stored input(InputPart part);
 
   /// Looks up an additional file of the job: one that was shipped with the program, listed in
-  /// `--with`, or mounted into a workflow step.
+  /// `--with` or mounted into a workflow step, or the columnar copy of a query's input.
   StoredVersion additionalFile(ObjectRef file);
 
   /// Lists the files mounted into a workflow step, as they were when the step was accepted. The

@@ -16,6 +16,7 @@ import dev.millrace.base.Limits;
 import dev.millrace.base.Waits;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.ChunkId;
+import dev.millrace.model.ColumnarCopies;
 import dev.millrace.model.Content;
 import dev.millrace.model.Extent;
 import dev.millrace.model.Job;
@@ -27,6 +28,7 @@ import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.Program;
 import dev.millrace.model.ProgramSettings;
+import dev.millrace.model.Sha256;
 import dev.millrace.model.Stored;
 import dev.millrace.model.StoredVersion;
 import dev.millrace.model.TaskId;
@@ -171,6 +173,20 @@ final class JobKeysTest {
     assertFails(ACCESS_DENIED, () -> data.input(named(1, secret)));
     assertFails(ACCESS_DENIED, () -> ask(worker, KeyCalls.INPUT, permit(), Long.MIN_VALUE));
     assertThat(data.input(named(0, secret))).isEqualTo(input.stored());
+  }
+
+  @Test
+  void aQueryReachesOnlyTheColumnarCopiesOfItsInputs() {
+    var query = new Program.Instruction(Program.SQL, List.of());
+    Function<StoredVersion, ObjectRef> copyOf =
+        it -> ColumnarCopies.of(query, Sha256.of(new byte[0]), ObjectRef.of(it), "a.csv");
+    TaskData data = cluster.data(worker, cluster.order(cluster.accept(query, input), TASK));
+
+    // The leader looks for this copy, and finds that the store has none.
+    assertFails(ErrorCode.NO_SUCH_BUCKET, () -> data.additionalFile(copyOf.apply(input)));
+    assertFails(ACCESS_DENIED, () -> data.additionalFile(copyOf.apply(secret)));
+    assertFails(
+        ACCESS_DENIED, () -> cluster.data(worker, order).additionalFile(copyOf.apply(input)));
   }
 
   @Test

@@ -1,19 +1,24 @@
 package dev.millrace.catalog.state;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.millrace.base.Bytes;
 import dev.millrace.model.Bucket;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.ChunkId;
+import dev.millrace.model.ColumnarCopies;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 
 /// Exports the rows from which [RowImport] rebuilds the catalog on other machines. It exports all
 /// rows except those that can be derived from others, those that describe the current machines, the
-/// working data of jobs, and the versions that hold the catalog's own snapshots. Its methods may
-/// run concurrently if the view allows that.
+/// working data of jobs, and the versions that hold the catalog's own snapshots or
+/// [ColumnarCopies]. Its methods may run concurrently if the view allows that.
 public final class RowExport {
 
   /// The tables that can be derived from the versions and the jobs.
@@ -28,7 +33,8 @@ public final class RowExport {
 
   private final CatalogView view;
 
-  /// The number of references to each chunk from the rows of `WORKING_DATA`.
+  /// The number of references to each chunk from the rows of `WORKING_DATA`, and from columnar
+  /// copies.
   private final Map<ChunkId, Long> workingReferences = new HashMap<>();
 
   /// The id of the system bucket that holds the catalog's own snapshots. Its versions and chunks
@@ -36,6 +42,9 @@ public final class RowExport {
   private final long snapshotBucketId;
 
   private final Set<ChunkId> snapshotChunks = new HashSet<>();
+
+  /// The row keys of the versions that are columnar copies.
+  private final Set<Bytes> columnarCopies = new HashSet<>();
 
   public RowExport(CatalogView view) {
     this.view = view;
@@ -45,11 +54,20 @@ public final class RowExport {
         Keys.number(snapshotBucketId),
         row -> snapshotChunks.addAll(RecordApplier.chunks(row.version(BucketName.CATALOG))));
     for (Table table : WORKING_DATA) {
-      forEach(
-          table,
-          new byte[0],
-          row -> row.jobChunks().forEach(chunk -> workingReferences.merge(chunk, 1L, Long::sum)));
+      forEach(table, new byte[0], row -> addWorkingReferences(row.jobChunks()));
     }
+    long piecesId = new Rows(view).bucket(BucketName.PIECES).map(Bucket::id).orElse(0L);
+    forEach(
+        Table.VERSIONS,
+        Keys.object(piecesId, ColumnarCopies.PREFIX.getBytes(UTF_8)),
+        row -> {
+          columnarCopies.add(Bytes.copyOf(row.key()));
+          addWorkingReferences(RecordApplier.chunks(row.version(BucketName.PIECES)));
+        });
+  }
+
+  private void addWorkingReferences(List<ChunkId> chunks) {
+    chunks.forEach(chunk -> workingReferences.merge(chunk, 1L, Long::sum));
   }
 
   /// Exports the rows that aren't versions. The cluster registry and the leases are left out of
@@ -82,7 +100,8 @@ public final class RowExport {
         Table.VERSIONS,
         new byte[0],
         row -> {
-          if (row.bucketId() != snapshotBucketId) {
+          if (row.bucketId() != snapshotBucketId
+              && !columnarCopies.contains(Bytes.copyOf(row.key()))) {
             sink.accept(row);
           }
         });

@@ -35,6 +35,20 @@ final class ClusterSqlTest {
       done
       """;
 
+  /// Repeats a query until the engine's view of the table is that of a columnar copy.
+  private static final String UNTIL_A_COPY_IS_READ =
+      """
+      set -e
+      (echo n,ward; seq -f '%.0f,north' 1000000) | $MILLRACE put - mr://lab/large.csv >&2
+      query="select sum(n) n, (select bool_or(sql like '%read_parquet%') from duckdb_views()) as copied
+        from 'mr://lab/large.csv'"
+      for _ in $(seq 60); do
+        $MILLRACE sql --csv --fresh "$query" > result
+        if grep -q true result; then break; fi
+      done
+      cat result
+      """;
+
   @TempDir Path work;
 
   @Test
@@ -50,6 +64,8 @@ final class ClusterSqlTest {
       ask(cli);
       Cli.Result answers = cli.shell(AT_EACH_GATEWAY);
       assertThat(answers.out()).as(answers.err()).isEqualTo("n\n200000\n".repeat(3));
+      Cli.Result repeated = cli.shell(UNTIL_A_COPY_IS_READ);
+      assertThat(repeated.out()).as(repeated.err()).isEqualTo("n,copied\n500000500000,true\n");
       local.signal("TERM"); // a killed worker would leave its mount
       Await.until("the end of the cluster", local::runs, runs -> !runs);
     }

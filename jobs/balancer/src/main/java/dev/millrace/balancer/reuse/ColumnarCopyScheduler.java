@@ -1,0 +1,156 @@
+package dev.millrace.balancer.reuse;
+
+import dev.millrace.balancer.admission.JobAdmission.Admitted;
+import dev.millrace.base.ByteUnits;
+import dev.millrace.base.LruMap;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Waits;
+import dev.millrace.client.Jobs;
+import dev.millrace.client.Jobs.JobRequest;
+import dev.millrace.model.ColumnarCopies;
+import dev.millrace.model.JobId;
+import dev.millrace.model.JobOptions;
+import dev.millrace.model.JobProgress;
+import dev.millrace.model.JobSpec;
+import dev.millrace.model.JobState;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.Priority;
+import dev.millrace.model.TaskLimits;
+import dev.millrace.net.Catalog;
+import dev.millrace.net.JobSources;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Has a columnar copy ([ColumnarCopies]) written of each large table that is queried twice.
+/// Thread-safe.
+///
+/// A copy is written by a job of low priority, which starts after the second query has succeeded,
+/// so that it doesn't slow that query down. Only one such job runs at a time. It has no owner, so
+/// it uses nobody's quota, and its result serves everyone who may query the original. What this
+/// class remembers is lost in a restart, which only delays a copy by one query.
+public final class ColumnarCopyScheduler implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(ColumnarCopyScheduler.class);
+
+  private static final int REMEMBERED_TABLES = 4096;
+  private static final int MAX_WAITING_TABLES = 256;
+  private static final Duration AWAIT_PERIOD = Duration.ofMillis(500);
+
+  private static final JobOptions OPTIONS =
+      new JobOptions(
+          new TaskLimits(
+              TaskLimits.USUAL.memoryBytes(),
+              TaskLimits.USUAL.processes(),
+              TaskLimits.USUAL.milliCores(),
+              /* scratchBytes= */ 8 * ByteUnits.GIB,
+              TaskLimits.USUAL.outputBytes(),
+              TimeUnit.HOURS.toMillis(1)),
+          /* unsandboxed= */ false,
+          Priority.LOW);
+
+  private enum History {
+    QUERIED,
+    /// Writing the copy has failed or was cancelled, so it isn't tried again.
+    FAILED
+  }
+
+  private final Catalog catalog;
+  private final Jobs jobs;
+  private final BiFunction<JobRequest, ObjectRef, JobProgress> submit;
+  private final LruMap<ObjectRef, History> historyByCopy = new LruMap<>(REMEMBERED_TABLES);
+  private final ExecutorService writer =
+      new ThreadPoolExecutor(
+          0,
+          1,
+          1,
+          TimeUnit.SECONDS,
+          new ArrayBlockingQueue<>(MAX_WAITING_TABLES),
+          Thread.ofVirtual().name("millrace-columnar-copies").factory(),
+          new ThreadPoolExecutor.DiscardPolicy());
+  private volatile boolean enabled;
+
+  /// @param submit starts a job whose result gets the given name
+  public ColumnarCopyScheduler(
+      Catalog catalog, Jobs jobs, BiFunction<JobRequest, ObjectRef, JobProgress> submit) {
+    this.catalog = catalog;
+    this.jobs = jobs;
+    this.submit = submit;
+  }
+
+  public void enable() {
+    enabled = true;
+  }
+
+  /// Notes the tables that a new job reads.
+  public void onStart(JobId job, Admitted admitted) {
+    JobSpec spec = admitted.spec();
+    if (!enabled || !spec.program().isQuery() || spec.program().settings().each()) {
+      return;
+    }
+    for (int i = 0; i < spec.inputs().size(); i++) {
+      ObjectRef input = spec.inputs().get(i);
+      String label = spec.labels().get(i);
+      if (admitted.call().wantsColumnarCopy(label, admitted.layout().sizeBytes(i))) {
+        ObjectRef copy = ColumnarCopies.of(spec.program(), admitted.digest(), input, label);
+        if (historyByCopy.get(copy).isPresent()) {
+          writer.execute(() -> writeAfter(job, request(spec, input, label), copy));
+        } else {
+          historyByCopy.put(copy, History.QUERIED);
+        }
+      }
+    }
+  }
+
+  private static JobRequest request(JobSpec query, ObjectRef input, String label) {
+    return new JobRequest(
+        ColumnarCopies.writerFor(query.program()),
+        List.of(input),
+        List.of(label),
+        /* outputBucket= */ Optional.empty(),
+        /* outputKey= */ Optional.empty(),
+        OPTIONS,
+        JobRequest.Reuse.APART,
+        /* prefixes= */ List.of());
+  }
+
+  private void writeAfter(JobId query, JobRequest request, ObjectRef copy) {
+    try {
+      if (succeeds(query)
+          && historyByCopy.get(copy).equals(Optional.of(History.QUERIED))
+          && !JobSources.isStored(catalog, copy)
+          && !succeeds(submit.apply(request, copy).job().id())) {
+        historyByCopy.put(copy, History.FAILED);
+      }
+    } catch (MillraceException e) {
+      LOG.info("event=columnar-copy-skipped job={} reason=\"{}\"", query, e.getMessage());
+    }
+  }
+
+  /// Waits for a job to end. Returns false at once when this scheduler is closed.
+  private boolean succeeds(JobId job) {
+    for (long revision = -1; enabled; ) {
+      JobProgress progress = jobs.await(job, revision, AWAIT_PERIOD);
+      if (progress.job().state().ended()) {
+        return progress.job().state() == JobState.SUCCEEDED;
+      }
+      revision = progress.revision();
+    }
+    return false;
+  }
+
+  /// Doesn't interrupt the thread, because that would close any file that it is using.
+  @Override
+  public void close() {
+    enabled = false;
+    writer.shutdown();
+    Waits.uninterrupted(
+        () -> writer.awaitTermination(2 * AWAIT_PERIOD.toMillis(), TimeUnit.MILLISECONDS));
+  }
+}
