@@ -34,7 +34,10 @@ public final class MachineLoad {
 
   private static void run() {
     double processors = processors();
-    while (processors > 0) {
+    if (processors == 0) {
+      return;
+    }
+    while (true) {
       loadFactor =
           loadFactor.withSample(System.nanoTime(), runnable(read("/proc/loadavg")) / processors);
       // NOLINT: sleep here, because a scheduled task needs the clock, which depends on this loop

@@ -130,45 +130,43 @@ public final class FolderDiff extends LookaheadIterator<FolderDiff.Step> {
   private Step nextStep() {
     LocalTree.Found found = local;
     Listed listed = stored;
-    switch (found) {
+    return switch (found) {
       case LocalTree.Found.Skipped(Path path, String why) -> {
         local = null;
-        return new Step.Skipped(path, why);
+        yield new Step.Skipped(path, why);
       }
       case LocalTree.Found.Reserved(String key, Path path, String why) -> {
         // First return the stored objects that sort before the reserved path. Then drop the stored
         // object that has been read ahead, if it is at or under that path.
         if (listed != null && KeyOrder.compare(key, path(listed)) > 0) {
-          return storedOnly(listed);
+          yield storedOnly(listed);
         }
         local = null;
         reserved = key;
         if (listed != null && isReserved(listed)) {
           stored = null;
         }
-        return new Step.Reserved(path, why);
+        yield new Step.Reserved(path, why);
       }
       case LocalTree.Found.Failed(MillraceException error) -> {
         local = null;
-        return new Step.Failed(error);
+        yield new Step.Failed(error);
       }
       case LocalTree.Found.File(String key, LocalFile file) -> {
         // Negative if the local file comes first, which it also does if no stored object is left.
         int order = listed == null ? -1 : KeyOrder.compare(key, path(listed));
         if (order > 0) {
-          return storedOnly(listed);
+          yield storedOnly(listed);
         }
         local = null;
         if (order == 0) {
           stored = null;
         }
-        return new Step.Pair(
+        yield new Step.Pair(
             key, Optional.of(file), order == 0 ? Optional.ofNullable(listed) : Optional.empty());
       }
-      case null -> {
-        return storedOnly(listed);
-      }
-    }
+      case null -> storedOnly(listed);
+    };
   }
 
   private Step storedOnly(@Nullable Listed listed) {

@@ -128,6 +128,7 @@ public final class RandomReadCache {
     }
 
     /// Returns false if this reader isn't saving blocks.
+    @SuppressWarnings("MustBeClosedChecker") // `freeIfUnused` closes the arena
     private synchronized boolean beginUsingSlabs() {
       boolean worthwhile = repeats >= MIN_REPEATS && repeats * FETCHES_PER_REPEAT >= fetches;
       if (closed || (arena == null && !worthwhile)) {

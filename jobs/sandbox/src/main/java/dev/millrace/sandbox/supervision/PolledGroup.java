@@ -195,9 +195,8 @@ public final class PolledGroup implements Cgroup {
     }
     nextProportionalPoll = polls.get() + resident.totalBytes() / WALKED_BYTES_PER_POLL;
     // Measured twice, because a child of vfork(2) briefly reports all the memory of its parent.
-    return Math.min(
-        memory(members, fileBytes, /* proportional= */ true).totalBytes(),
-        memory(members, fileBytes, /* proportional= */ true).totalBytes());
+    long firstBytes = memory(members, fileBytes, /* proportional= */ true).totalBytes();
+    return Math.min(firstBytes, memory(members, fileBytes, /* proportional= */ true).totalBytes());
   }
 
   /// Adds up the processes' private memory (anonymous pages and swap) and their shared memory.

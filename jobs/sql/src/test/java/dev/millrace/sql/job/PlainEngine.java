@@ -1,6 +1,7 @@
 package dev.millrace.sql.job;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 import static java.util.stream.Collectors.joining;
 
 import dev.millrace.program.Subprocess;
@@ -130,7 +131,7 @@ final class PlainEngine implements AutoCloseable {
   void addCopy(String key, String... answers) throws IOException {
     var bytes = new ByteArrayOutputStream();
     var typed = new Answers(List.of(answers));
-    ColumnarCopy.write(files.get(BUCKET + key), typed, engine, bytes);
+    ColumnarCopy.write(requireNonNull(files.get(BUCKET + key)), typed, engine, bytes);
     byte[] stored = bytes.toByteArray();
     String name = ".columns/" + ++copyCount;
     var copy = ColumnarCopy.open(Source.of(BUCKET + key, stored), typed, "mr://" + name);
