@@ -36,7 +36,7 @@
     </div>
     <div class="stack stack--loose aside">
       @template.account.signingIn(user = view.user())
-        @template.runners.notices(request = request, user = view.user())
+      @template.runners.notices(request = request, user = view.user())
     </div>
   </div>
 </div>

@@ -12,7 +12,7 @@
     <button class="button button--primary" type="button" data-choose="choose-files">@template.frame.icon("upload")Upload</button>
   @endif
 `, content = @`
-  <div class="browser">
+<div class="browser">
   <section class="browser__list" aria-labelledby="folder">
     <div class="browser__title">
       <h2 class="${view.deleted() ? "status-line" : "sr-only"}" id="folder">${view.deleted() ? "Trash in " : ""}${request.formats().name(folder.name())}</h2>
@@ -27,9 +27,9 @@
           <a class="button button--quiet" href="${folder.url("/zip")}" hx-boost="false">@template.frame.icon("download")Download as ZIP</a>
           <a class="button button--quiet" href="${folder.url("", "deleted", 1)}">@template.frame.icon("delete")Trash</a>
           @if(view.runners().stream().anyMatch(it -> PipelinePages.accepts(it, folder)))
-              <button class="button button--quiet" type="button" hx-post="${folder.url("/pipeline")}">@template.frame.icon("jobs")Run pipeline</button>
-            @endif
-            @if(!folder.bucket().system())
+            <button class="button button--quiet" type="button" hx-post="${folder.url("/pipeline")}">@template.frame.icon("jobs")Run pipeline</button>
+          @endif
+          @if(!folder.bucket().system())
             <a class="button button--quiet" href="${folder.url("/new-rule")}">@template.frame.icon("run")Automate</a>
           @endif
             @if(request.caller().administrator())
@@ -40,9 +40,9 @@
       @if(!view.deleted())@template.files.layouts()@endif
     </div>
     @if(view.runners().stream().anyMatch(it -> it.pipeline().takes(PipelinePages.scope(folder))))
-        <p class="card card--padded muted" hx-get="${PipelinePages.statusUrl(folder)}" hx-trigger="load" hx-target="this" hx-swap="outerHTML">Loading the pipeline’s status…</p>
-      @endif
-      @template.rules.cards(request = request, list = view.rules())
+      <p class="card card--padded muted" hx-get="${PipelinePages.statusUrl(folder)}" hx-trigger="load" hx-target="this" hx-swap="outerHTML">Loading the pipeline’s status…</p>
+    @endif
+    @template.rules.cards(request = request, list = view.rules())
     @template.files.listing(request = request, view = view)
     @if(writes)
       <div data-upload-bucket="${folder.bucket().value()}" data-upload-folder="${Url.encode(folder.prefix())}">
