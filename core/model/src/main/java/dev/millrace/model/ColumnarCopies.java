@@ -42,6 +42,13 @@ public final class ColumnarCopies {
     return new Program.Instruction(Program.SQL, Stream.concat(fixed, answers(query)).toList());
   }
 
+  /// Whether a program is one of [#writerFor].
+  public static boolean isWriter(Program program) {
+    return program.isQuery()
+        && program instanceof Program.Instruction instruction
+        && instruction.arguments().contains("--" + FLAG);
+  }
+
   private static String folder(ObjectRef input) {
     return PREFIX + input.version().orElseThrow() + "/";
   }

@@ -8,6 +8,7 @@ import dev.millrace.console.frame.MessageSentences;
 import dev.millrace.console.frame.OptionLabels;
 import dev.millrace.console.live.InputNames;
 import dev.millrace.model.BucketName;
+import dev.millrace.model.ColumnarCopies;
 import dev.millrace.model.InputQuery;
 import dev.millrace.model.JobInfo;
 import dev.millrace.model.JobNotes;
@@ -93,6 +94,7 @@ public record JobSummary(JobProgress progress, Optional<AnalysisOperations.State
               .filter(name -> !name.isEmpty())
               .or(() -> RunCommandLine.programOf(it.command()))
               .orElse("Shell command");
+      case Program.Instruction it when ColumnarCopies.isWriter(it) -> "Query speed-up";
       case Program.Instruction it ->
           it.isAnalysis() ? "Analysis" : it.isQuery() ? "Query" : it.name();
     };
@@ -116,6 +118,9 @@ public record JobSummary(JobProgress progress, Optional<AnalysisOperations.State
   /// Returns the beginning of the job's command or arguments on one line, to tell similar jobs
   /// apart in a list.
   public String excerpt() {
+    if (ColumnarCopies.isWriter(job().spec().program())) {
+      return "Automatic columnar copy for later queries";
+    }
     String arguments =
         job().spec().program() instanceof Program.Instruction it && !it.isAnalysis()
             ? String.join(" ", it.arguments())

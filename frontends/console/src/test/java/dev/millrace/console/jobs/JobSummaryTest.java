@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.base.Id128;
 import dev.millrace.model.BucketName;
+import dev.millrace.model.ColumnarCopies;
 import dev.millrace.model.JobId;
 import dev.millrace.model.JobInfo;
 import dev.millrace.model.JobOptions;
@@ -28,11 +29,25 @@ final class JobSummaryTest {
     assertThat(running(0).owner()).isEqualTo("(home)");
   }
 
-  /// A job without an owner that has read some of its 1,000 bytes.
+  @Test
+  void theJobThatWritesAColumnarCopyDoesNotLookLikeSomeonesQuery() {
+    var query = new Program.Instruction(Program.SQL, List.of("--query=FROM 't.csv'"));
+    JobSummary writer = running(ColumnarCopies.writerFor(query), 0);
+
+    assertThat(writer.title()).isEqualTo("Query speed-up");
+    assertThat(writer.excerpt()).contains("columnar copy").doesNotContain("--");
+    assertThat(running(query, 0).title()).isEqualTo("Query");
+  }
+
   private static JobSummary running(long readBytes) {
+    return running(new Program.Instruction("sort", List.of()), readBytes);
+  }
+
+  /// A job without an owner that has read some of its 1,000 bytes.
+  private static JobSummary running(Program program, long readBytes) {
     var spec =
         new JobSpec(
-            new Program.Instruction("sort", List.of()),
+            program,
             List.of(),
             List.of(),
             new BucketName("lab"),
