@@ -120,7 +120,7 @@ public final class ColumnarCopy {
         answers.typed(),
         survey.columns(),
         table.tableColumns().stream().map(TableColumn::transferType).toList(),
-        Optional.of(full).filter(_ -> survey.scannedAllRows()));
+        survey.scannedAllRows() ? Optional.of(full) : Optional.empty());
   }
 
   /// Reads the description of a copy. Returns empty if the copy is empty, or was written for
