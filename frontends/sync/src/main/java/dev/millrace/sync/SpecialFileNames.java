@@ -1,6 +1,7 @@
 package dev.millrace.sync;
 
 import dev.millrace.model.KeyFilter;
+import dev.millrace.model.MarkerNames;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -10,12 +11,6 @@ import java.util.regex.Pattern;
 /// database journals and temporary files. All paths are relative to the watched folder and use `/`.
 /// A name is only a hint, and never enough to delete a file.
 public final class SpecialFileNames {
-  private static final Pattern MARKER =
-      Pattern.compile(
-          "(.*[._-])?(done|complete|completed|finished|success)(\\.txt)?"
-              + "|.*complete\\.(txt|xml)|RunCompletionStatus\\.xml|final_summary.*\\.txt",
-          Pattern.CASE_INSENSITIVE);
-
   private static final List<String> JOURNAL_SUFFIXES = List.of("-wal", "-shm", "-journal", ".wal");
 
   private static final Pattern TEMPORARY =
@@ -31,7 +26,7 @@ public final class SpecialFileNames {
   /// @param extra matches additional marker names, or is [KeyFilter#ALL] if there are none
   public static boolean isMarker(String path, KeyFilter extra) {
     String name = name(path);
-    return MARKER.matcher(name).matches() || (!extra.equals(KeyFilter.ALL) && extra.accepts(name));
+    return MarkerNames.matches(name) || (!extra.equals(KeyFilter.ALL) && extra.accepts(name));
   }
 
   /// The SQLite or DuckDB database that the file belongs to, if it is named like a journal.

@@ -165,6 +165,19 @@ final class InboxRunnerTest {
   }
 
   @Test
+  void anInstrumentsOtherMarkersMayComeLaterButAreNoData() {
+    lab.deliver("run1");
+    lab.put("runs/run1/RunCompletionStatus.xml", "runs/run1/Analysis/1/CopyComplete.txt");
+    lab.put("runs/late/done", "runs/late/a.fq", "runs/late/RTAComplete.txt");
+    lab.put("runs/empty/done", "runs/empty/RTAComplete.txt");
+
+    lab.work(runner);
+
+    assertThat(lab.runs()).map(Run::name).containsExactly("qc: run1");
+    assertThat(lab.list(lab.started.getFirst().folder())).contains("input/RunCompletionStatus.xml");
+  }
+
+  @Test
   void excludedFilesAreNeitherCopiedNorWaitedFor() {
     lab.exclude = List.of("Logs/");
     runner = lab.start("pc");
@@ -189,11 +202,42 @@ final class InboxRunnerTest {
     lab.work(runner);
     assertThat(lastRun().notes()).singleElement().asString().contains("'late.fq' arrived");
 
+    assertThat(assertFails(ErrorCode.PRECONDITION_FAILED, () -> resume("anna", lastRun())))
+        .contains("store the marker again");
+    lab.work(runner);
+
+    assertThat(lab.states()).containsExactly(FAILED);
+  }
+
+  @Test
+  void aFileThatArrivesAfterARequestToResumeKeepsTheEngineFromStarting() {
+    lab.deliver("run1");
+    lab.engine = _ -> FAILED;
+    lab.work(runner);
     resume("anna", lastRun());
+    lab.put("runs/run1/late.fq");
+
     lab.work(runner);
 
     assertThat(lab.states()).containsExactly(FAILED, FAILED);
     assertThat(lab.started).hasSize(1);
+  }
+
+  @Test
+  void aResumedRunHasNoCopiesOfFilesThatWereRenamedOrExcluded() {
+    lab.deliver("run1");
+    lab.engine = _ -> FAILED;
+    lab.work(runner);
+    move("runs/run1/a.fq", "runs/run1/renamed.fq");
+    lab.exclude = List.of("lane/");
+    runner = lab.start("pc");
+
+    resume("anna", lastRun());
+    lab.work(runner);
+
+    assertThat(lab.started).hasSize(2);
+    assertThat(lab.list(lab.started.getLast().folder()))
+        .containsExactly("input/done", "input/renamed.fq");
   }
 
   @Test
@@ -391,7 +435,8 @@ final class InboxRunnerTest {
     lab.deliver("run1");
     lab.engine = _ -> outcome;
     lab.work(runner);
-    lab.work(runner = lab.start("pc"));
+    runner = lab.start("pc");
+    lab.work(runner);
     Run first = lastRun();
     assertThat(lab.states()).containsExactly(outcome);
     assertThat(runner.status().problems()).hasSize(outcome == CANCELLED ? 0 : 1);
@@ -434,6 +479,7 @@ final class InboxRunnerTest {
 
     assertThat(lab.states()).containsExactly(FAILED);
     assertThat(lastRun().notes()).singleElement().asString().contains(name);
+    assertThat(lastRun().notes().getFirst()).contains(name.equals("link") ? "link" : "--exclude");
     assertThat(lab.started).isEmpty();
   }
 

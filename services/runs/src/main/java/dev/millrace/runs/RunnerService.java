@@ -230,8 +230,16 @@ record RunnerService(
     if (!receiptOf(runner, marker).flatMap(Receipt::run).equals(Optional.of(id))) {
       throw refusal(id, "it isn't its folder's latest run: resume that one");
     }
-    if (inboxOf(runner).find(marker).isEmpty()) {
-      throw refusal(id, "its input has left the inbox, or has a new marker: start a new run");
+    Inbox inbox = inboxOf(runner);
+    Listed current =
+        inbox
+            .find(marker)
+            .orElseThrow(() ->
+                refusal(id, "its input has left the inbox, or has a new marker: start a new run"));
+    if (inbox.inputOf(current).whyIncomplete(current).isPresent()) {
+      throw refusal(
+          id,
+          "its input has changed, so it needs a new run: store the marker again, or choose Run pipeline on the input folder");
     }
     directory
         .runs()

@@ -9,12 +9,15 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import dev.millrace.client.Files;
 import dev.millrace.model.KeyFilter;
+import dev.millrace.model.KeyPaths;
 import dev.millrace.model.KeyScope;
 import dev.millrace.model.ListRequest;
 import dev.millrace.model.Listed;
+import dev.millrace.model.MarkerNames;
 import dev.millrace.model.ObjectKey;
 import java.security.MessageDigest;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
@@ -26,12 +29,16 @@ import java.util.stream.Stream;
 /// The exact versions of the files in a folder that a pipeline gets as its input.
 ///
 /// @param files in the order of their keys. The listing stops after one more than [#MAX_FILES]
-/// @param lastChange the version or delete marker that was stored last
+/// @param lastChange the version or delete marker that was stored last. Files that are named like
+///   markers count only if there are no others, because a watcher may store them in any order
 public record InputFiles(KeyScope folder, List<Listed> files, Optional<Listed> lastChange) {
   public static final int MAX_FILES = 100_000;
 
   /// A name that means nothing to a shell, and that no program takes for an option or a parent.
   private static final Pattern SAFE_NAME = Pattern.compile("(?!-|\\.\\.?$)[A-Za-z0-9._+-]+");
+
+  private static final Comparator<Listed> CHANGE_ORDER =
+      Comparator.comparing(InputFiles::isDataChange).thenComparingLong(Listed::storedMillis);
 
   /// Lists the files in and below a folder that the filter accepts.
   public static InputFiles list(Files store, KeyScope folder, KeyFilter filter) {
@@ -56,11 +63,15 @@ public record InputFiles(KeyScope folder, List<Listed> files, Optional<Listed> l
       if (!entry.deleteMarker()) {
         files.add(entry);
       }
-      if (lastChange.isEmpty() || entry.storedMillis() > lastChange.get().storedMillis()) {
+      if (lastChange.isEmpty() || CHANGE_ORDER.compare(entry, lastChange.get()) > 0) {
         lastChange = Optional.of(entry);
       }
     }
     return new InputFiles(folder, List.copyOf(files), lastChange);
+  }
+
+  private static boolean isDataChange(Listed entry) {
+    return entry.deleteMarker() || !MarkerNames.matches(KeyPaths.name(entry.key().value()));
   }
 
   /// A file's path relative to the folder.
@@ -127,7 +138,7 @@ public record InputFiles(KeyScope folder, List<Listed> files, Optional<Listed> l
       }
       if (!Stream.of(path.split("/", -1)).allMatch(SAFE_NAME.asMatchPredicate())) {
         throw MillraceException.invalid(
-            "input '%s': its name isn't safe in a pipeline: use only A-Z, a-z, 0-9 and ._+-, and don't start with -"
+            "input '%s': its name isn't safe in a pipeline: rename it with only A-Z, a-z, 0-9 and ._+- and no leading -, or restart the runner with --exclude for it"
                 .formatted(Text.printable(path)));
       }
     }

@@ -109,7 +109,7 @@ public final class RunInput {
       return RETRY.run(
           e -> e.code().isOutage(),
           () -> {
-            copyMissingFiles(heartbeat);
+            updateCopies(heartbeat);
             return Optional.empty();
           });
     } catch (MillraceException e) {
@@ -117,11 +117,17 @@ public final class RunInput {
     }
   }
 
-  /// Leaves the copies of an earlier attempt alone, because an engine repeats the steps whose
-  /// inputs have a new modification time.
-  private void copyMissingFiles(Runnable heartbeat) {
+  /// Gives [#FOLDER] exactly the input's files. It deletes the copies of files that were renamed or
+  /// excluded since an earlier attempt. It leaves the unchanged copies alone, because an engine
+  /// repeats the steps whose inputs have a new modification time.
+  private void updateCopies(Runnable heartbeat) {
     var target = new KeyScope(attempt.folder().bucket(), attempt.folder().path() + FOLDER.path());
     InputFiles copies = InputFiles.list(journal, target, KeyFilter.ALL);
+    Set<String> paths = input.files().stream().map(input::pathOf).collect(Collectors.toSet());
+    for (Listed stale : copies.filter(it -> !paths.contains(copies.pathOf(it))).files()) {
+      heartbeat.run();
+      journal.delete(target.bucket(), stale.key());
+    }
     Map<String, String> etags =
         copies.files().stream().collect(Collectors.toMap(copies::pathOf, Listed::etag));
     input
