@@ -69,6 +69,8 @@ public final class RunNotices {
   /// One destination.
   @FunctionalInterface
   public interface Channel {
+    /// Delivers a message.
+    ///
     /// @throws IOException if the message may not have been delivered
     void send(Message message) throws IOException;
   }

@@ -60,6 +60,8 @@ public final class RunService {
     this.steps = new StepTable(parts.catalog(), parts.engine()::jobs, parts.clock());
   }
 
+  /// Registers the operations.
+  ///
   /// @param runners returns the watchers that are runners
   /// @param readers describes everyone who can read a folder, apart from administrators
   public void addTo(

@@ -7,7 +7,7 @@ import java.util.Map;
 
 /// Runs a command as `cat INPUT | bash -c COMMAND` does, in the sandbox's locale.
 public final class Bash {
-  /// @param status the exit status
+  /// What a command has printed, and its exit status.
   @SuppressWarnings("ArrayRecordComponent") // tests compare the bytes themselves
   public record Result(byte[] output, int status) {}
 

@@ -1,5 +1,6 @@
 package dev.millrace.system.console;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.microsoft.playwright.Locator;
@@ -167,7 +168,7 @@ final class AnalysesInBrowserTest extends AbstractConsoleTest {
     window.see("1 Jan 08:00 to 2 Jan 07:59");
     page.locator(".toast").waitFor(Window.gone());
     window.check("analysis");
-    BoundingBox chart = page.locator(".u-over").first().boundingBox();
+    BoundingBox chart = requireNonNull(page.locator(".u-over").first().boundingBox());
     page.mouse().move(chart.x + chart.width * 0.15, chart.y + 20);
     page.mouse().down();
     page.mouse().move(chart.x + chart.width * 0.25, chart.y + 20);

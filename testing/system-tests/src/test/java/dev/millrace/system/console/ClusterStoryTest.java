@@ -1,5 +1,6 @@
 package dev.millrace.system.console;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.microsoft.playwright.Route;
@@ -93,7 +94,8 @@ final class ClusterStoryTest {
 
   /// The cluster needs a while to elect a leader, and to count a node as lost.
   private static void reloadUntil(Window user, String text) throws Exception {
-    Await.until(text, () -> user.page().reload().text(), page -> page.contains(text));
+    Await.until(
+        text, () -> requireNonNull(user.page().reload()).text(), page -> page.contains(text));
   }
 
   private static Matcher find(Server local, String pattern) throws IOException {

@@ -1,5 +1,6 @@
 package dev.millrace.system.console;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.microsoft.playwright.Route;
@@ -50,7 +51,8 @@ final class CurrentStateInBrowserTest extends AbstractConsoleTest {
   }
 
   private void upload(Window window) throws Exception {
-    Path chosen = Files.createDirectories(folder.resolve("study/empty")).getParent();
+    Path chosen = folder.resolve("study");
+    Files.createDirectories(chosen.resolve("empty"));
     Files.write(chosen.resolve("M\u00fcller"), new byte[9 << 20]);
     List<Route> held = new ArrayList<>();
     window.open("/files/admin");
@@ -122,7 +124,7 @@ final class CurrentStateInBrowserTest extends AbstractConsoleTest {
   }
 
   private static void searchOnAPhone(Window window) {
-    var wide = window.page().viewportSize();
+    var wide = requireNonNull(window.page().viewportSize());
     window.page().setViewportSize(390, 844);
     window.open("/find?find=report");
     assertThat(window.page().locator("#filters").isVisible()).isFalse();

@@ -1,5 +1,6 @@
 package dev.millrace.system.console;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.microsoft.playwright.Locator;
@@ -86,8 +87,9 @@ final class EverydayInBrowserTest extends AbstractConsoleTest {
   }
 
   private static void awaitWidth(Page page, int pixels) {
-    page.waitForCondition(
-        () -> page.locator("#viewer img").evaluate("it => it.naturalWidth").equals(pixels));
+    page.waitForCondition(() ->
+        requireNonNull(page.locator("#viewer img").evaluate("it => it.naturalWidth"))
+            .equals(pixels));
   }
 
   private void find(Window window) throws Exception {
@@ -123,8 +125,9 @@ final class EverydayInBrowserTest extends AbstractConsoleTest {
     window.open("/files/admin?folder=lab/Cells/");
     window.press("Grid");
     page.waitForCondition(() ->
-        page.locator(".thumbnail")
-            .evaluateAll("all => all.map(it => it.naturalWidth).join()")
+        requireNonNull(
+                page.locator(".thumbnail")
+                    .evaluateAll("all => all.map(it => it.naturalWidth).join()"))
             .equals("256,256,256,256"));
     window.select("cell.jpg");
     window.checkBothWidths("grid");

@@ -1,5 +1,6 @@
 package dev.millrace.system.console;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.microsoft.playwright.options.AriaRole;
@@ -40,7 +41,8 @@ final class FailuresInBrowserTest extends AbstractConsoleTest {
       anna.press("Start job");
       anna.see("20 of 20 failed: Command not found: awkk");
       anna.checkBothWidths("job-all-failed");
-      assertThat(anna.find(AriaRole.LINK, "Edit and run again").boundingBox().y).isLessThan(400);
+      assertThat(requireNonNull(anna.find(AriaRole.LINK, "Edit and run again").boundingBox()).y)
+          .isLessThan(400);
 
       editCommand(anna, "grep -v 17");
       anna.see("Open the 19 results");

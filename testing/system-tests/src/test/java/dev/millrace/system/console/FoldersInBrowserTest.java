@@ -1,5 +1,6 @@
 package dev.millrace.system.console;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.microsoft.playwright.Locator;
@@ -98,11 +99,12 @@ final class FoldersInBrowserTest extends AbstractConsoleTest {
       window.see("Uploaded 5 files");
 
       window.follow("heart.wav");
-      page.waitForCondition(() -> page.locator("audio").evaluate("it => it.duration").equals(1));
+      page.waitForCondition(
+          () -> requireNonNull(page.locator("audio").evaluate("it => it.duration")).equals(1));
       window.check("audio");
       window.follow("echo.webm");
       page.waitForCondition(
-          () -> page.locator("video").evaluate("it => it.videoWidth").equals(300));
+          () -> requireNonNull(page.locator("video").evaluate("it => it.videoWidth")).equals(300));
       window.checkBothWidths("video");
       window.follow("beds.xlsx");
       window.see("72.5");

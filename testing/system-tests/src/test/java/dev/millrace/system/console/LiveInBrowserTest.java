@@ -1,5 +1,6 @@
 package dev.millrace.system.console;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.microsoft.playwright.BrowserContext;
@@ -161,6 +162,9 @@ final class LiveInBrowserTest extends AbstractConsoleTest {
   private static void awaitStreams(BrowserContext browser, int expected) {
     String count = "streams.filter(it => it.readyState !== EventSource.CLOSED).length";
     browser.waitForCondition(() ->
-        browser.pages().stream().mapToInt(tab -> (Integer) tab.evaluate(count)).sum() == expected);
+        browser.pages().stream()
+                .mapToInt(tab -> (Integer) requireNonNull(tab.evaluate(count)))
+                .sum()
+            == expected);
   }
 }

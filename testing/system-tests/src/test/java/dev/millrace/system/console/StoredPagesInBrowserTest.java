@@ -82,7 +82,8 @@ final class StoredPagesInBrowserTest extends AbstractConsoleTest {
       }
       assertThat(escapes).isEmpty();
       // Only this version and later ones let a server block WebRTC.
-      if (Integer.parseInt(page.context().browser().version().split("\\.", 2)[0]) >= 152) {
+      if (Integer.parseInt(requireNonNull(page.context().browser()).version().split("\\.", 2)[0])
+          >= 152) {
         for (String exit : List.of("call", "nestedCall")) {
           // Chromium may end the tab's process when it blocks a call.
           try (Page tab = page.context().newPage()) {

@@ -1,5 +1,6 @@
 package dev.millrace.system.console;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.deque.html.axecore.playwright.AxeBuilder;
@@ -153,8 +154,8 @@ final class Window implements AutoCloseable {
     for (String type : List.of("dragEnter", "dragOver", "drop")) {
       JsonObject event = new JsonObject();
       event.addProperty("type", type);
-      event.addProperty("x", page.viewportSize().width / 2);
-      event.addProperty("y", page.viewportSize().height / 2);
+      event.addProperty("x", requireNonNull(page.viewportSize()).width / 2);
+      event.addProperty("y", requireNonNull(page.viewportSize()).height / 2);
       event.add("data", data);
       session.send("Input.dispatchDragEvent", event);
     }
@@ -192,7 +193,7 @@ final class Window implements AutoCloseable {
   /// As [#check], and again on a phone, where no button or link may lie beside the screen.
   void checkBothWidths(String name) {
     check(name);
-    var wide = page.viewportSize();
+    var wide = requireNonNull(page.viewportSize());
     page.setViewportSize(390, 844);
     check(name + "-phone");
     Object beside =
@@ -209,7 +210,7 @@ final class Window implements AutoCloseable {
   /// saves a PDF.
   String print(String name) {
     page.emulateMedia(new Page.EmulateMediaOptions().setMedia(Media.PRINT));
-    var wide = page.viewportSize();
+    var wide = requireNonNull(page.viewportSize());
     page.setViewportSize(718, 1032);
     assertThat(page.evaluate("() => document.documentElement.scrollWidth <= innerWidth"))
         .as("fits the sheet")
