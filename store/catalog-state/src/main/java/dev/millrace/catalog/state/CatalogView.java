@@ -23,9 +23,16 @@ public interface CatalogView {
 
   /// A cursor at the first row whose key begins with `prefix`. It ends after the last such row.
   default RowCursor range(Table table, byte[] prefix) {
-    RowCursor cursor = rowsBefore(table, Keys.afterPrefix(prefix));
+    return rowsBetween(table, prefix, Keys.afterPrefix(prefix));
+  }
+
+  /// A cursor at the first row whose key is at least `first`. It must not be moved before that key.
+  ///
+  /// @param end the exclusive upper bound, or null for all rows
+  default RowCursor rowsBetween(Table table, byte[] first, byte @Nullable [] end) {
+    RowCursor cursor = rowsBefore(table, end);
     try {
-      cursor.seek(prefix);
+      cursor.seek(first);
     } catch (RuntimeException e) {
       cursor.close();
       throw e;

@@ -81,20 +81,19 @@ public final class Overlay implements CatalogView {
     return new MergedCursor(base.rowsBefore(table, end), new TreeMap<>(changed));
   }
 
-  /// Opens a cursor over the rows with a prefix. It copies only the buffered changes with that
-  /// prefix. Copying all of them would be slow for a command that moves many files, which opens a
-  /// cursor for each file.
+  /// Opens a cursor over a range of rows. It copies only the buffered changes in that range.
+  /// Copying all of them would be slow for a command that moves many files, which opens a cursor
+  /// for each file.
   @Override
-  public RowCursor range(Table table, byte[] prefix) {
-    // `end` is the first key beyond the prefix, or null if no key can follow.
-    byte[] end = Keys.afterPrefix(prefix);
+  public RowCursor rowsBetween(Table table, byte[] first, byte @Nullable [] end) {
     var changed =
         end == null
-            ? changes(table).tailMap(prefix, true)
-            : changes(table).subMap(prefix, true, end, false);
+            ? changes(table).tailMap(first, true)
+            : changes(table)
+                .subMap(Arrays.compareUnsigned(first, end) < 0 ? first : end, true, end, false);
     var cursor = new MergedCursor(base.rowsBefore(table, end), new TreeMap<>(changed));
     try {
-      cursor.seek(prefix);
+      cursor.seek(first);
     } catch (RuntimeException e) {
       cursor.close();
       throw e;

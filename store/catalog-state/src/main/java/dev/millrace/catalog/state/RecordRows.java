@@ -81,8 +81,9 @@ final class RecordRows {
             .filter(next -> Arrays.compareUnsigned(next, prefix) > 0)
             .orElse(prefix);
     Page.Filler<StoredRecord> page = new Page.Filler<>(list.limit());
-    try (CatalogView.RowCursor rows = view.rowsBefore(Table.META, Keys.afterPrefix(prefix))) {
-      for (rows.seek(first); rows.valid(); rows.next()) {
+    try (CatalogView.RowCursor rows =
+        view.rowsBetween(Table.META, first, Keys.afterPrefix(prefix))) {
+      for (; rows.valid(); rows.next()) {
         byte[] key = rows.key();
         byte[] row = rows.value();
         String name = new String(key, kindBytes, key.length - kindBytes, UTF_8);
