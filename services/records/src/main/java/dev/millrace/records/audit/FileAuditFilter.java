@@ -21,7 +21,6 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -46,14 +45,11 @@ final class FileAuditFilter {
   static final String READ_BACKUP = "read-backup";
 
   private static final int MAX_NAMES = 100_000;
-  private static final Pattern VERSION = Pattern.compile("@([0-9a-f]{32})$");
+  private static final int VERSION_DIGITS = 32;
 
   /// Finds a job id in a subject such as `job ID`, `.results/ID` or `.logs/ID`.
   private static final Pattern JOB =
       Pattern.compile("(?:^(?:live log of )?job |\\.results/|\\.logs/)([0-9a-f]{32})");
-
-  /// Matches the files that summarize the analyses in their folder.
-  private static final Pattern SUMMARY = Pattern.compile("(?s).*/(?:cohort\\.csv|report\\.json)");
 
   /// The actions whose *subject* (the entry's text about what was acted on) is one file's name.
   private static final Pattern ON_FILE =
@@ -66,9 +62,14 @@ final class FileAuditFilter {
   /// `@VERSION`.
   private record Name(String path, Optional<String> version) {
     static Name of(String text) {
-      Matcher version = VERSION.matcher(text);
-      return version.find()
-          ? new Name(text.substring(0, version.start()), Optional.of(version.group(1)))
+      int at = text.length() - VERSION_DIGITS - 1;
+      boolean versioned = at >= 0 && text.charAt(at) == '@';
+      for (int i = at + 1; versioned && i < text.length(); i++) {
+        char digit = text.charAt(i);
+        versioned = ('0' <= digit && digit <= '9') || ('a' <= digit && digit <= 'f');
+      }
+      return versioned
+          ? new Name(text.substring(0, at), Optional.of(text.substring(at + 1)))
           : new Name(text, Optional.empty());
     }
   }
@@ -231,8 +232,11 @@ final class FileAuditFilter {
     if (isMoveOrErasure(entry)) {
       return;
     }
-    Optional<String> step = jobOf(entry).filter(steps::contains);
-    if (step.isPresent() && !entry.action().equals(AuditEvent.COPY)) {
+    Optional<String> step =
+        entry.action().equals(AuditEvent.COPY)
+            ? Optional.empty()
+            : jobOf(entry).filter(steps::contains);
+    if (step.isPresent()) {
       followStep(step.get(), entry);
     } else if (entry.target().isEmpty()) {
       Optional<String> job = jobOf(entry);
@@ -466,20 +470,24 @@ final class FileAuditFilter {
   /// Describes how one name in an entry relates to the traced file, with the same result as
   /// `relation(AuditEntry)`. It tries, in order: the traced path itself, its copies and other
   /// names, the summary file of a folder that holds its analysis, and the outputs of traced jobs.
+  ///
+  /// This runs several times for each entry of the log, so it avoids streams and patterns.
   private Optional<String> relation(String text, AuditEntry entry) {
     Name name = Name.of(text);
     if (isTracedPath(name.path) || isTracedPath(text)) {
       return Optional.of("");
     }
-    Optional<String> via =
-        Stream.concat(Stream.of(name.path), withFolders(name.path).skip(1).map(it -> it + "/"))
-            .flatMap(path -> alias(copies, path, name, entry).stream())
-            .findFirst();
+    Optional<String> via = alias(copies, name.path, name, entry);
+    for (int slash = name.path.lastIndexOf('/');
+        slash > 0 && via.isEmpty();
+        slash = name.path.lastIndexOf('/', slash - 1)) {
+      via = alias(copies, name.path.substring(0, slash + 1), name, entry);
+    }
     // A folder's summary file reveals the statistics of all analyses in it. That doesn't apply to a
     // file that is being uploaded, or to one recording's own report, which has the same name.
     if (via.isEmpty()
         && !entry.action().equals(AuditEvent.PUT)
-        && SUMMARY.matcher(name.path).matches()) {
+        && (name.path.endsWith("/cohort.csv") || name.path.endsWith("/report.json"))) {
       via = viaFolderStatistics(KeyPaths.parent(name.path), entry);
       if (via.isPresent() && isOutputOfJob(entry)) {
         via = Optional.empty();
@@ -509,10 +517,13 @@ final class FileAuditFilter {
   /// Returns the relation of the last recorded alias of `path` that applies to this entry.
   private static Optional<String> alias(
       Map<String, List<Alias>> names, String path, Name name, AuditEntry entry) {
-    return names.getOrDefault(path, List.of()).reversed().stream()
-        .filter(it -> it.covers(name, entry.timeMillis()))
-        .map(Alias::via)
-        .findFirst();
+    List<Alias> aliases = names.getOrDefault(path, List.of());
+    for (int i = aliases.size() - 1; i >= 0; i--) {
+      if (aliases.get(i).covers(name, entry.timeMillis())) {
+        return Optional.of(aliases.get(i).via());
+      }
+    }
+    return Optional.empty();
   }
 
   private boolean isTracedPath(String path) {
