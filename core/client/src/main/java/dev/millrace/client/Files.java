@@ -57,6 +57,13 @@ public interface Files {
         ErrorCode.UNSUPPORTED, "objects: not offered here: use an S3 client");
   }
 
+  /// Returns a view for changing many files from many threads. It may combine concurrent calls of
+  /// `copy`, `move`, `delete`, `destroy` and `restore` into one request to the node. Each call
+  /// keeps its own checks and its own outcome, but may wait for the others in its request.
+  default Files batching() {
+    return this;
+  }
+
   /// Stores all of `body` as the key's new current version, which is durable when this returns.
   /// Nothing is stored if reading `body` fails or its length differs from the expected length. A
   /// node on this machine may read a [FileBody] directly.

@@ -79,11 +79,14 @@ final class Json {
         });
   }
 
+  static Response error(int status, ErrorCode code, String message) {
+    return error(status, errorBody(code, message));
+  }
+
   /// A request that this node's shutdown has interrupted is reported as UNAVAILABLE, because a
   /// client could take INTERRUPTED for its own interrupt, and give up.
-  static Response error(int status, ErrorCode code, String message) {
-    ErrorCode sent = code == ErrorCode.INTERRUPTED ? ErrorCode.UNAVAILABLE : code;
-    return error(status, ErrorJson.error(sent, message));
+  static JsonObject errorBody(ErrorCode code, String message) {
+    return ErrorJson.error(code == ErrorCode.INTERRUPTED ? ErrorCode.UNAVAILABLE : code, message);
   }
 
   static Response error(MillraceException failure) {

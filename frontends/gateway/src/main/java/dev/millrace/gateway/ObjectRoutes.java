@@ -3,10 +3,12 @@ package dev.millrace.gateway;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Failures;
 import dev.millrace.base.MillraceException;
+import dev.millrace.base.TaskGroup;
 import dev.millrace.client.Files;
 import dev.millrace.client.OpenObject;
 import dev.millrace.client.Plans;
 import dev.millrace.client.api.ApiNames;
+import dev.millrace.client.api.FileChange;
 import dev.millrace.client.api.FileJson;
 import dev.millrace.client.api.JsonObject;
 import dev.millrace.client.api.ObjectHeaders;
@@ -144,6 +146,15 @@ final class ObjectRoutes {
               .responds(FileSchemas.Version.class)
               .handledBy(ObjectRoutes::copy),
           RouteSchema.of(
+                  "change-files",
+                  "POST /file-changes",
+                  "Copies, moves, deletes, destroys or restores up to "
+                      + FileChange.MAX_PER_REQUEST
+                      + " files, independently and in any order")
+              .takes(FileSchemas.Changes.class)
+              .responds(FileSchemas.ChangeResults.class)
+              .handledBy(ObjectRoutes::changeFiles),
+          RouteSchema.of(
                   "rename-folder",
                   "POST /folder-renames/{bucket}",
                   "Renames a folder's current files atomically, leaving their earlier versions")
@@ -270,6 +281,34 @@ final class ObjectRoutes {
     var _ = exchange.query().required("version");
     VersionId current = VersionId.parse(exchange.query().required("current"));
     Json.respond(exchange, VersionJson.of(files.restore(ref, current)));
+  }
+
+  /// Makes all changes concurrently, so that the catalog can commit them with one disk sync. An
+  /// invalid request is refused before any change is made, and clients rely on that.
+  private void changeFiles(Exchange exchange, Map<String, String> path) {
+    List<FileChange> changes =
+        Json.read(exchange, FileChange.MAX_REQUEST_BYTES)
+            .allow(Set.of("changes"))
+            .objects("changes", FileChange::fromJson);
+    if (changes.size() > FileChange.MAX_PER_REQUEST) {
+      throw MillraceException.invalid(
+          "changes: %s are more than the limit of %s: send several requests"
+              .formatted(changes.size(), FileChange.MAX_PER_REQUEST));
+    }
+    List<JsonObject> results = TaskGroup.map(changes, FileChange.MAX_PER_REQUEST, this::resultOf);
+    Json.respond(exchange, new JsonObject().withObjects("results", results, it -> it));
+  }
+
+  private JsonObject resultOf(FileChange change) {
+    try {
+      JsonObject version = change.applyTo(files);
+      return change instanceof FileChange.Destroy
+          ? new JsonObject()
+          : new JsonObject().with("version", version);
+    } catch (MillraceException e) {
+      return new JsonObject()
+          .with("error", Json.errorBody(e.code(), String.valueOf(e.getMessage())));
+    }
   }
 
   private void renameFolder(Exchange exchange, Map<String, String> path) {

@@ -157,6 +157,7 @@ class AnswersTest {
         "GET /api/v1/stat/data?key=large",
         "POST /api/v1/copy {\"source\":{\"bucket\":\"data\",\"key\":\"large\"},"
             + "\"bucket\":\"data\",\"key\":\"new\"}",
+        "POST /api/v1/file-changes {\"changes\":[]}",
         "DELETE /api/v1/objects/data?key=new",
         "POST /api/v1/restore/data?key=new&version=" + job + "&current=" + job,
         "POST /api/v1/folder-renames/data?from=x/&to=y/",

@@ -158,6 +158,12 @@ final class RouteSchemasTest {
     api.call("GET /versions/data?key=a");
     api.call("GET /versions/data?key=a&limit=1");
     api.call("POST /restore/data?key=a&version=" + version + "&current=" + marker);
+    api.call(
+        json(
+            "POST /file-changes {'changes':[{'action':'delete','bucket':'data','key':'none'},"
+                + "{'action':'copy','source':{'bucket':'data','key':'b'},'bucket':'data','key':'d'},"
+                + "{'action':'delete','bucket':'data','key':'a','current':'%s'},".formatted(version)
+                + "{'action':'delete','bucket':'data','key':'c'}]}"));
     api.call("POST /folder-renames/data?from=x/&to=y/");
     api.call("GET /list/data?delimiter=/");
     api.call("GET /list/data?versions=true");

@@ -8,6 +8,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -58,34 +59,54 @@ final class ParallelTest {
   @CsvSource({"0, 16", "1048576, 16", "1048577, 4", "8388608, 4", "8388609, 2"})
   void theSizeLimitsHowManyTransfersRunAtOnce(long sizeBytes, int limit)
       throws InterruptedException {
-    var gate = new Semaphore(0);
-    var finished = new AtomicInteger();
     try (Parallel transfers = new Parallel(stop)) {
-      var accepted = new AtomicInteger();
-      Thread starter =
-          Thread.ofPlatform()
-              .daemon()
-              .start(() -> {
-                for (int i = 0; i < 20; i++) {
-                  transfers.start(
-                      sizeBytes,
-                      () -> {
-                        gate.acquireUninterruptibly();
-                        finished.incrementAndGet();
-                      });
-                  accepted.incrementAndGet();
-                }
-              });
-      while (starter.isAlive() && !isWaitingForASlot(starter)) {
-        Thread.onSpinWait();
-      }
-      int concurrent = accepted.get();
-      gate.release(20);
-      starter.join();
-      transfers.finish();
-      assertThat(concurrent).isEqualTo(limit);
-      assertThat(finished).hasValue(20);
+      assertThat(countConcurrent(transfers, task -> transfers.start(sizeBytes, task)))
+          .isEqualTo(limit);
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, 0, 16", "32, 0, 256", "32, 4194304, 64", "32, 1073741824, 16"})
+  void moreBatchedChangesRunAtOnceAfterTheFirstHaveSucceeded(
+      int succeeded, long sizeBytes, int limit) throws InterruptedException {
+    try (Parallel changes = new Parallel(stop)) {
+      for (int i = 0; i < succeeded; i++) {
+        changes.startBatched(sizeBytes, () -> {});
+      }
+      changes.awaitRunning();
+      assertThat(countConcurrent(changes, task -> changes.startBatched(sizeBytes, task)))
+          .isEqualTo(limit);
+    }
+  }
+
+  /// Starts tasks that block until no more are accepted, and then lets all of them finish.
+  private static int countConcurrent(Parallel parallel, Consumer<Runnable> start)
+      throws InterruptedException {
+    int tasks = 300;
+    var gate = new Semaphore(0);
+    var accepted = new AtomicInteger();
+    var finished = new AtomicInteger();
+    Thread starter =
+        Thread.ofPlatform()
+            .daemon()
+            .start(() -> {
+              for (int i = 0; i < tasks; i++) {
+                start.accept(() -> {
+                  gate.acquireUninterruptibly();
+                  finished.incrementAndGet();
+                });
+                accepted.incrementAndGet();
+              }
+            });
+    while (starter.isAlive() && !isWaitingForASlot(starter)) {
+      Thread.onSpinWait();
+    }
+    int concurrent = accepted.get();
+    gate.release(tasks);
+    starter.join();
+    parallel.finish();
+    assertThat(finished).hasValue(tasks);
+    return concurrent;
   }
 
   private static boolean isWaitingForASlot(Thread thread) {

@@ -125,6 +125,7 @@ final class RouteRightsTest {
 
   private static final String REF = "{'bucket':'{bucket}','key':'{key}'}";
   private static final String SCOPE = "{'bucket':'{bucket}','path':'{key}'}";
+  private static final String VERSION = "{'bucket':'{bucket}','key':'{key}','version':'{version}'}";
   private static final String MINE = "{'bucket':'bert','key':'mine'}";
   private static final String COUNT = "{'program':{'instruction':'count','arguments':[]},";
 
@@ -154,6 +155,13 @@ final class RouteRightsTest {
           "POST /copy {'source':{'bucket':'bert','key':'mine','version':'{version}'},'bucket':'bert','key':'stolen'}",
           "POST /copy?move=true {'source':" + REF + ",'bucket':'bert','key':'stolen'}",
           "POST /copy?move=true {'source':" + MINE + ",'bucket':'{bucket}','key':'{key}'}",
+          change("'copy','source':" + REF + ",'bucket':'bert','key':'stolen'"),
+          change("'copy','source':" + MINE + ",'bucket':'{bucket}','key':'{key}'"),
+          change("'move','source':" + REF + ",'bucket':'bert','key':'stolen'"),
+          change("'move','source':" + MINE + ",'bucket':'{bucket}','key':'{key}'"),
+          change("'delete','bucket':'{bucket}','key':'{key}'"),
+          change("'destroy','source':" + VERSION),
+          change("'restore','source':" + VERSION + ",'current':'{version}'"),
           "POST /plans/{plan}/place {}",
           "POST /plans/{plan}/failed {}",
           "POST /plans/{plan}/commit {'md5':''}",
@@ -428,6 +436,10 @@ final class RouteRightsTest {
     return lab.node().service().as(lab.node().service().authenticate(lab.token(name), ""));
   }
 
+  private static String change(String actionAndFields) {
+    return "POST /file-changes {'changes':[{'action':" + actionAndFields + "}]}";
+  }
+
   /// The method and the path of a request, without the names in braces.
   private static String route(String request) {
     return request.replaceFirst("^(\\S+ [^ ?]+).*", "$1").replaceAll("\\{\\w+}", "{}");
@@ -504,6 +516,7 @@ final class RouteRightsTest {
             .as(request)
             .matches(
                 "(?s)(40[34]|501) .*|200 \\{\"(entries|keys|matches|versions)\": ?\\[].*|200 \\{\"by(Result|Version)\":\\{}.*"
+                    + "|200 \\{\"results\":\\[\\{\"error\":\\{\"code\":\\d+,\"name\":\"(ACCESS_DENIED|NO_SUCH_\\w+)\".*"
                     + "|200 .*(\"paths\":\\[]|\"byKey\":\\{})}");
         for (String value :
             real.values().stream()

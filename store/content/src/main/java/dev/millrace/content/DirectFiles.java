@@ -56,6 +56,11 @@ public final class DirectFiles implements Files {
     this.minDirectBytes = minDirectBytes;
   }
 
+  @Override
+  public Files batching() {
+    return new DirectFiles(gateway.batching(), plans, minDirectBytes);
+  }
+
   /// Returns the resources that all transfers share. They are created on first use, since most
   /// commands transfer nothing.
   private synchronized Parts parts() {

@@ -8,6 +8,7 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.client.Files;
 import dev.millrace.client.Files.PutRequest;
 import dev.millrace.client.OpenObject;
+import dev.millrace.client.api.FileChange;
 import dev.millrace.client.api.FileJson;
 import dev.millrace.client.api.JsonObject;
 import dev.millrace.client.api.ListJson;
@@ -34,6 +35,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Implements `Files` by calling a node's HTTP API. If the client knows several gateways (nodes
@@ -45,13 +47,30 @@ final class RemoteFiles implements Files {
 
   private final NodeDispatcher api;
 
+  /// Null unless this is a [#batching] view.
+  private final @Nullable ChangeBatches batches;
+
   /// Generates version ids for puts that may fail over to a second gateway, so that the file is
   /// stored only once.
   @GuardedBy("this")
   private @Nullable IdSource ids;
 
   RemoteFiles(NodeDispatcher api) {
+    this(api, /* batches= */ null);
+  }
+
+  private RemoteFiles(NodeDispatcher api, @Nullable ChangeBatches batches) {
     this.api = api;
+    this.batches = batches;
+  }
+
+  @Override
+  public Files batching() {
+    return new RemoteFiles(api, new ChangeBatches(api));
+  }
+
+  private JsonObject execute(FileChange change, Supplier<JsonObject> singleRequest) {
+    return batches == null ? singleRequest.get() : batches.execute(change, singleRequest);
   }
 
   @Override
@@ -165,7 +184,10 @@ final class RemoteFiles implements Files {
   public DeleteMarker delete(BucketName bucket, ObjectKey key, Optional<VersionId> current) {
     Target target =
         object("objects", ObjectRef.current(bucket, key)).withOptional("current", current);
-    return VersionJson.marker(api.json(Call.of("DELETE", target)));
+    return VersionJson.marker(
+        execute(
+            new FileChange.Delete(bucket, key, current),
+            () -> api.json(Call.of("DELETE", target))));
   }
 
   @Override
@@ -174,16 +196,21 @@ final class RemoteFiles implements Files {
       throw MillraceException.invalid(
           "destroy " + ref + ": no version: specify the one to destroy");
     }
-    api.json(Call.of("DELETE", object("objects", ref)));
+    execute(new FileChange.Destroy(ref), () -> api.json(Call.of("DELETE", object("objects", ref))));
   }
 
   @Override
   public ObjectInfo copy(
       ObjectRef source, BucketName bucket, ObjectKey key, Optional<FileAttributes> file) {
-    return copy(ApiClient.path("copy"), source, bucket, key, file);
+    Supplier<JsonObject> request =
+        () -> postCopy(ApiClient.path("copy"), source, bucket, key, file);
+    return VersionJson.object(
+        file.isPresent()
+            ? request.get()
+            : execute(new FileChange.Copy(source, bucket, key), request));
   }
 
-  private ObjectInfo copy(
+  private JsonObject postCopy(
       Target route,
       ObjectRef source,
       BucketName bucket,
@@ -195,13 +222,16 @@ final class RemoteFiles implements Files {
             .with("bucket", bucket.value())
             .with("key", key.value());
     file.ifPresent(attributes -> body.with("file", FileJson.of(attributes)));
-    return VersionJson.object(api.json(Call.of("POST", route), body));
+    return api.json(Call.of("POST", route), body);
   }
 
   @Override
   public ObjectInfo move(ObjectRef current, BucketName bucket, ObjectKey key) {
-    return copy(
-        ApiClient.path("copy").with("move", "true"), current, bucket, key, Optional.empty());
+    Target route = ApiClient.path("copy").with("move", "true");
+    return VersionJson.object(
+        execute(
+            new FileChange.Move(current, bucket, key),
+            () -> postCopy(route, current, bucket, key, Optional.empty())));
   }
 
   @Override
@@ -216,13 +246,15 @@ final class RemoteFiles implements Files {
   @Override
   public ObjectInfo setAttributes(ObjectRef current, FileAttributes file) {
     Target target = ApiClient.path("copy").with("ifCurrent", "true");
-    return copy(target, current, current.bucket(), current.key(), Optional.of(file));
+    return VersionJson.object(
+        postCopy(target, current, current.bucket(), current.key(), Optional.of(file)));
   }
 
   @Override
   public ObjectInfo restore(ObjectRef earlier, VersionId current) {
     Target target = object("restore", earlier).with("current", current.toString());
-    return VersionJson.object(api.json(Call.of("POST", target)));
+    return VersionJson.object(
+        execute(new FileChange.Restore(earlier, current), () -> api.json(Call.of("POST", target))));
   }
 
   /// Builds the request target for an object: `ROUTE/BUCKET?key=KEY`, and its version if specified.

@@ -88,7 +88,7 @@ final class FolderRestore {
   /// @throws MillraceException UNSUPPORTED in a bucket without versions
   FolderRestore(Session session, SelectedObjects selected, boolean delete, boolean dryRun) {
     this.session = session;
-    this.files = session.files();
+    this.files = session.files().batching();
     this.selected = selected;
     this.delete = delete;
     this.dryRun = dryRun;
@@ -276,9 +276,12 @@ final class FolderRestore {
 
   private void execute(RestoreStep step, Parallel parallel) {
     switch (step) {
-      case Restore it -> start(parallel, it.current().key(), () -> restore(it));
-      case CopyBack it -> start(parallel, it.key(), () -> copyBack(it));
-      case Remove it -> start(parallel, it.current().key(), () -> remove(it.current()));
+      case Restore it ->
+          start(parallel, it.current().key(), it.version().sizeBytes(), () -> restore(it));
+      // The size of a moved version is unknown here, so assume that it is large.
+      case CopyBack it -> start(parallel, it.key(), Long.MAX_VALUE, () -> copyBack(it));
+      case Remove it ->
+          start(parallel, it.current().key(), /* sizeBytes= */ 0, () -> remove(it.current()));
       case Leave _ -> keptNewerCount++;
       case Message it when it.fails() -> fail(Printable.of(name(it.key()) + ": " + it.text()));
       case Message it -> session.printNotice(Printable.of(name(it.key()) + ": " + it.text()));
@@ -293,11 +296,11 @@ final class FolderRestore {
     return selected.bucket() + "/" + key;
   }
 
-  private void start(Parallel parallel, ObjectKey key, Runnable change) {
+  private void start(Parallel parallel, ObjectKey key, long sizeBytes, Runnable change) {
     if (dryRun) {
       change.run(); // Run inline, so that the output follows the listing's order.
     } else {
-      parallel.start(/* sizeBytes= */ 0, () -> attempt(key, change));
+      parallel.startBatched(sizeBytes, () -> attempt(key, change));
     }
   }
 

@@ -49,7 +49,7 @@ final class ReferenceCopier implements AutoCloseable {
   /// @param move whether the source is removed after it was copied
   ReferenceCopier(Session session, boolean move) {
     this.session = session;
-    this.files = session.files();
+    this.files = session.files().batching();
     this.move = move;
     this.progress = session.progress(move ? "mv" : "cp", /* forceShow= */ false);
     this.json = session.json() ? JsonOut.array(session.out()) : null;
@@ -98,7 +98,8 @@ final class ReferenceCopier implements AutoCloseable {
                 selected.ref(listed) + ": another source was stored as " + destination,
                 "copy it to another place");
           }
-          parallel.start(/* sizeBytes= */ 0, () -> copyOne(selected.ref(listed), destination));
+          parallel.startBatched(
+              listed.sizeBytes(), () -> copyOne(selected.ref(listed), destination));
         } catch (MillraceException e) {
           reportOrThrow(e);
         }

@@ -92,7 +92,7 @@ public final class RemoveCommand implements Command {
             // Find the share links to these files first, to warn about them after the removal.
             var affected = new AffectedLinksAndAnalyses(session, name, options.recursive());
             if (version.isPresent()) {
-              removals.destroy(name.ref(version));
+              removals.destroy(removals.files(), name.ref(version));
             } else if (oldVersionsOnly) {
               new OldVersions(
                       session,
@@ -164,6 +164,7 @@ public final class RemoveCommand implements Command {
     private void removeSelected(ObjectName name) {
       SelectedObjects selected = SelectedObjects.of(files(), name, options, versions);
       Iterator<Listed> listing = selected.listOrFail(files());
+      Files batching = files().batching();
       try (Parallel parallel = new Parallel(session.stop())) {
         while (listing.hasNext()) {
           Listed listed = listing.next();
@@ -176,7 +177,7 @@ public final class RemoveCommand implements Command {
           } else if (report.dryRun()) {
             report.reportDryRun(listed.in(name.bucket())); // Keeps the listing's order.
           } else {
-            parallel.start(/* sizeBytes= */ 0, () -> removeListed(name, listed));
+            parallel.startBatched(/* sizeBytes= */ 0, () -> removeListed(batching, name, listed));
           }
         }
         parallel.finish();
@@ -207,16 +208,16 @@ public final class RemoveCommand implements Command {
 
     // Removes a listed object or version. It isn't an error if another command has already removed
     // it.
-    private void removeListed(ObjectName name, Listed listed) {
+    private void removeListed(Files files, ObjectName name, Listed listed) {
       ObjectRef ref = listed.in(name.bucket());
       try {
         if (versions) {
-          destroy(ref);
+          destroy(files, ref);
         } else {
           // A permanent deletion must not hit a version that has replaced the listed one.
           boolean permanent = loss.destroys(ref.bucket(), listed);
           report.removed(
-              files().delete(ref.bucket(), ref.key(), permanent ? ref.version() : Optional.empty()),
+              files.delete(ref.bucket(), ref.key(), permanent ? ref.version() : Optional.empty()),
               permanent);
         }
       } catch (MillraceException e) {
@@ -237,12 +238,12 @@ public final class RemoveCommand implements Command {
       }
     }
 
-    void destroy(ObjectRef ref) {
+    void destroy(Files files, ObjectRef ref) {
       if (report.dryRun()) {
         // With `--versions`, `ref` comes from a listing. With `--version`, check that it exists.
-        report.reportDryRun(versions ? ref : files().stat(ref).ref());
+        report.reportDryRun(versions ? ref : files.stat(ref).ref());
       } else {
-        files().destroy(ref);
+        files.destroy(ref);
         report.destroyed(ref);
       }
     }

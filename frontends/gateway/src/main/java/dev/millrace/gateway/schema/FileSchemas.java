@@ -112,6 +112,27 @@ public final class FileSchemas {
   /// A request to copy the version `source` to `bucket` and `key`.
   public record Copy(ObjectRef source, String bucket, String key, Optional<Attributes> file) {}
 
+  public record Changes(List<Change> changes) {}
+
+  /// One change to a file.
+  ///
+  /// @param action `copy` or `move` with `source`, `bucket` and `key`; `delete` with `bucket`,
+  ///   `key` and optionally `current`; `destroy` with `source`; or `restore` with `source` and
+  ///   `current`
+  record Change(
+      String action,
+      Optional<ObjectRef> source,
+      Optional<String> bucket,
+      Optional<String> key,
+      Optional<String> current) {}
+
+  /// One result for each change, in the order of the request.
+  public record ChangeResults(List<ChangeResult> results) {}
+
+  /// The version that a change created, or its failure. A successful `destroy` has neither.
+  record ChangeResult(
+      Optional<Either<Version, DeleteMarker>> version, Optional<AdminSchemas.Failure> error) {}
+
   /// One line of the progress that a node reports while it directly reads or writes a client's
   /// local file. Exactly one field is set.
   ///
