@@ -142,6 +142,16 @@ class Node:
     def cpu(self):
         return cpu_of(self.pid)
 
+    def cpu_when_idle(self):
+        """Like `cpu`, after the work that a command left behind has ended, or after ten seconds."""
+        seconds = self.cpu()
+        for _ in range(50):
+            time.sleep(0.2)
+            before, seconds = seconds, self.cpu()
+            if seconds - before < 0.015:
+                break
+        return seconds
+
     def resident_bytes(self):
         return resident_bytes_of(self.pid)
 
