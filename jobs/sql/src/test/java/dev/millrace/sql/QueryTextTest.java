@@ -14,6 +14,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class QueryTextTest {
+  /// Matches the functions that depend on the time zone, which only the query and its answers set.
+  private static final String ZONE_FUNCTIONS =
+      "[-+]|century|date_?(diff|part|sub|trunc)|(day|month)(name)?|dayof(month|week|year)|decade|era"
+          + "|generate_series|hour|iso(dow|year)|julian|last_day|make_timestamptz|(micro|milli)?second"
+          + "|millennium|minute|quarter|range|strftime|time_bucket|timezone(_hour|_minute)?"
+          + "|week(day|ofyear)?|year(week)?";
+
   private static List<String> tables(String sql) {
     return new QueryText(sql.replace("~", "mr://lab/"))
         .tables().stream().map(name -> name.keys().name()).toList();
@@ -79,13 +86,14 @@ final class QueryTextTest {
       }
       assertThat(reused)
           .as("these depend only on the query")
+          .filteredOn(name -> !name.matches(ZONE_FUNCTIONS))
           .containsExactly("error", "format_type", "getvariable", "in_search_path");
       assertThat(
               database.getMetaData().getDatabaseProductVersion()
                   + " "
                   + new SqlInstruction().semantics())
           .as("a new engine needs new semantics")
-          .isEqualTo("v2.0.0 6");
+          .isEqualTo("v2.0.1 6");
     }
   }
 

@@ -142,7 +142,7 @@ public final class ConsoleUser {
 
   private static String valueOf(Element control) {
     return switch (control.tagName()) {
-      case "textarea" -> control.wholeText().replaceFirst("^\n", "").replaceAll("\r\n?|\n", "\r\n");
+      case "textarea" -> control.wholeText().replaceAll("\r\n?|\n", "\r\n");
       case "select" ->
           Objects.requireNonNullElseGet(
                   control.selectFirst("option[selected]"), () -> control.expectFirst("option"))

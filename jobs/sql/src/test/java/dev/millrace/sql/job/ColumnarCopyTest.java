@@ -59,7 +59,8 @@ final class ColumnarCopyTest {
           "select X, count(*) from T group by X order by X::varchar",
           "select min(X), max(X), count(X) from T",
           "select X from T order by X desc, id limit 3",
-          "select sum(X) from T where id < 40",
+          // One value for each sum, because DuckDB adds floating-point numbers in no fixed order.
+          "select sum(X) from T where id = 7 group by filename order by filename",
           "select count(*) from T where X = '7'",
           "select count(*) from T where X > 50",
           "select hour(X), count(*) from T group by 1 order by 1",
