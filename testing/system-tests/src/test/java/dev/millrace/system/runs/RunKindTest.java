@@ -3,7 +3,7 @@ package dev.millrace.system.runs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.model.Program;
-import dev.millrace.model.ProgramSettings;
+import dev.millrace.model.ProgramSetting;
 import dev.millrace.testkit.Checkout;
 import java.io.IOException;
 import java.lang.reflect.RecordComponent; // NOLINT: a new option must be noticed
@@ -70,9 +70,9 @@ final class RunKindTest {
   @Test
   void everyOptionOfACommandIsClassified() {
     Stream<String> options =
-        Stream.of(Program.Executable.class, ProgramSettings.class)
-            .flatMap(type -> Stream.of(type.getRecordComponents()))
-            .map(RecordComponent::getName);
+        Stream.concat(
+            Stream.of(Program.Executable.class.getRecordComponents()).map(RecordComponent::getName),
+            ProgramSetting.all().stream().map(ProgramSetting::name));
 
     assertThat(options)
         .as(ADVICE)
